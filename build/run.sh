@@ -87,7 +87,7 @@ case $task in
     ;;
   facts)
     case $name in
-      '' | commands) run test/tools/redis-facts.ts "$@" ;;
+      '' | commands) run test/tools/redis-metadata.ts "$@" ;;
       answers) run test/tools/script-answers.ts "$@" ;;
       *) refuse "$name" 'commands answers' ;;
     esac

@@ -6,7 +6,7 @@
 import type { Question } from '../common/message/archive.ts';
 import { entriesIn } from './entries.ts';
 import { ArchiveError } from './error.ts';
-import type { Exchange, Follower } from './follower.ts';
+import type { Exchange, LogTailer } from './log-tailer.ts';
 import type { Track } from './objects.ts';
 
 export class BaseReader {
@@ -16,15 +16,15 @@ export class BaseReader {
   readonly highest: number[];
   /** The partition being read. */
   partition = 0;
-  readonly #follower: Follower;
+  readonly #tailer: LogTailer;
   #after: string | undefined;
   /** When the last part arrived. */
   #readAt = 0;
 
-  /** Must be constructed right after a log segment is closed (`Follower.cut`). */
-  constructor(follower: Follower) {
-    this.#follower = follower;
-    this.tracks = [...follower.tracks];
+  /** Must be constructed right after a log segment is closed (`LogTailer.cut`). */
+  constructor(tailer: LogTailer) {
+    this.#tailer = tailer;
+    this.tracks = [...tailer.tracks];
     this.highest = this.tracks.map(({ seq }) => seq);
   }
 
@@ -34,7 +34,7 @@ export class BaseReader {
 
   /** The earliest time that this base backup can restore. Undefined until the log has caught up with all parts. */
   get usableAt(): number | undefined {
-    const { tracks } = this.#follower;
+    const { tracks } = this.#tailer;
     if (!this.isRead || tracks.some(({ seq }, at) => seq < (this.highest[at] ?? 0))) return undefined;
     // Wait until each partition's log is archived past the time of the last part. An operator may have reset a lost
     // partition to empty while its parts were read, and only reading its log reveals that.
@@ -45,7 +45,7 @@ export class BaseReader {
   /** The next request, or undefined if there is no slave to ask now. */
   next(): { readonly slave: string; readonly question: Question } | undefined {
     const { partition } = this;
-    const { cluster, tracks, routes } = this.#follower;
+    const { cluster, tracks, routes } = this.#tailer;
     const slave = routes.slaveOf(partition);
     const track = tracks[partition];
     if (slave === undefined || track === undefined) return undefined;
@@ -53,8 +53,8 @@ export class BaseReader {
     return { slave, question: { cluster, part: { from, after: this.#after } } };
   }
 
-  /** Handles the answer to the last request. Returns whether it contains a part. */
-  onAnswer({ answer: { part }, entries, heardAt }: Exchange): boolean {
+  /** Handles the reply to the last request. Returns whether it contains a part. */
+  onReply({ reply: { part }, entries, heardAt }: Exchange): boolean {
     if (part === undefined) return false;
     const { partition } = this;
     const [entry, ...more] = entriesIn(entries);

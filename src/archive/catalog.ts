@@ -3,7 +3,7 @@
  * backups (full copies, in numbered parts) and log segments (the later writes). Each segment names its predecessor, or
  * parent. Only the objects' names are used here, and their contents are not checked.
  */
-import { NO_PARENT, type Segment, SegmentTree } from './segment-tree.ts';
+import { NO_PARENT, type ArchiveSegment, SegmentTree } from './segment-tree.ts';
 
 export interface Base {
   /** The earliest time that this base backup can restore. */
@@ -90,8 +90,8 @@ export class Catalog {
   }
 
   /** The segments to replay on top of a base backup to reach the time `at`. */
-  logOf({ first }: Usable, at: number): readonly Segment[] {
-    const path: Segment[] = [];
+  logOf({ first }: Usable, at: number): readonly ArchiveSegment[] {
+    const path: ArchiveSegment[] = [];
     for (const index of this.segments.pathFrom(first)) {
       const segment = this.segments.at(index);
       path.push(segment);

@@ -35,7 +35,7 @@ const CHECKSUMS_MAX = 1 << 19;
 
 const CLEARED_AT_ONCE = { records: 4_096, bytes: 4 << 20 };
 
-class Table {
+class ReplayedTable {
   readonly id: TableId;
   position: Pick<Track, 'epoch' | 'seq'>;
   aheadMs: number;
@@ -68,14 +68,17 @@ class Table {
 }
 
 export class Replay {
-  readonly tables: readonly Pick<Table, 'id' | 'aheadMs' | 'stamp' | 'position' | 'count' | 'digest'>[];
+  readonly tables: readonly Pick<
+    ReplayedTable,
+    'id' | 'aheadMs' | 'stamp' | 'position' | 'count' | 'digest'
+  >[];
   settings: Settings;
   /** Whether a clock jumped around the target time. */
   isMisdated = false;
   /** The partitions that were compared with a checkpoint, and those that differed from one. */
   readonly compared = new Set<number>();
   readonly differing = new Set<number>();
-  readonly #tables: readonly Table[];
+  readonly #tables: readonly ReplayedTable[];
   readonly #store: Scratch;
   readonly #manifest: Manifest;
   readonly #at: number;
@@ -85,7 +88,9 @@ export class Replay {
     this.#manifest = manifest;
     this.#at = at;
     this.settings = manifest.settings;
-    this.tables = this.#tables = manifest.tracks.map((track, partition) => new Table(partition, track));
+    this.tables = this.#tables = manifest.tracks.map(
+      (track, partition) => new ReplayedTable(partition, track),
+    );
   }
 
   /** Loads a part of the base backup. All parts must be loaded before the first segment. */
@@ -118,13 +123,13 @@ export class Replay {
     if (early >= 0) throw new ArchiveError(`the log of partition ${early} ends before its base backup does`);
   }
 
-  #tableOf(partition: number): Table {
+  #tableOf(partition: number): ReplayedTable {
     const table = this.#tables[partition];
     if (table === undefined) throw new ArchiveError(`the base backup has no partition ${partition}`);
     return table;
   }
 
-  #isExact(partition: number, { position }: Table): boolean {
+  #isExact(partition: number, { position }: ReplayedTable): boolean {
     return position.seq >= (this.#manifest.highest[partition] ?? Infinity);
   }
 
@@ -144,13 +149,13 @@ export class Replay {
     }
   }
 
-  #apply(table: Table, entry: Entry): void {
+  #apply(table: ReplayedTable, entry: Entry): void {
     table.stamp = Math.max(table.stamp, entry.stamp);
     if (isFlush(entry)) this.#clear(table);
     for (const effect of effectsOf(entry).slice(isFlush(entry) ? 1 : 0)) this.#write(table, effect);
   }
 
-  #write(table: Table, effect: LoggedEffect): void {
+  #write(table: ReplayedTable, effect: LoggedEffect): void {
     const place = dataKey(table.id, effect.key);
     const before = this.#store.get(place);
     if (before !== undefined) table.note(before, -1);
@@ -162,13 +167,13 @@ export class Replay {
     this.#put(table, place, { key: effect.key, stored });
   }
 
-  #put(table: Table, place: Buffer, { key, stored }: { key: Key; stored: StoredValue }): void {
+  #put(table: ReplayedTable, place: Buffer, { key, stored }: { key: Key; stored: StoredValue }): void {
     const record = encodeRecord(place, stored, restOfName(key));
     table.note(record, 1);
     this.#store.put(place, record);
   }
 
-  #clear(table: Table): void {
+  #clear(table: ReplayedTable): void {
     const { from, to } = dataSpan(table.id);
     for (;;) {
       const records = this.#store.range(from, to, CLEARED_AT_ONCE);
@@ -178,7 +183,7 @@ export class Replay {
     table.count = table.digest = 0;
   }
 
-  #remember(partition: number, table: Table): void {
+  #remember(partition: number, table: ReplayedTable): void {
     const { checksums, position, count, digest } = table;
     if (!this.#isExact(partition, table) || checksums.last?.seq === position.seq) return;
     checksums.push({ seq: position.seq, count, digest });
@@ -198,7 +203,7 @@ export class Replay {
     if (checksum !== undefined) this.#compare(partition, table, checksum);
   }
 
-  #compare(partition: number, { checksums }: Table, checksum: Checksum): void {
+  #compare(partition: number, { checksums }: ReplayedTable, checksum: Checksum): void {
     while (checksums.length > 1 && (checksums.at(0)?.seq ?? 0) < checksum.seq) checksums.shift();
     const ours = checksums.at(0);
     if (ours?.seq !== checksum.seq) return;
@@ -215,7 +220,7 @@ const diverged = (partition: number): ArchiveError =>
   new ArchiveError(`two archivers have different logs of partition ${partition}`);
 
 /** Whether the entry was replayed already. @throws ArchiveError if a different entry was replayed at its position. */
-function isRepeated(entry: Entry, { position, lastStamp = entry.stamp }: Table): boolean {
+function isRepeated(entry: Entry, { position, lastStamp = entry.stamp }: ReplayedTable): boolean {
   if (entry.seq > position.seq) return false;
   const isSame = entry.epoch === position.epoch && entry.stamp === lastStamp;
   if (entry.epoch > position.epoch || (entry.seq === position.seq && !isSame))

@@ -7,13 +7,13 @@
  * is kept back to its own base backup from before the window, so nothing that another archiver depends on is deleted.
  */
 import type { Base, Catalog, Parts } from './catalog.ts';
-import type { Segment } from './segment-tree.ts';
+import type { ArchiveSegment } from './segment-tree.ts';
 
 export interface Expired {
   /** The manifests of expired base backups. Delete these before the parts and segments. */
   readonly bases: readonly Base[];
   readonly parts: readonly Parts[];
-  readonly segments: Iterable<Segment>;
+  readonly segments: Iterable<ArchiveSegment>;
 }
 
 /**
@@ -56,6 +56,6 @@ function keptSegments(catalog: Catalog, start: number): Uint8Array {
   return isKept;
 }
 
-function* others({ segments }: Catalog, isKept: Uint8Array): Generator<Segment> {
+function* others({ segments }: Catalog, isKept: Uint8Array): Generator<ArchiveSegment> {
   for (const [index, kept] of isKept.entries()) if (kept === 0) yield segments.at(index);
 }

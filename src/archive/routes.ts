@@ -6,12 +6,12 @@
  * Committed entries are identical on all slaves, so any slave can supply them (A3). Only the owner can confirm that
  * there are no further entries.
  */
-import { aliveIn, type ArchiveView, type LogAnswer } from '../common/message/archive.ts';
+import { aliveIn, type ArchiveView, type LogReply } from '../common/message/archive.ts';
 
 /** Once the owner lacks a log position, how long to wait for dead or silent slaves that might still have it. */
 const GONE_MS = 20_000;
 
-interface Route {
+interface LogRoute {
   slave: string | undefined;
   /** The slaves that lack the current log position, and when an owner was first found to lack it. */
   readonly lackedBy: Set<string>;
@@ -20,7 +20,7 @@ interface Route {
 
 export class Routes {
   #view: ArchiveView;
-  readonly #routes: readonly Route[];
+  readonly #routes: readonly LogRoute[];
 
   constructor(view: ArchiveView) {
     this.#view = view;
@@ -43,10 +43,10 @@ export class Routes {
   }
 
   /**
-   * Handles an answer, which must be about the current log position. Returns true if no slave has that position any
+   * Handles a reply, which must be about the current log position. Returns true if no slave has that position any
    * more.
    */
-  onAnswer(slave: string, { partition, isFound, hasMore, bytes, head }: LogAnswer, now: number): boolean {
+  onReply(slave: string, { partition, isFound, hasMore, bytes, head }: LogReply, now: number): boolean {
     const route = this.#routes[partition];
     if (route === undefined) return false;
     const isServing = isFound && (hasMore || head !== undefined);
@@ -65,12 +65,12 @@ export class Routes {
     if (route?.slave === slave) this.#turn(partition, route);
   }
 
-  #isGone({ goneAt, lackedBy }: Route, now: number): boolean {
+  #isGone({ goneAt, lackedBy }: LogRoute, now: number): boolean {
     if (goneAt === undefined) return false;
     return now - goneAt > GONE_MS || this.#view.slaves.every(({ id }) => lackedBy.has(id));
   }
 
-  #turn(partition: number, route: Route): void {
+  #turn(partition: number, route: LogRoute): void {
     const alive = aliveIn(this.#view);
     const members = this.#view.members[partition]?.filter((id) => alive.includes(id)) ?? [];
     const others = route.lackedBy.size === 0 ? [] : alive.filter((id) => !members.includes(id));

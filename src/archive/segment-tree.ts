@@ -10,7 +10,7 @@
  */
 import { ArchiveError } from './error.ts';
 
-export interface Segment {
+export interface ArchiveSegment {
   /** The segment's end time: later than its parent's, and no earlier than any of its entries. */
   readonly cutAt: number;
   /** The segment and its ancestors have every entry up to this time. */
@@ -53,7 +53,7 @@ export class SegmentTree {
     return this.#ids.length;
   }
 
-  add({ cutAt, complete, id, parent }: Segment): void {
+  add({ cutAt, complete, id, parent }: ArchiveSegment): void {
     if (cutAt < (this.#cutAts.at(-1) ?? 0))
       throw new ArchiveError('the bucket lists its objects out of order');
     const index = this.size;
@@ -74,7 +74,7 @@ export class SegmentTree {
     return index === NONE ? undefined : index;
   }
 
-  at(index: number): Segment {
+  at(index: number): ArchiveSegment {
     const parent = this.roots.get(index) ?? this.#ids[this.#parents[index] ?? NONE] ?? NO_PARENT;
     const cutAt = this.#cutAts[index] ?? 0;
     const complete = this.#completes[index] ?? 0;
@@ -82,7 +82,7 @@ export class SegmentTree {
     return { cutAt, complete, id, parent };
   }
 
-  parentOf(index: number): Segment | undefined {
+  parentOf(index: number): ArchiveSegment | undefined {
     return this.roots.has(index) ? undefined : this.at(this.#parents[index] ?? NONE);
   }
 

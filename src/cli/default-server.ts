@@ -14,12 +14,12 @@ import type { Settings } from './settings.ts';
 import type { World } from './world.ts';
 
 /** The timeout of each probe. After a timeout, port 7000 is still used, but port 6379 is not. */
-const ANSWER_MS_MAX = 1_000;
+const REPLY_MS_MAX = 1_000;
 
 export async function withServer(settings: Settings, world: World): Promise<Settings> {
   const { addresses, fallback, timeoutMs } = settings;
   if (fallback === undefined) return settings;
-  const target = { ...settings, password: undefined, timeoutMs: Math.min(ANSWER_MS_MAX, timeoutMs) };
+  const target = { ...settings, password: undefined, timeoutMs: Math.min(REPLY_MS_MAX, timeoutMs) };
   const ask = (at: readonly string[]): Promise<unknown> =>
     replyOf([admin.word], { ...target, addresses: at }, world).catch((error: unknown) => {
       if (error instanceof PiazzaError) return error;
@@ -34,5 +34,5 @@ export async function withServer(settings: Settings, world: World): Promise<Sett
  * Only Piazza answers a bare `PIAZZA` with an arity error, even before login. Redis does not know the command, and
  * Valkey demands a login.
  */
-const isOfPiazza = (answer: unknown): boolean =>
-  answer instanceof PiazzaError && `${answer.code} ${answer.message}` === wrongArity('piazza').text;
+const isOfPiazza = (reply: unknown): boolean =>
+  reply instanceof PiazzaError && `${reply.code} ${reply.message}` === wrongArity('piazza').text;

@@ -10,13 +10,13 @@ import { ECHO_REPLY, ECHO_REQUEST } from '../common/wire/echo.ts';
 import type { Probe, Reach } from '../status/diagnosis/observations.ts';
 
 /** The timeout of a probe: long enough for TCP to retransmit a lost SYN. */
-const ANSWER_MS_MAX = 1_500;
+const REPLY_MS_MAX = 1_500;
 
 /** The UDP probe is repeated, so that a few lost datagrams are not taken for a blocked port. */
 const REPEAT_MS = 100;
 
 export const reachOf = (probe: Probe): Promise<Reach> =>
-  probe.protocol === 'tcp' ? probePort(probe.host, probe.port, ANSWER_MS_MAX) : echoAt(probe);
+  probe.protocol === 'tcp' ? probePort(probe.host, probe.port, REPLY_MS_MAX) : echoAt(probe);
 
 async function echoAt({ host, port }: Probe): Promise<Reach> {
   const found = await lookup(host).catch(() => undefined);
@@ -30,7 +30,7 @@ async function echoAt({ host, port }: Probe): Promise<Reach> {
   // Ignore send errors: no reply comes, so the result is `silent`.
   socket.on('error', () => undefined);
   const isSilent = (): boolean => reach === 'silent';
-  for (let waitedMs = 0; isSilent() && waitedMs < ANSWER_MS_MAX; waitedMs += REPEAT_MS) {
+  for (let waitedMs = 0; isSilent() && waitedMs < REPLY_MS_MAX; waitedMs += REPEAT_MS) {
     socket.send(ECHO_REQUEST, port, found.address);
     await pause(REPEAT_MS);
   }

@@ -16,7 +16,7 @@ import { keepFile, keepStream } from '../transfer/files/kept-source.ts';
 import { processWorld } from '../transfer/process-world.ts';
 import { exit, type Terminal, type World } from './world.ts';
 import { packageVersion } from '../common/io/version.ts';
-import { wrongWords } from '../common/io/wrong-words.ts';
+import { invalidArgs } from '../common/io/invalid-utf8.ts';
 import { hideSecretArguments } from '../common/io/process.ts';
 
 const HISTORY_FILE = '.piazza_history';
@@ -37,7 +37,7 @@ export async function main(
     process.exit(exit.refused);
   });
   const argv = process.argv.slice(2);
-  const wrong = wrongWords(argv, process.env);
+  const wrong = invalidArgs(argv, process.env);
   hideSecretArguments();
   for (const complaint of wrong) process.stderr.write(`${name}: ${complaint}\n`);
   const status = wrong.length > 0 ? exit.usage : await run(argv, realWorld(stopSignal()));

@@ -18,10 +18,10 @@ import { clusterOf } from './log-in.ts';
 import { OPTIONS } from './options.ts';
 import { converse } from './repl/prompt.ts';
 import { runRedisCommand } from './repl/redis-command.ts';
-import { isRedisWord } from './repl/redis-words.ts';
+import { isRedisCommand } from './repl/command-traits.ts';
 import { explain, Misuse } from './run-errors.ts';
 import { type Global, settingsOf } from './settings.ts';
-import { plainText, plainWord, shielded } from './shield.ts';
+import { plainText, plainArg, shielded } from './value-escaping.ts';
 import { exit, type ExitStatus, type World } from './world.ts';
 
 const HELP_COLUMNS_MAX = 100;
@@ -40,15 +40,15 @@ export async function run(argv: readonly string[], world: World): Promise<ExitSt
 }
 
 /** Prints the completions of the last word. The parser used here cannot run a command, whatever the words are. */
-async function complete(words: readonly string[], world: World): Promise<ExitStatus> {
+async function complete(args: readonly string[], world: World): Promise<ExitStatus> {
   // Print no candidates for an option's value, so that the shell completes file names.
-  if (VALUED.has(words.at(-2) ?? '')) return exit.done;
-  const argv = [COMPLETIONS_OPTION, ...words];
+  if (VALUED.has(args.at(-2) ?? '')) return exit.done;
+  const argv = [COMPLETIONS_OPTION, ...args];
   let printed = '';
   await parserOf(() => Promise.resolve(), world, argv).parseAsync(argv, {}, (_error, _argv, output) => {
     printed = output;
   });
-  const isOption = words.at(-1)?.startsWith('-') === true;
+  const isOption = args.at(-1)?.startsWith('-') === true;
   // Drop yargs' wrong candidates: options when the user has not typed a dash, and `--n` for `-n`.
   const candidates = printed.split('\n').filter((line) => (isOption ? /^-(?!-\w(:|$))/ : /^\w/).test(line));
   await world.out(candidates.map((candidate) => `${candidate}\n`).join(''));
@@ -72,9 +72,9 @@ export async function runCommand(
       false,
       (args) => args.positional('words', { type: 'string', array: true }),
       async ({ words = [], ...global }) => {
-        const args = words.map((word) => Buffer.from(plainWord(word)));
+        const args = words.map((arg) => Buffer.from(plainArg(arg)));
         if (args.length === 0) status = await otherwise(global);
-        else if (isRedisWord(String(args[0])))
+        else if (isRedisCommand(String(args[0])))
           await perform(global, (context) => runRedisCommand(args, context));
         else throw unknownCommand(words);
       },
@@ -85,22 +85,22 @@ export async function runCommand(
   } catch (error) {
     status = explain(error, world);
   }
-  if (printed !== '') await world.out(`${groupedByTask(withoutWords(plainText(printed)))}\n`);
+  if (printed !== '') await world.out(`${groupedByTask(withoutArgs(plainText(printed)))}\n`);
   return status;
 }
 
 function forParser(argv: readonly string[]): readonly string[] {
   // `-h` normally names the host, but on its own it asks for help, as it does for the servers.
   if (argv.length === 1 && argv[0] === '-h') return ['--help'];
-  const at = argv.findIndex((word, index) => !word.startsWith('-') && !VALUED.has(argv[index - 1] ?? ''));
+  const at = argv.findIndex((arg, index) => !arg.startsWith('-') && !VALUED.has(argv[index - 1] ?? ''));
   const name = argv[at] ?? '';
-  if (commandNames.includes(name) || !isRedisWord(name) || argv.slice(0, at).includes('--'))
+  if (commandNames.includes(name) || !isRedisCommand(name) || argv.slice(0, at).includes('--'))
     return shielded(argv);
   return [...shielded(argv.slice(0, at)), ...shielded(argv.slice(at), true)];
 }
 
 /** Removes the positional `words` from the help. It exists only to catch Redis commands and unknown commands. */
-const withoutWords = (help: string): string => help.replace(/Positionals:\n {2}words .*\n\n/, '');
+const withoutArgs = (help: string): string => help.replace(/Positionals:\n {2}words .*\n\n/, '');
 
 /**
  * Builds the parser. `argv` is needed only for completion, where yargs parses the arguments again to find a command's
@@ -147,10 +147,10 @@ function asMisuse(complaint: string | undefined, error: Error | undefined): Erro
   return new Misuse(text + hint);
 }
 
-function unknownCommand(words: readonly string[]): Misuse {
-  const word = plainWord(words[0] ?? '');
-  const near = nearest(word, commandNames);
-  return new Misuse(`unknown command "${word}"${near === undefined ? '' : `; did you mean ${near}?`}`);
+function unknownCommand(args: readonly string[]): Misuse {
+  const arg = plainArg(args[0] ?? '');
+  const near = nearest(arg, commandNames);
+  return new Misuse(`unknown command "${arg}"${near === undefined ? '' : `; did you mean ${near}?`}`);
 }
 
 async function inContext(

@@ -13,7 +13,7 @@ import { secretLinesIn } from '../common/io/secret-lines.ts';
 import { trimmed } from '../common/util/trimmed.ts';
 import { UsageError } from '../client/errors.ts';
 import { OWN_HOST, REDIS_PORT, withoutUrls } from './redis-url.ts';
-import { plainWord } from './shield.ts';
+import { plainArg } from './value-escaping.ts';
 import type { World } from './world.ts';
 
 export interface Settings {
@@ -53,10 +53,10 @@ export interface Global {
   readonly config?: string | readonly string[] | undefined;
 }
 
-export async function settingsOf(words: Global, world: World): Promise<Settings> {
+export async function settingsOf(args: Global, world: World): Promise<Settings> {
   const exists = (path: string): boolean => world.exists?.(path) === true;
   const deps = { env: world.env, exists };
-  const { config } = words;
+  const { config } = args;
   const named = configFileIn({
     commandLine: config === undefined ? {} : { [CONFIG_OPTION]: textOf(config) },
     ...deps,
@@ -65,13 +65,13 @@ export async function settingsOf(words: Global, world: World): Promise<Settings>
   const { name } = named;
   const file = name === undefined ? undefined : { name, text: await world.readText(name) };
   const { options, fallback } = serverOf(
-    words,
+    args,
     world.env[variableOf(clientSettings.connect)] ?? connectIn(file),
   );
-  const { connect: _, ...others } = typed(words);
+  const { connect: _, ...others } = typed(args);
   // With --password-file, drop the URL's password, which would otherwise take precedence.
   const { password: __, ...withoutPassword } = options;
-  const commandLine = { ...(words['password-file'] === undefined ? options : withoutPassword), ...others };
+  const commandLine = { ...(args['password-file'] === undefined ? options : withoutPassword), ...others };
   const found = resolve('piazza-client', { commandLine, ...deps, ...(file && { file }) });
   if (found.kind === 'complaints') throw new UsageError(found.complaints.join('; '));
   const { connect, database, timeoutMs, json, user } = found.config;
@@ -95,7 +95,7 @@ interface Server {
 
 /** Determines the server's address. `otherwise` is the `connect` setting from the environment or the config file. */
 function serverOf({ connect = [], url = [], host, port }: Global, otherwise: unknown): Server {
-  const typedTexts = [connect, url].flat().map(plainWord);
+  const typedTexts = [connect, url].flat().map(plainArg);
   if (host !== undefined || port !== undefined) {
     if (typedTexts.length > 0)
       throw new UsageError('-h and -p cannot be given together with --connect or -u');
@@ -169,13 +169,13 @@ async function tlsOf(
 }
 
 /** Extracts the global settings from the parsed arguments, which also contain the command's own options. */
-function typed(words: Global): Sources['commandLine'] {
+function typed(args: Global): Sources['commandLine'] {
   const given = Object.values(clientSettings).flatMap(({ option }) => {
-    const value = words[option];
+    const value = args[option];
     return value === undefined ? [] : [[option, textOf(value)] as const];
   });
   return Object.fromEntries(given);
 }
 
 const textOf = (value: unknown): string | readonly string[] =>
-  Array.isArray(value) ? value.map((each) => plainWord(String(each))) : plainWord(String(value));
+  Array.isArray(value) ? value.map((each) => plainArg(String(each))) : plainArg(String(value));

@@ -4,7 +4,7 @@
  */
 import { RefusedError } from '../client/errors.ts';
 import type { Context } from './commands/command.ts';
-import { plainWord } from './shield.ts';
+import { plainArg } from './value-escaping.ts';
 
 export const SLAVE_NAME = {
   type: 'string',
@@ -14,7 +14,7 @@ export const SLAVE_NAME = {
 
 /** An address that matches no slave, or several, is returned unchanged, and the server then rejects it. */
 export async function slaveNamed(word: string, { cluster, call }: Context): Promise<string> {
-  const name = plainWord(word);
+  const name = plainArg(word);
   // Without a colon, the name is not an address, so it is taken as an id.
   if (!name.includes(':')) return name;
   const { slaves, machines = [] } = await cluster.status(call);

@@ -1,7 +1,7 @@
 /**
  * The client library: a cluster as an object with `put`, `get`, `delete` and more.
  *
- * Every call is one operation (`session.ts`). It ends within its timeout, with an answer or with one of the errors in
+ * Every call is one operation (`session.ts`). It ends within its timeout, with a reply or with one of the errors in
  * `errors.ts`. Calls may run side by side. They share one connection to each server, and take effect in any order
  * unless you await one before making the next.
  *
@@ -28,18 +28,18 @@ import {
 import { type Address, parseRedisAddress } from '../common/address.ts';
 import { clientSettings } from '../common/config/client-settings.ts';
 import type { Entry } from '../redis/resp/io/client-connection.ts';
-import { Numbered } from '../common/util/numbered.ts';
+import { SequenceBuffer } from '../common/util/sequence-buffer.ts';
 import { type Prng, prng } from '../common/util/prng.ts';
 import { type Reply, Simple } from '../common/reply.ts';
 import { AbortedError, AnswerError, UsageError } from './errors.ts';
-import type { Words } from './words.ts';
+import type { Args } from './args.ts';
 import { Operation } from './io/operation.ts';
-import { Pool } from './io/pool.ts';
+import { ConnectionPool } from './io/pool.ts';
 import { SignalWatch } from './io/signal-watch.ts';
 import { errorOf } from './outcome-error.ts';
-import { Numbering } from './numbering.ts';
+import { WriteNumbering } from './numbering.ts';
 import type { Outcome } from './outcome.ts';
-import { codeOf, type Manner, type Purpose } from './retry.ts';
+import { codeOf, type RetryMode, type Purpose } from './retry.ts';
 import { type ScanPage, scanPageOf } from './scan-page.ts';
 
 /** The longest time that `setTimeout` accepts: 24 days, which is as good as for ever. */
@@ -119,17 +119,17 @@ type Trouble = Exclude<Outcome, { readonly kind: 'answer' | 'refused' }>;
 export class PiazzaClient implements AsyncDisposable {
   readonly #contacts: readonly Address[];
   readonly #timeoutMs: number;
-  readonly #pool: Pool;
+  readonly #pool: ConnectionPool;
   // Used only for retry jitter, so any seed will do that differs between clients.
   readonly #random: Prng = prng(Math.floor(performance.timeOrigin + performance.now() * 1_000) ^ process.pid);
-  readonly #numbering = new Numbering(() => randomBytes(8).toString('hex'));
-  readonly #underWay = new Numbered<Operation>();
+  readonly #numbering = new WriteNumbering(() => randomBytes(8).toString('hex'));
+  readonly #underWay = new SequenceBuffer<Operation>();
   readonly #signals = new SignalWatch();
   #closed = false;
 
   private constructor(contacts: readonly Address[], timeoutMs: number, entry: Entry) {
     this.#contacts = contacts;
-    this.#pool = new Pool(entry);
+    this.#pool = new ConnectionPool(entry);
     this.#timeoutMs = timeoutMs;
   }
 
@@ -291,22 +291,22 @@ export class PiazzaClient implements AsyncDisposable {
   }
 
   /**
-   * Sends any command, given as words, and returns the reply as it is. It counts as a write unless `purpose` says
-   * otherwise.
+   * Sends any command, given as its name and arguments, and returns the reply as it is. It counts as a write unless
+   * `purpose` says otherwise.
    *
    * @throws RefusedError for an error reply, and the same errors as every call.
    */
-  async command(words: Words, options: CommandOptions = {}): Promise<Reply> {
+  async command(args: Args, options: CommandOptions = {}): Promise<Reply> {
     if (this.#closed) throw new UsageError('the client was closed');
-    if (words.length === 0) throw new UsageError('a command needs at least one word');
+    if (args.length === 0) throw new UsageError('a command needs at least one word');
     // SELECT would affect other calls, since all calls share the connections.
-    if (/^select$/i.test(String(words[0])) && String(words[1]) !== '0')
+    if (/^select$/i.test(String(args[0])) && String(args[1]) !== '0')
       throw new UsageError('a client selects no database: name it with each call, in `database`');
     if (options.signal?.aborted === true) throw new AbortedError(true);
     const { purpose = 'write' } = options;
     const call = this.#callOf(options);
-    const numbered = purpose === 'write' ? await this.#writeOnce(words, call) : undefined;
-    const outcome = numbered ?? (await this.#run(words, purpose, call));
+    const numbered = purpose === 'write' ? await this.#writeOnce(args, call) : undefined;
+    const outcome = numbered ?? (await this.#run(args, purpose, call));
     if (outcome.kind === 'answer') return outcome.reply;
     throw errorOf(outcome);
   }
@@ -317,15 +317,15 @@ export class PiazzaClient implements AsyncDisposable {
   }
 
   async #run(
-    command: Words,
-    manner: Manner,
+    command: Args,
+    retryMode: RetryMode,
     { signal, deadline, database, failFast }: Call,
   ): Promise<Outcome> {
     if (this.#closed) return { kind: 'aborted', definite: true };
     const timeoutMs = Math.max(0, deadline - performance.now());
-    const words = database === 0 ? command : [admin.word, 'IN', `${database}`, ...command];
+    const args = database === 0 ? command : [admin.word, 'IN', `${database}`, ...command];
     const deps = { contacts: this.#contacts, pool: this.#pool, random: this.#random };
-    const operation = new Operation({ words, manner, timeoutMs, failFast }, deps);
+    const operation = new Operation({ args, retryMode, timeoutMs, failFast }, deps);
     const number = this.#underWay.add(operation);
     const forget = signal === undefined ? undefined : this.#signals.add(signal, operation);
     const outcome = await operation.outcome;
@@ -347,20 +347,20 @@ export class PiazzaClient implements AsyncDisposable {
   }
 
   /** Sends a numbered write. Returns undefined, with nothing done, if the write cannot be numbered. */
-  async #writeOnce(words: Words, call: Call): Promise<Outcome | undefined> {
+  async #writeOnce(args: Args, call: Call): Promise<Outcome | undefined> {
     const numbering = this.#numbering;
-    if (numbering.isPlain(words)) return undefined;
+    if (numbering.isPlain(args)) return undefined;
     const trouble = numbering.isKnown ? undefined : await this.#greet(call);
     // The write was not sent, so its outcome is known.
     if (trouble !== undefined) return 'why' in trouble ? { kind: 'unreachable', why: trouble.why } : trouble;
-    for (let tries = 0; tries < NUMBERED_TRIES && !numbering.isPlain(words); tries += 1) {
+    for (let tries = 0; tries < NUMBERED_TRIES && !numbering.isPlain(args); tries += 1) {
       const writer = numbering.take();
       const times = { now: Date.now(), timeoutMs: call.deadline - performance.now() };
-      const outcome = await this.#run(numbering.numbered(words, writer, times), 'numbered', call);
+      const outcome = await this.#run(numbering.numbered(args, writer, times), 'numbered', call);
       numbering.giveBack(writer);
       const isRefused = outcome.kind === 'refused' && codeOf(outcome.text) === 'NOTONCE';
       if (!isRefused) return outcome;
-      if (!numbering.mayGoOn(outcome.text, words, Date.now())) break;
+      if (!numbering.mayGoOn(outcome.text, args, Date.now())) break;
     }
     return undefined;
   }
@@ -377,25 +377,25 @@ export class PiazzaClient implements AsyncDisposable {
     return this.close();
   }
 
-  async #order(words: Words, options: CallOptions): Promise<void> {
-    const reply = await this.command([admin.word, ...words], {
+  async #order(args: Args, options: CallOptions): Promise<void> {
+    const reply = await this.command([admin.word, ...args], {
       signal: options.signal,
       timeoutMs: options.timeoutMs,
       failFast: options.failFast,
     });
     const isTaken = reply instanceof Simple && reply.text === 'OK';
-    if (!isTaken) throw strange(`${admin.word} ${String(words[0])}`, reply);
+    if (!isTaken) throw strange(`${admin.word} ${String(args[0])}`, reply);
   }
 
   async #ask<Answer>(
-    words: Words,
+    args: Args,
     decode: (text: string) => Answer | undefined,
     options: CallOptions,
   ): Promise<Answer> {
-    const reply = await this.command([admin.word, ...words], { ...options, purpose: 'read' });
-    const answer = Buffer.isBuffer(reply) ? decode(reply.toString('utf8')) : undefined;
-    if (answer === undefined) throw strange(`${admin.word} ${String(words[0])}`, reply);
-    return answer;
+    const reply = await this.command([admin.word, ...args], { ...options, purpose: 'read' });
+    const decoded = Buffer.isBuffer(reply) ? decode(reply.toString('utf8')) : undefined;
+    if (decoded === undefined) throw strange(`${admin.word} ${String(args[0])}`, reply);
+    return decoded;
   }
 }
 

@@ -39,7 +39,7 @@ export class PiazzaError extends Error {
 }
 
 /**
- * The cluster refused the command. `code` is the first word of its answer, `message` the rest. With the code `ABORTED`,
+ * The cluster refused the command. `code` is the first word of its reply, `message` the rest. With the code `ABORTED`,
  * `reason` is `vote`: a slave voted against the write.
  */
 export class RefusedError extends PiazzaError {
@@ -49,7 +49,7 @@ export class RefusedError extends PiazzaError {
   }
 }
 
-/** A write was sent, and no clear answer came back: it may or may not have taken effect. */
+/** A write was sent, and no clear reply came back: it may or may not have taken effect. */
 export class UncertainError extends PiazzaError {
   override readonly name = 'UncertainError';
   /**
@@ -70,7 +70,7 @@ export class UnreachableError extends PiazzaError {
   }
 }
 
-/** A read was sent, and no answer came in time. */
+/** A read was sent, and no reply came in time. */
 export class TimeoutError extends PiazzaError {
   override readonly name = 'TimeoutError';
   constructor(message: string) {

@@ -10,10 +10,10 @@
  */
 import { isNotNumbered } from '../redis/commands/piazza/once.ts';
 import type { Reply } from '../common/reply.ts';
-import type { Words } from './words.ts';
+import type { Args } from './args.ts';
 
 /** A source of sequence numbers, with one write in flight at a time. */
-export interface Writer {
+export interface SequenceSource {
   readonly id: string;
   number: number;
 }
@@ -27,9 +27,9 @@ const MARGIN_MS = 30_000;
  */
 const RETRY_MS_MAX = 60_000;
 
-export class Numbering {
+export class WriteNumbering {
   readonly #newId: () => string;
-  readonly #idle: Writer[] = [];
+  readonly #idle: SequenceSource[] = [];
   /** The lower-case names of commands that are not numbered. */
   readonly #plain = new Set(['piazza']);
   /**
@@ -55,38 +55,38 @@ export class Numbering {
    * Handles a server's refusal to number a write. Returns true if a retry may succeed, because the cause was clock
    * skew, and the server has sent its time.
    */
-  mayGoOn(refusal: string, words: Words, now: number): boolean {
+  mayGoOn(refusal: string, args: Args, now: number): boolean {
     const time = /^NOTONCE (\d+) /.exec(refusal)?.[1];
     if (time !== undefined) this.learn(Number(time), now);
     // Remember commands that can never be numbered. Other refusals may be temporary.
-    if (isNotNumbered(refusal)) this.#plain.add(nameOf(words));
+    if (isNotNumbered(refusal)) this.#plain.add(nameOf(args));
     return time !== undefined;
   }
 
-  isPlain(words: Words): boolean {
-    return this.#aheadMs === 'never' || this.#plain.has(nameOf(words));
+  isPlain(args: Args): boolean {
+    return this.#aheadMs === 'never' || this.#plain.has(nameOf(args));
   }
 
   /** Borrows a writer for one write. Call `giveBack` when the write has ended. */
-  take(): Writer {
+  take(): SequenceSource {
     const writer = this.#idle.pop() ?? { id: this.#newId(), number: 0 };
     writer.number += 1;
     return writer;
   }
 
-  giveBack(writer: Writer): void {
+  giveBack(writer: SequenceSource): void {
     this.#idle.push(writer);
   }
 
   numbered(
-    words: Words,
-    { id, number }: Writer,
+    args: Args,
+    { id, number }: SequenceSource,
     { now, timeoutMs }: { now: number; timeoutMs: number },
-  ): Words {
+  ): Args {
     const aheadMs = typeof this.#aheadMs === 'number' ? this.#aheadMs : 0;
     const until = Math.ceil(now + aheadMs + Math.min(timeoutMs, RETRY_MS_MAX) + MARGIN_MS);
-    return ['PIAZZA', 'ONCE', id, `${number}`, `${until}`, ...words];
+    return ['PIAZZA', 'ONCE', id, `${number}`, `${until}`, ...args];
   }
 }
 
-const nameOf = ([word = '']: Words): string => String(word).toLowerCase();
+const nameOf = ([arg = '']: Args): string => String(arg).toLowerCase();

@@ -23,7 +23,7 @@ import { below, type Prng } from '../common/util/prng.ts';
 export type Purpose = 'read' | 'write';
 
 /** How a command may be sent. A numbered write takes effect once, however often it is sent. */
-export type Manner = Purpose | 'numbered';
+export type RetryMode = Purpose | 'numbered';
 
 /** How an attempt failed. */
 export type Trouble =
@@ -35,14 +35,14 @@ export type Trouble =
 
 export type Verdict = 'again' | 'give-up' | 'uncertain';
 
-export function judge(trouble: Trouble, manner: Manner): Verdict {
+export function judge(trouble: Trouble, retryMode: RetryMode): Verdict {
   if (trouble.kind === 'not-sent') return 'again';
-  if (trouble.kind === 'silence') return manner === 'write' ? 'uncertain' : 'again';
+  if (trouble.kind === 'silence') return retryMode === 'write' ? 'uncertain' : 'again';
 
   const cause = causeOf(trouble.text);
   // The server knows that the write was done, but has lost its reply, so a retry would not help.
   if (cause === 'answer-lost') return 'uncertain';
-  if (cause !== undefined) return manner === 'write' ? 'uncertain' : 'again';
+  if (cause !== undefined) return retryMode === 'write' ? 'uncertain' : 'again';
   const code = codeOf(trouble.text);
   return isFaultCode(code) && faults[code].definite && faults[code].advice === 'try again soon'
     ? 'again'
@@ -62,7 +62,7 @@ export const codeOf = (text: string): string => /^\S*/.exec(text)?.[0] ?? '';
 /** An error reply without its first word. */
 export const detailOf = (text: string): string => text.slice(codeOf(text).length).trim();
 
-const isFaultCode = (word: string): word is FaultCode => Object.hasOwn(faults, word);
+const isFaultCode = (arg: string): arg is FaultCode => Object.hasOwn(faults, arg);
 
 /**
  * The bounds of the back-off: short enough to notice the end of a one-second failover, long enough not to overload a

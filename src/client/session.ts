@@ -28,12 +28,12 @@ import { Failure, type Reply } from '../common/reply.ts';
 import { after, type Instant } from '../common/time.ts';
 import { type Address, formatAddress, parseRedisAddress } from '../common/address.ts';
 import type { Outcome } from './outcome.ts';
-import { backOffMs, doubtIn, judge, type Manner, movedTo, type Trouble } from './retry.ts';
+import { backOffMs, doubtIn, judge, type RetryMode, movedTo, type Trouble } from './retry.ts';
 
 export interface Config {
   /** The server addresses to try ("contact points"). Must not be empty. */
   readonly contacts: readonly Address[];
-  readonly manner: Manner;
+  readonly retryMode: RetryMode;
   readonly deadline: Instant;
   /** Whether to end when no contact point can be reached, rather than wait for the next round. */
   readonly failFast?: boolean | undefined;
@@ -80,7 +80,7 @@ export interface State {
   turn: number;
   /** The number of back-offs so far. */
   waits: number;
-  /** The number of MOVED answers so far. */
+  /** The number of MOVED replies so far. */
   hops: number;
   /** The number of servers that have not answered in time. */
   silences: number;
@@ -100,7 +100,7 @@ const CONNECT_TIMEOUT_MS = 1_000;
  * How long a server may be silent, if another one can be asked: longer than most failovers. The timeout doubles for
  * each further server, to allow for slow commands.
  */
-const ANSWER_TIMEOUT_MS = 2_000;
+const REPLY_TIMEOUT_MS = 2_000;
 
 /**
  * The number of MOVED redirects that are followed without back-off: one from the contact point to the key's owner, and
@@ -156,7 +156,7 @@ const isCurrent = ({ stage, attempt }: State, spoken: number): boolean =>
 function onSent(state: State, now: Instant): readonly Effect[] {
   const { stage } = state;
   invariant(stage.kind === 'trying', 'only what is tried can be sent');
-  state.stage = { ...stage, sent: true, until: answerDeadline(state, now) };
+  state.stage = { ...stage, sent: true, until: replyDeadline(state, now) };
   return [];
 }
 
@@ -190,10 +190,10 @@ function onBroken(
 }
 
 function onTrouble(state: State, trouble: Trouble, told: string, now: Instant): readonly Effect[] {
-  const { manner } = state.config;
+  const { retryMode } = state.config;
   const doubt = doubtIn(trouble);
-  if (manner === 'numbered' && doubt !== undefined) state.doubt = doubt;
-  const verdict = judge(trouble, manner);
+  if (retryMode === 'numbered' && doubt !== undefined) state.doubt = doubt;
+  const verdict = judge(trouble, retryMode);
   if (verdict === 'uncertain')
     return finish(state, { kind: 'uncertain', reason: doubt ?? 'other', why: told });
   if (verdict === 'give-up') return finish(state, { kind: 'refused', text: told });
@@ -223,7 +223,7 @@ function outcomeOf(trouble: Trouble, told: string): Outcome {
 function onAborted(state: State): readonly Effect[] {
   const { stage } = state;
   if (stage.kind === 'settled') return [];
-  const isSent = stage.kind === 'trying' && stage.sent && state.config.manner !== 'read';
+  const isSent = stage.kind === 'trying' && stage.sent && state.config.retryMode !== 'read';
   const open = isSent || state.doubt !== undefined;
   return [...abandon(state, false), ...finish(state, { kind: 'aborted', definite: !open })];
 }
@@ -247,7 +247,7 @@ function onDeadline(state: State): readonly Effect[] {
   const gone = abandon(state, true);
   if (!stage.sent) return [...gone, ...finish(state, unreached(state, at))];
   const why = `${at}: no answer in time`;
-  if (config.manner === 'read') return [...gone, ...finish(state, { kind: 'timed-out', why })];
+  if (config.retryMode === 'read') return [...gone, ...finish(state, { kind: 'timed-out', why })];
   return [...gone, ...finish(state, { kind: 'uncertain', reason: 'slave-silent', why })];
 }
 
@@ -296,10 +296,10 @@ function waitFor(state: State, to: Address | undefined, now: Instant): readonly 
  * The deadline for a reply. A read or numbered write can be retried at another server, so a silent server gets at most
  * half of the remaining time. An unnumbered write cannot be retried, and so waits until the session's deadline.
  */
-function answerDeadline({ config, hops, silences }: State, now: Instant): Instant {
+function replyDeadline({ config, hops, silences }: State, now: Instant): Instant {
   const elsewhere = config.contacts.length > 1 || hops > 0;
-  if (config.manner === 'write' || !elsewhere) return config.deadline;
-  return after(now, Math.min((config.deadline - now) / 2, ANSWER_TIMEOUT_MS * 2 ** silences));
+  if (config.retryMode === 'write' || !elsewhere) return config.deadline;
+  return after(now, Math.min((config.deadline - now) / 2, REPLY_TIMEOUT_MS * 2 ** silences));
 }
 
 function abandon({ stage, attempt }: State, suspect: boolean): readonly Effect[] {

@@ -193,14 +193,14 @@ export const noGoodReplicas = new Failure('NOREPLICAS Not enough good replicas t
 
 const REFUSAL = /^(?:CLUSTERDOWN|TRYAGAIN|MOVED|NOREPLICAS(?! Not enough good))(?=[ \r]|$)/;
 
-export type Refusal = 'CLUSTERDOWN' | 'TRYAGAIN' | 'MOVED' | 'NOREPLICAS';
+export type RefusalCode = 'CLUSTERDOWN' | 'TRYAGAIN' | 'MOVED' | 'NOREPLICAS';
 
 /**
  * If the error is a refusal, returns its code. A refused command had no effect (protocol W2), and the gateway retries
  * it. Slaves use this function too: after a refusal they refuse the gateway's later commands for that partition.
  */
-export const refusalIn = (error: string): Refusal | undefined =>
-  REFUSAL.exec(error)?.[0] as Refusal | undefined; // The pattern matches only these words.
+export const refusalIn = (error: string): RefusalCode | undefined =>
+  REFUSAL.exec(error)?.[0] as RefusalCode | undefined; // The pattern matches only these words.
 
 /**
  * The cause of a CLUSTERDOWN error after which no retry helps. Servers of all versions recognize its first words, so do

@@ -71,7 +71,7 @@ export const payloadBytesOf = (bytes: number): number => bytes + (bytes >> 6) + 
 export const PAYLOAD_BYTES_MAX = payloadBytesOf(STRING_BYTES_MAX);
 
 /** The overhead that each argument counts towards `COSTLY_BYTES_MAX`, in addition to its length. */
-export const WORD_BYTES = 64;
+export const ARG_BYTES = 64;
 
 /**
  * Size limits for commands whose work grows much faster than their size: each pattern is matched against many names, or

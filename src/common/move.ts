@@ -44,8 +44,8 @@ export interface MoveChange {
 export const ID_LENGTH_MAX = 64;
 
 /** Parses the arguments that follow `PIAZZA MOVE`. */
-export function moveChangeIn([word = '', ...ids]: readonly string[]): MoveChange | Failure {
-  const step = STEPS.find((one) => one === word.toLowerCase());
+export function moveChangeIn([arg = '', ...ids]: readonly string[]): MoveChange | Failure {
+  const step = STEPS.find((one) => one === arg.toLowerCase());
   const [id, previous] = ids;
   if (step === undefined || id === undefined || ids.length !== (step === 'anew' ? 2 : 1))
     return new Failure(

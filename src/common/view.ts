@@ -129,6 +129,7 @@ export interface ClusterSettings {
   readonly heartbeatMs: number;
   /** The failure timeout (`--failure-timeout`). The field's name is fixed by the wire and disk formats. */
   readonly windowMs: number;
+  /** The lease duration (`--lease`). The field's name is fixed by the wire and disk formats. */
   readonly promiseMs: number;
   readonly requestTimeoutMs: number;
   /** How many databases clients can use. Omitted by old versions that supported only one database. */

@@ -46,7 +46,7 @@ export interface WaveOptions {
 }
 
 /** What is remembered of one client's writes. */
-export class Writer {
+export class WaveClient {
   /** The number of unanswered writes. */
   open = 0;
   isHeld = false;
@@ -66,9 +66,9 @@ export class Wave {
   readonly #clock: WaveOptions['clock'];
   readonly #limits: WaveLimits;
   readonly #onDeadline: () => void;
-  #held: Writer[] = [];
+  #held: WaveClient[] = [];
   /** The members whose writes were released, and whose next write has not arrived yet. */
-  readonly #away = new Set<Writer>();
+  readonly #away = new Set<WaveClient>();
   /** The earliest deadline of the held writes. */
   #deadline = FOREVER;
   /** How many of the members in `#away` should be back by the deadline. Undefined if they must be recounted. */
@@ -83,7 +83,7 @@ export class Wave {
   }
 
   /** Records the arrival of a write. Returns whether the write belongs to the wave, and so may be held. */
-  arrive(writer: Writer, now: Instant): boolean {
+  arrive(writer: WaveClient, now: Instant): boolean {
     writer.open += 1;
     if (writer.open > 1) return writer.isHeld;
     const { memberScore, roundTripFactor } = this.#limits;
@@ -99,7 +99,7 @@ export class Wave {
     return writer.isHeld;
   }
 
-  #hold(writer: Writer, deadline: Instant): void {
+  #hold(writer: WaveClient, deadline: Instant): void {
     this.#held.push(writer);
     if (deadline >= this.#deadline) return;
     this.#deadline = deadline;
@@ -155,7 +155,7 @@ export class Wave {
     this.#expected = undefined;
   }
 
-  answered(writer: Writer, now: Instant): void {
+  answered(writer: WaveClient, now: Instant): void {
     writer.open -= 1;
     if (writer.open === 0) writer.tookMs = now - writer.sentAt;
   }

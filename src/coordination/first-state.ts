@@ -7,7 +7,7 @@ import { Deque } from '../common/util/deque.ts';
 import type { Change } from '../common/store/ordered-store.ts';
 import { named, partsOf, type Phrase, phrase, ringText } from '../common/text/phrase.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
-import { MEMBERS_MAX } from '../common/wire/sound.ts';
+import { MEMBERS_MAX } from '../common/wire/configuration-check.ts';
 import { isFounded, type Configuration, type SlaveRecord, type Stage } from '../common/view.ts';
 import { add, chronicleOf } from './reporting/event-log.ts';
 import { newSum } from './reporting/reported-sum.ts';

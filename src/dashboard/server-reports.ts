@@ -1,37 +1,37 @@
 /** Parses the replies of SLOWLOG GET, CLIENT LIST and INFO. */
-import type { Answer } from '../common/message/console.ts';
+import type { ConsoleReply } from '../common/message/console.ts';
 import { bytesText } from '../common/text/amounts.ts';
-import { isCut, listOf, readableOf, scalarOf, startOf, textsOf, typedText, wordOf } from './answers.ts';
+import { isCut, listOf, readableOf, scalarOf, startOf, textsOf, typedText, argOf } from './replies.ts';
 
 export interface Slow {
   readonly id: string;
   /** When the command ran, in milliseconds since 1970, by the reporting server's clock. */
   readonly at: number;
   readonly tookMs: number;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   /** The client's address and name. */
   readonly client: readonly string[];
 }
 
-export const slowLogIn = (answer: Answer): readonly Slow[] =>
-  listOf(answer).map((entry) => {
-    const [id, seconds, micros, words, ...client] = listOf(entry);
+export const slowLogIn = (reply: ConsoleReply): readonly Slow[] =>
+  listOf(reply).map((entry) => {
+    const [id, seconds, micros, args, ...client] = listOf(entry);
     return {
-      id: wordOf(id),
-      at: Number(wordOf(seconds)) * 1_000,
-      tookMs: Number(wordOf(micros)) / 1_000,
-      words: textsOf(words).map(startOf),
-      client: client.map(wordOf),
+      id: argOf(id),
+      at: Number(argOf(seconds)) * 1_000,
+      tookMs: Number(argOf(micros)) / 1_000,
+      args: textsOf(args).map(startOf),
+      client: client.map(argOf),
     };
   });
 
 /** A command in one line. Binary arguments, such as those of BullMQ, are shown only by their size. */
-export const briefOf = (words: readonly string[]): string =>
-  words
-    .map((word) => (readableOf(word) === undefined ? `(${bytesText(word.length)})` : typedText(word)))
+export const briefOf = (args: readonly string[]): string =>
+  args
+    .map((arg) => (readableOf(arg) === undefined ? `(${bytesText(arg.length)})` : typedText(arg)))
     .join(' ');
 
-/** The commands whose second word identifies a script or a function. */
+/** The commands whose second argument identifies a script or a function. */
 const SCRIPTS = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
 
 export interface SlowGroup {
@@ -45,9 +45,9 @@ export interface SlowGroup {
 /** Groups the entries by command, with the largest total time first. */
 export function groupsOf(entries: readonly Slow[]): readonly SlowGroup[] {
   const groups = new Map<string, SlowGroup>();
-  for (const { words, tookMs } of entries) {
-    const command = (words[0] ?? '').replaceAll(/[a-z]/g, (letter) => letter.toUpperCase());
-    const name = briefOf([command, ...words.slice(1, SCRIPTS.test(command) ? 2 : 1)]);
+  for (const { args, tookMs } of entries) {
+    const command = (args[0] ?? '').replaceAll(/[a-z]/g, (letter) => letter.toUpperCase());
+    const name = briefOf([command, ...args.slice(1, SCRIPTS.test(command) ? 2 : 1)]);
     const { count = 0, totalMs = 0, longestMs = 0 } = groups.get(name) ?? {};
     groups.set(name, {
       name,
@@ -76,10 +76,10 @@ export interface ClientList {
   readonly isCut: boolean;
 }
 
-export function clientsIn(answer: Answer): ClientList {
+export function clientsIn(reply: ConsoleReply): ClientList {
   // The text after the last line break is empty, or a truncated line.
-  const lines = wordOf(answer).split('\n').slice(0, -1);
-  return { clients: lines.map((line) => fieldsIn(line, ' ')), isCut: isCut(scalarOf(answer)) };
+  const lines = argOf(reply).split('\n').slice(0, -1);
+  return { clients: lines.map((line) => fieldsIn(line, ' ')), isCut: isCut(scalarOf(reply)) };
 }
 
 /** One INFO line, such as the statistics of one command, summed over all servers. */
@@ -89,8 +89,8 @@ export interface Statistic {
 }
 
 /** Sums the INFO lines that begin with `prefix`, such as `cmdstat_`. The results are named without the prefix. */
-export function statisticsIn(infos: readonly Answer[], prefix: string): readonly Statistic[] {
-  const lines = infos.flatMap((info) => wordOf(info).split('\r\n')).filter((line) => line.startsWith(prefix));
+export function statisticsIn(infos: readonly ConsoleReply[], prefix: string): readonly Statistic[] {
+  const lines = infos.flatMap((info) => argOf(info).split('\r\n')).filter((line) => line.startsWith(prefix));
   const byName = new Map<string, readonly Fields[]>();
   for (const line of lines) {
     const colon = line.lastIndexOf(':');

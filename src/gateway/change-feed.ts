@@ -1,7 +1,7 @@
 /**
  * Controls which changed keys the slaves report to a gateway, over a dedicated connection.
  *
- *     client-side caching, keyspace notifications ─► all of them: `PIAZZA CHANGES ON` (`listening.ts`)
+ *     client-side caching, keyspace notifications ─► all of them: `PIAZZA CHANGES ON` (`change-subscription.ts`)
  *     blocked clients ─────────────────────────────► only their keys: `PIAZZA BLOCKED database key …`
  *
  * Invariant: a blocked client is woken after each change of its key. A slave reports only the changes made after it got
@@ -17,7 +17,7 @@ import { encodeCommand } from '../redis/resp/writer.ts';
 import { changesFrom, weightOfKey } from '../redis/frontend/pubsub/relayed.ts';
 import { CatchUp } from './catch-up.ts';
 import type { ChangeRelay } from './commands/gateway-host.ts';
-import { Listening } from './listening.ts';
+import { ChangeSubscription } from './change-subscription.ts';
 
 /** How long a client that needs all changes waits for the slaves to confirm that they report them. */
 const AGREEING_MS_MAX = 1_000;
@@ -54,7 +54,7 @@ export class ChangeFeed implements ChangeRelay {
   readonly #links: Links;
   readonly #catchUp: CatchUp;
   readonly #events: ChangeEvents;
-  readonly #listening: Listening;
+  readonly #changeSubscription: ChangeSubscription;
   /** For each connected slave, the keys of each subscription command that it has not confirmed yet. */
   readonly #unconfirmed = new Map<SlaveId, Deque<readonly Key[]>>();
   #keys = new KeyMap<true>();
@@ -71,7 +71,7 @@ export class ChangeFeed implements ChangeRelay {
     });
     this.#links = links;
     this.#events = events;
-    this.#listening = new Listening({
+    this.#changeSubscription = new ChangeSubscription({
       ask: (slave, isWanted) =>
         links.send(slave, encodeCommand(['PIAZZA', 'CHANGES', ...(isWanted ? ['ON', name] : ['OFF'])])),
       missed: () => events.missed(),
@@ -79,17 +79,17 @@ export class ChangeFeed implements ChangeRelay {
   }
 
   get isListening(): boolean {
-    return this.#listening.isOn;
+    return this.#changeSubscription.isOn;
   }
 
   listen(then: () => void): boolean {
-    this.#listening.begin(then);
-    if (!this.isListening) this.#links.after(AGREEING_MS_MAX, () => this.#listening.hurry());
+    this.#changeSubscription.begin(then);
+    if (!this.isListening) this.#links.after(AGREEING_MS_MAX, () => this.#changeSubscription.hurry());
     return this.isListening;
   }
 
   stopListening(): void {
-    if (!this.#needsAll) this.#listening.end();
+    if (!this.#needsAll) this.#changeSubscription.end();
   }
 
   catchUp(only: SlaveId | undefined, then: () => void): boolean {
@@ -114,13 +114,13 @@ export class ChangeFeed implements ChangeRelay {
 
   opened(slave: SlaveId): void {
     this.#unconfirmed.set(slave, new Deque());
-    this.#listening.opened(slave);
+    this.#changeSubscription.opened(slave);
     this.#send(slave, [...this.#keys.keys()]);
   }
 
   closed(slave: SlaveId): void {
     this.#unconfirmed.delete(slave);
-    this.#listening.closed(slave);
+    this.#changeSubscription.closed(slave);
     this.#catchUp.closed(slave);
     this.#events.wake([...this.#keys.keys()]);
   }
@@ -135,7 +135,7 @@ export class ChangeFeed implements ChangeRelay {
     if (reply instanceof Failure) return this.#onRefused(slave);
     if (!(reply instanceof Simple)) return false;
     if (reply.text === 'PONG') this.#catchUp.answered(slave);
-    if (reply.text === 'ON') this.#listening.agreed(slave);
+    if (reply.text === 'ON') this.#changeSubscription.agreed(slave);
     if (reply.text === 'BLOCKED') this.#events.wake(this.#unconfirmed.get(slave)?.shift() ?? []);
     return true;
   }
@@ -159,9 +159,9 @@ export class ChangeFeed implements ChangeRelay {
   #send(slave: SlaveId, keys: readonly Key[]): void {
     for (let from = 0; from < keys.length; from += KEYS_A_COMMAND) {
       const some = keys.slice(from, from + KEYS_A_COMMAND);
-      const words = some.flatMap((key) => [`${databaseOf(key)}`, keyBytes(key)]);
+      const args = some.flatMap((key) => [`${databaseOf(key)}`, keyBytes(key)]);
       this.#unconfirmed.get(slave)?.push(some);
-      this.#links.send(slave, encodeCommand(['PIAZZA', 'BLOCKED', ...words]));
+      this.#links.send(slave, encodeCommand(['PIAZZA', 'BLOCKED', ...args]));
     }
   }
 

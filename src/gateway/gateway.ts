@@ -10,7 +10,7 @@
  *    view · link opened · tick ──► blocked lanes try again, overdue commands are answered
  *
  * The gateway's guarantees to each client:
- *   - Each command gets one answer, within the request timeout and some milliseconds, unless a slave is busy (B2).
+ *   - Each command gets one reply, within the request timeout and some milliseconds, unless a slave is busy (B2).
  *   - Its commands to one partition take effect in the order in which they were sent, also through a failover.
  *   - A write takes effect at most once, however often it is resent. The client gets the write's result if any slave
  *     can report it before the timeout (E1 to E9).
@@ -36,7 +36,7 @@ import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
 import { after, instant, type Instant, LONG_AGO } from '../common/time.ts';
 import { ownerOf, type View } from '../common/view.ts';
-import { isNotice } from '../redis/frontend/blocking/link-words.ts';
+import { isNotice } from '../redis/frontend/blocking/link-messages.ts';
 import { enterDbsize, hasMoves, isCount, loseCounts, onCount } from './scatter-gather/dbsize.ts';
 import {
   block,
@@ -50,12 +50,12 @@ import {
   tellOwner,
   tryOpen,
 } from './lane.ts';
-import { tellAgain } from './heard.ts';
+import { tellAgain } from './reply-acks.ts';
 import { newMerge } from './scatter-gather/merge.ts';
-import { expireOverdue } from './overdue.ts';
+import { expireOverdue } from './timeouts.ts';
 import { breakReadLink, enterOrAsk, forgetReaders, onReadLinkOpened, onReadReplies } from './readers.ts';
 import { failure, TOO_MANY } from './refusal.ts';
-import { isWrite, type Routed } from './route.ts';
+import { isWrite, type Routed } from './routing.ts';
 import { askAside, askOwner } from './snapshots.ts';
 import {
   type Config,
@@ -75,7 +75,7 @@ import {
 } from './state.ts';
 
 export type { Config, Effect, State } from './state.ts';
-export { DEADLINE_GRAIN_MS } from './overdue.ts';
+export { DEADLINE_GRAIN_MS } from './timeouts.ts';
 export { COMMANDS_MAX, READERS_MAX } from './state.ts';
 export { checkInvariants } from './invariants.ts';
 

@@ -17,9 +17,9 @@ const ID_DIGITS = 16;
 
 /**
  * The first command on a command link. Its flags tell the slave that the gateway acknowledges replies (`HEARD`, see
- * `gateway/heard.ts`), fetches long replies in parts (`PARTS`), is told which errors a user has worded (`ORIGINS`),
- * and lets scripts and transactions delete all keys (`FLUSH`). `names` lists the renamed commands, which also apply
- * inside scripts (S6).
+ * `gateway/reply-acks.ts`), fetches long replies in parts (`PARTS`), is told which errors a user has worded
+ * (`ORIGINS`), and lets scripts and transactions delete all keys (`FLUSH`). `names` lists the renamed commands, which
+ * also apply inside scripts (S6).
  */
 export const greetingOf = (
   { id, start }: GatewayName,

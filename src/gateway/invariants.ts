@@ -4,7 +4,7 @@
  */
 import { invariant } from '../common/invariant.ts';
 import { overdueAt, ownerLink } from './lane.ts';
-import { DEADLINE_GRAIN_MS } from './overdue.ts';
+import { DEADLINE_GRAIN_MS } from './timeouts.ts';
 import { AT_OWNERS, type Forward, type Lane, queuedOf, type Reader, type State } from './state.ts';
 
 export function checkInvariants(state: State): void {

@@ -26,7 +26,7 @@
  * Sequence numbers are implicit. Both ends derive a write's number from its position on the link, and from the number
  * in RESUME. Only a resent write states its number, in a preceding command `PIAZZA AGAIN number`.
  *
- * Answers and other effects are collected in `state.effects`.
+ * Replies and other effects are collected in `state.effects`.
  */
 import { doublingPauseMs } from '../common/util/doubling-pause.ts';
 import { extended } from '../common/busy.ts';
@@ -38,7 +38,7 @@ import { invariant } from '../common/invariant.ts';
 import { after, type Instant, later } from '../common/time.ts';
 import { ownerOf } from '../common/view.ts';
 import { encodeCommand } from '../redis/resp/writer.ts';
-import { heardUpTo, noteHeard, takeUntold, tellAgain } from './heard.ts';
+import { heardUpTo, noteHeard, takeUntold, tellAgain } from './reply-acks.ts';
 import { mergePart } from './scatter-gather/merge.ts';
 import {
   causeIn,
@@ -229,8 +229,8 @@ function sendQueued(state: State, lane: Lane, link: Link): void {
   }
 }
 
-const ownCommand = (deadline: Instant, word: string, ...numbers: readonly number[]): Forward =>
-  ownForward(deadline, encodeCommand(['PIAZZA', word, ...numbers.map(String)]));
+const ownCommand = (deadline: Instant, arg: string, ...numbers: readonly number[]): Forward =>
+  ownForward(deadline, encodeCommand(['PIAZZA', arg, ...numbers.map(String)]));
 
 /** Creates a command that the gateway sends for itself. It starts out marked as answered, so its reply is ignored. */
 function ownForward(deadline: Instant, bytes: Buffer): Forward {

@@ -14,10 +14,10 @@
  *
  * Invariant: no write or wrapped read is forwarded while a plain read of the same client is unanswered.
  */
-import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../common/kept-answers.ts';
+import { REPLY_BYTES_MAX, REPLIES_MIN } from '../common/reply-cache-limits.ts';
 import type { Reply } from '../common/reply.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
-import type { Ticket } from '../redis/resp/answer-queue.ts';
+import type { Ticket } from '../redis/resp/reply-queue.ts';
 import { decodeReply } from '../redis/resp/scanner.ts';
 import { weightOf } from '../redis/resp/writer.ts';
 import { after } from './commands/tickets.ts';
@@ -37,17 +37,17 @@ export interface KeptCount {
  * The limit for `KeptCount`. The last quarter of the reply cache is left for clients with no write in flight, which
  * never wait.
  */
-const KEPT_MAX = (ANSWERS_MIN * 3) / 4;
+const KEPT_MAX = (REPLIES_MIN * 3) / 4;
 
-/** After a long answer, a command needs this many short answers before it is sent as a transaction again. */
-const SHORT_ANSWERS_MIN = 1_000;
+/** After a long reply, a command needs this many short replies before it is sent as a transaction again. */
+const SHORT_REPLIES_MIN = 1_000;
 
 /** Tracks one client's unanswered forwarded commands. A read that is wrapped in a transaction counts as a write. */
 export class OpenReads {
   readonly #client: Suspendable;
   readonly #kept: KeptCount;
-  /** How many short answers each command still needs before it may be sent as a transaction; initially one. */
-  readonly #shortAnswersDue = new Map<CommandSpec, number>();
+  /** How many short replies each command still needs before it may be sent as a transaction; initially one. */
+  readonly #shortRepliesDue = new Map<CommandSpec, number>();
   #reads = 0;
   #writes = 0;
   #write: SuspendedCommand | undefined;
@@ -77,7 +77,7 @@ export class OpenReads {
    */
   isNumbered(spec: CommandSpec): boolean {
     if (this.#lacksReplicas || spec.group === 'search') return false;
-    return this.#writes > 0 && this.mayWrite && !spec.lists && this.#shortAnswersDue.get(spec) === 0;
+    return this.#writes > 0 && this.mayWrite && !spec.lists && this.#shortRepliesDue.get(spec) === 0;
   }
 
   read(ticket: Ticket): Ticket {
@@ -109,10 +109,10 @@ export class OpenReads {
   }
 
   #note(spec: CommandSpec, weight: number): void {
-    const due = this.#shortAnswersDue.get(spec) ?? 1;
-    // A transaction wraps the answer in a list.
-    const isLong = weight + weightOf([]) > ANSWER_BYTES_MAX;
-    if (isLong || due > 0) this.#shortAnswersDue.set(spec, isLong ? SHORT_ANSWERS_MIN : due - 1);
+    const due = this.#shortRepliesDue.get(spec) ?? 1;
+    // A transaction wraps the reply in a list.
+    const isLong = weight + weightOf([]) > REPLY_BYTES_MAX;
+    if (isLong || due > 0) this.#shortRepliesDue.set(spec, isLong ? SHORT_REPLIES_MIN : due - 1);
   }
 
   readonly #onRead = (): void => {
@@ -143,5 +143,5 @@ const ARRAY = 0x2a;
 
 /** The size of a reply as the slave computes it, with an overhead for each element of a list. */
 function weightOfRaw(raw: Buffer): number {
-  return weightOf(raw[0] === ARRAY && raw.length <= ANSWER_BYTES_MAX ? decodeReply(raw) : raw);
+  return weightOf(raw[0] === ARRAY && raw.length <= REPLY_BYTES_MAX ? decodeReply(raw) : raw);
 }

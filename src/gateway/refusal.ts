@@ -8,7 +8,7 @@
 import {
   causeOf,
   fault,
-  type Refusal,
+  type RefusalCode,
   refusalIn,
   type UncertainCause,
   type UncertainReason,
@@ -27,7 +27,7 @@ export const isError = (raw: Buffer): boolean => raw[0] === MINUS;
 
 export const isUncertain = (raw: Buffer): boolean => raw.subarray(0, UNCERTAIN.length).equals(UNCERTAIN);
 
-export function refusalOf(raw: Buffer, write: boolean): Refusal | undefined {
+export function refusalOf(raw: Buffer, write: boolean): RefusalCode | undefined {
   const refusal = isError(raw) ? refusalIn(raw.toString('latin1', 1, 1 + TELLING_BYTES)) : undefined;
   return refusal === 'NOREPLICAS' && !write ? undefined : refusal;
 }

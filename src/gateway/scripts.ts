@@ -12,10 +12,10 @@ import type { Stamp } from '../common/time.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import type { CommandNames } from '../redis/commands/command-names.ts';
 import { WriteSet } from '../redis/keyspace/write-set.ts';
-import { nowhere } from '../redis/commands/nowhere.ts';
+import { nowhere } from '../redis/commands/empty-view.ts';
 import type { Part } from '../redis/commands/part.ts';
 import type { Interpreter } from '../redis/frontend/scripting/interpreter.ts';
-import type { NamedText, ScriptBook } from '../redis/frontend/scripting/script-book.ts';
+import type { NamedText, ScriptCache } from '../redis/frontend/scripting/script-cache.ts';
 import {
   functionIn,
   isReadOnly,
@@ -23,7 +23,7 @@ import {
   noScript,
   shaIn,
   withText,
-} from '../redis/frontend/scripting/script-words.ts';
+} from '../redis/frontend/scripting/script-args.ts';
 import type { User } from '../redis/keyspace/rights.ts';
 import { OWN_CLIENT, SERVER } from '../redis/acl/user.ts';
 
@@ -32,7 +32,7 @@ const EVALSHA_RO = Buffer.from('EVALSHA_RO');
 
 /** The gateway's script cache, and how scripts must be sent. */
 export interface Known {
-  readonly book: ScriptBook;
+  readonly scriptCache: ScriptCache;
   /** Whether commands may reach slaves of the previous version, which need the script's text in each command. */
   readonly needsTexts: boolean;
 }
@@ -44,11 +44,11 @@ export interface Known {
  */
 export function byName(
   args: readonly Buffer[],
-  { book, needsTexts }: Known,
+  { scriptCache, needsTexts }: Known,
 ): { readonly args: readonly Buffer[]; readonly scripts: readonly NamedText[] } | Failure {
   if (functionIn(args) !== undefined) return { args, scripts: [] };
   const sha = shaIn(args);
-  const script = sha === undefined ? book.note(args[1] ?? EMPTY) : book.textNamed(sha);
+  const script = sha === undefined ? scriptCache.note(args[1] ?? EMPTY) : scriptCache.textNamed(sha);
   if (script === undefined) return noScript;
   if (needsTexts) return { args: withText(args, Buffer.from(script.text, 'latin1')), scripts: [] };
   const name = isReadOnly(args) ? EVALSHA_RO : EVALSHA;

@@ -9,7 +9,7 @@
  * between. Links preserve order, and this state ends with the link. So it does not matter which slave is at the other
  * end, or what its own script cache holds.
  */
-import type { NamedText } from '../redis/frontend/scripting/script-book.ts';
+import type { NamedText } from '../redis/frontend/scripting/script-cache.ts';
 import { encodeCommand } from '../redis/resp/writer.ts';
 import type { Link } from './state.ts';
 

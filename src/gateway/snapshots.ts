@@ -1,5 +1,5 @@
 /**
- * Sends the commands of a backup (`PIAZZA SNAPSHOT`), and requests for the parts of long answers, over the link for
+ * Sends the commands of a backup (`PIAZZA SNAPSHOT`), and requests for the parts of long replies, over the link for
  * large commands. A backup command goes to the owner of the partition that it names.
  *
  * This way clients do not wait behind backup pages, and a backup does not wait behind writes. The latter matters when

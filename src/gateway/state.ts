@@ -19,7 +19,7 @@ import { type Brand, type Partition, partition, type SlaveId } from '../common/i
 import type { Reply } from '../common/reply.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
-import type { NamedText } from '../redis/frontend/scripting/script-book.ts';
+import type { NamedText } from '../redis/frontend/scripting/script-cache.ts';
 
 export interface Config {
   readonly partitions: number;
@@ -126,12 +126,12 @@ export interface Forward {
    * ignored.
    */
   answered: boolean;
-  /** The answer as RESP2 bytes. If undefined, `reply` is the answer. */
+  /** The reply as RESP2 bytes. If undefined, `reply` is the reply. */
   raw: Buffer | undefined;
   reply: Reply;
 }
 
-/** How the answers of the parts are combined. */
+/** How the replies of the parts are combined. */
 export type Form =
   | { readonly kind: 'values'; readonly count: number }
   | { readonly kind: 'sum' }
@@ -149,7 +149,7 @@ export interface Merge {
   /** The client's command. It is never sent itself. */
   readonly whole: Forward;
   readonly form: Form;
-  /** The number of parts without an answer. */
+  /** The number of parts without a reply. */
   pending: number;
   /** For the form `values` (MGET): the positions of each part's values in the combined reply. */
   readonly places: Map<Forward, readonly number[]>;
@@ -177,7 +177,7 @@ export interface Lane {
   sent: number;
   /** The next write sequence number, higher than any used so far. */
   nextNumber: number;
-  /** The sequence number up to which all writes are known to be answered (`heard.ts`). */
+  /** The sequence number up to which all writes are known to be answered (`reply-acks.ts`). */
   heard: number;
   /** The number that was last acknowledged to the partition with `PIAZZA HEARD`. */
   told: number;
@@ -258,7 +258,7 @@ export interface Link<Sent = Forward, Name = LinkName> {
 export type ReadLink = Link<Asked, SlaveId>;
 
 export type Effect =
-  /** The answer to a client's request. Each request gets exactly one. */
+  /** The reply to a client's request. Each request gets exactly one. */
   | Forward
   /** Write these bytes to this slave, in order. They contain `commands` commands, with one reply each. */
   | {
@@ -274,7 +274,7 @@ export type Effect =
       readonly parts: readonly Buffer[];
       readonly commands: number;
     }
-  /** An owner's notice about blocked clients (`redis/frontend/blocking/link-words.ts`). */
+  /** An owner's notice about blocked clients (`redis/frontend/blocking/link-messages.ts`). */
   | { readonly kind: 'notice'; readonly raw: Buffer }
   /**
    * These partitions have a new owner, or the link to the owner has broken. The waits of blocked clients may be lost.
@@ -301,7 +301,9 @@ export interface State {
   readonly troubled: Set<Lane>;
   /** Each client's unanswered blocking command, by client id. */
   readonly waits: Map<number, Forward>;
-  /** The lanes with unacknowledged answers, the size of those answers, and when to acknowledge them (`heard.ts`). */
+  /**
+   * The lanes with unacknowledged replies, the size of those replies, and when to acknowledge them (`reply-acks.ts`).
+   */
   readonly untold: Set<Lane>;
   untoldBytes: number;
   tellAt: Instant | undefined;

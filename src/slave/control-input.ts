@@ -6,7 +6,7 @@
 import { addTo } from '../common/util/add-to.ts';
 import { isLoading } from '../common/dump-load.ts';
 import type { Epoch, Partition } from '../common/ids.ts';
-import type { FenceAnswer, ToSlave, MembersRequest } from '../common/message/control.ts';
+import type { FenceReply, ToSlave, MembersRequest } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
 import { versionHas, featureVersionOf } from '../common/feature-version.ts';
 import { changeView, viewOf } from '../common/view.ts';
@@ -29,16 +29,16 @@ import { type Drain, isAnswering } from './replication/drain.ts';
 
 export function onControl(state: State, message: ToSlave): void {
   // The cast is safe, because the handler was chosen by the message's kind.
-  const hear = hearing[message.kind] as (state: State, message: ToSlave) => void;
+  const hear = handlers[message.kind] as (state: State, message: ToSlave) => void;
   hear(state, message);
   state.hasHeard = true;
 }
 
 type Of<K extends ToSlave['kind']> = Extract<ToSlave, { readonly kind: K }>;
 
-type Hearing = { readonly [K in ToSlave['kind']]: (state: State, message: Of<K>) => void };
+type Handlers = { readonly [K in ToSlave['kind']]: (state: State, message: Of<K>) => void };
 
-const hearing: Hearing = {
+const handlers: Handlers = {
   registered: onRegistered,
   view: onView,
   fence: (state, { epoch, partitions }) => onFence(state, epoch, partitions),
@@ -79,7 +79,7 @@ const hearing: Hearing = {
   },
   // Handled by the sender of the request (`io/function-orders.ts`).
   'functions-done': () => undefined,
-  // Handled by the clock that gives this state machine its time (`common/clocks/cluster-wall.ts`).
+  // Handled by the clock that gives this state machine its time (`common/clocks/cluster-clock.ts`).
   clock: () => undefined,
   // Handled by the I/O layer, which records the format with the store's identity (`io/store-identity.ts`).
   'store-format': () => undefined,
@@ -124,7 +124,7 @@ function onMembersRequests(state: State, membersRequests: readonly MembersReques
  *
  * With `raft`, a partition's owner may have made this slave a member without that server knowing, and the slave must
  * stay while others rely on its data. In that case the slave registers again and reports its memberships. It uses a new
- * connection, so that it cannot get a stale answer. Memberships are checked only once their last change is on disk.
+ * connection, so that it cannot get a stale reply. Memberships are checked only once their last change is on disk.
  */
 function onDrained(state: State): void {
   const known = state.hasHeard ? [] : state.named;
@@ -211,17 +211,17 @@ function onView(state: State, change: Of<'view'>): void {
 }
 
 function onFence(state: State, number: Epoch, partitions: readonly Partition[]): void {
-  const answers: FenceAnswer[] = [];
+  const replies: FenceReply[] = [];
   const { host } = state;
   for (const index of partitions) {
     if (!isPartition(state, index)) continue;
     const replica = replicaAt(state, index);
     if (number < replica.fence) host.out.tell({ kind: 'outdated', partition: index, epoch: replica.fence });
-    else fence(replica, number, host, (answer) => answers.push(answer));
+    else fence(replica, number, host, (reply) => replies.push(reply));
   }
-  // This callback runs after those of the `fence` calls above, so `answers` is complete.
+  // This callback runs after those of the `fence` calls above, so `replies` is complete.
   whenDurable(host, (later) => {
-    if (answers.length > 0) later.out.tell({ kind: 'fenced', epoch: number, answers });
+    if (replies.length > 0) later.out.tell({ kind: 'fenced', epoch: number, answers: replies });
   });
 }
 
@@ -255,7 +255,7 @@ const isAtRest = (replica: Replica): boolean =>
 
 function isDraining(state: State, replica: Replica, drain: Drain): boolean {
   if (!isAtRest(replica)) return true;
-  if (!isAnswering(drain, state.host.out.answers)) return false;
+  if (!isAnswering(drain, state.host.out.replies)) return false;
   state.nextTick = state.host.now;
   return true;
 }

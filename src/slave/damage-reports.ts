@@ -22,7 +22,7 @@ export function damageReportOf(state: State): DamageReport | undefined {
 
 /**
  * Sends any unreported damage. Call this at the start and end of each state machine step, so that the coordination
- * server learns of the damage before it gets this slave's answer to a fence (the first step of a change of owner or
+ * server learns of the damage before it gets this slave's reply to a fence (the first step of a change of owner or
  * members).
  */
 export function tellDamage(state: State): void {

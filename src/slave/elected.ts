@@ -50,15 +50,15 @@ export function onElected(state: State, from: SlaveId, items: readonly AdoptedCo
 function see(state: State, items: readonly AdoptedConfiguration[]): readonly AdoptedConfiguration[] {
   const { view } = state;
   if (view === undefined) return [];
-  const news = items.filter(
+  const newer = items.filter(
     ({ partition, configuration }) => configuration.epoch > (view.configurations[partition]?.epoch ?? 0),
   );
-  if (news.length === 0) return news;
+  if (newer.length === 0) return newer;
   const configurations = [...view.configurations];
-  for (const { partition, configuration } of news) configurations[partition] = configuration;
+  for (const { partition, configuration } of newer) configurations[partition] = configuration;
   state.view = { ...view, configurations };
   state.extra.push({ kind: 'view-changed', view: state.view });
-  return news;
+  return newer;
 }
 
 /** Merges a view from the coordination server with any newer election results that this slave knows. */

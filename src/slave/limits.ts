@@ -59,7 +59,7 @@ export interface Limits {
   readonly recordBytes: number;
   /**
    * A reply above `wholeElements` or `bytes` is sent in parts, limited by `elements` and `bytes`
-   * (`serving/reads/long-answers.ts`).
+   * (`serving/reads/long-replies.ts`).
    */
   readonly answer: { readonly wholeElements: number; readonly elements: number; readonly bytes: number };
   /**

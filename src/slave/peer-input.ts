@@ -42,17 +42,17 @@ interface Speaker {
 
 type Of<K extends PeerMessage['kind']> = Extract<PeerMessage, { readonly kind: K }>;
 
-type Hearing = {
+type Handlers = {
   readonly [K in PeerMessage['kind']]: (state: State, speaker: Speaker, message: Of<K>) => void;
 };
 
 function converse(state: State, speaker: Speaker, message: PeerMessage): void {
   // The cast is safe, because the handler was chosen by the message's kind.
-  const hear = hearing[message.kind] as (state: State, speaker: Speaker, message: PeerMessage) => void;
+  const hear = handlers[message.kind] as (state: State, speaker: Speaker, message: PeerMessage) => void;
   hear(state, speaker, message);
 }
 
-const hearing: Hearing = {
+const handlers: Handlers = {
   append(state, speaker, message) {
     onAppend(({ partition }) => sharedOrLearnt(state, speaker, partition), speaker.from, message, state.host);
   },

@@ -105,7 +105,8 @@ export interface Traffic extends Trend {
 }
 
 /** A message of the recording. */
-export type Moment = ({ readonly kind: 'picture' } & Picture) | ({ readonly kind: 'change' } & PictureChange);
+export type PictureUpdate =
+  ({ readonly kind: 'picture' } & Picture) | ({ readonly kind: 'change' } & PictureChange);
 
 /** The heartbeat count of a dead or removed slave, from which no heartbeats are expected. */
 export const NOT_EXPECTED = -1;

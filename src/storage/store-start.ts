@@ -9,7 +9,7 @@
  */
 import { StoreFailure } from '../common/store/ordered-store.ts';
 import type { Lmdb } from './lmdb/lmdb.ts';
-import type { LogFinding } from './wal/log-finding.ts';
+import type { LogRecovery } from './wal/log-recovery.ts';
 import type { Records } from './wal/records.ts';
 import type { SegmentLog } from './wal/segment-log.ts';
 import type { RecoveredStore } from './wal/segments.ts';
@@ -24,15 +24,15 @@ export function startStore(parts: Parts, isSalvaging: boolean): string | undefin
   const { lmdb, log } = parts;
   const { earlier } = lmdb;
   const records = earlier.records();
-  const finding = log.find();
-  const marked = markedTransactionOf(log, finding);
+  const recovery = log.find();
+  const marked = markedTransactionOf(log, recovery);
   const isBehind = records === undefined && lmdb.file.transaction < marked;
   if (records === undefined) {
-    log.resume(finding, (isSalvaging ? finding.salvaged() : undefined) ?? finding.whole());
+    log.resume(recovery, (isSalvaging ? recovery.salvaged() : undefined) ?? recovery.whole());
     log.begin();
   } else {
     const isUntouched = marked > 0 && marked === lmdb.file.transaction && !earlier.hasJournals;
-    bringOver(parts, finding, (isUntouched ? wholeIn(finding) : undefined) ?? records);
+    bringOver(parts, recovery, (isUntouched ? wholeIn(recovery) : undefined) ?? records);
   }
   earlier.clear();
   log.marks.noteTransaction(isBehind ? marked : lmdb.file.transaction);
@@ -45,25 +45,25 @@ export function startStore(parts: Parts, isSalvaging: boolean): string | undefin
  * LMDB's last durable transaction according to the file `flushed`. Returns 0 if that file is outdated, because an
  * earlier version has since run and begun a newer segment.
  */
-const markedTransactionOf = ({ marks: { found } }: SegmentLog, { lastNumber }: LogFinding): number =>
+const markedTransactionOf = ({ marks: { found } }: SegmentLog, { lastNumber }: LogRecovery): number =>
   found?.log.number === lastNumber ? found.transaction : 0;
 
 /**
  * The write-ahead log, if it is complete. It is preferred to the copy that was written to LMDB at shutdown, whose keys
  * have no checksums.
  */
-function wholeIn(finding: LogFinding): RecoveredStore | undefined {
+function wholeIn(recovery: LogRecovery): RecoveredStore | undefined {
   try {
-    return finding.whole();
+    return recovery.whole();
   } catch (error) {
     if (error instanceof StoreFailure) return undefined;
     throw error;
   }
 }
 
-function bringOver({ lmdb, log }: Parts, finding: LogFinding, source: RecoveredStore | Records): void {
-  if ('chain' in source) log.resume(finding, source);
-  else if (source.all().next().done === true && finding.hasRecords)
+function bringOver({ lmdb, log }: Parts, recovery: LogRecovery, source: RecoveredStore | Records): void {
+  if ('chain' in source) log.resume(recovery, source);
+  else if (source.all().next().done === true && recovery.hasRecords)
     throw new StoreFailure('data.mdb is empty, but the write-ahead log is not');
   log.begin();
   if (!('chain' in source)) log.bringOver(source);

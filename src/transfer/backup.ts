@@ -10,19 +10,19 @@ import { randomBytes } from 'node:crypto';
 
 import { RefusedError } from '../client/errors.ts';
 import { counted } from '../common/text/amounts.ts';
-import type { Family } from '../redis/rdb/opening.ts';
+import type { Family } from '../redis/rdb/header.ts';
 import { totalOf } from './cluster/databases.ts';
 import { librariesFor } from './cluster/dumped-libraries.ts';
 import { usersField } from './cluster/dumped-users.ts';
 import type { Context } from './context.ts';
 import { BackupOutput, type Made } from './files/backup-output.ts';
 import { pour } from './pipeline.ts';
-import { Progress } from './progress.ts';
+import { ProgressBar } from './progress.ts';
 import { ExactSnapshots } from './snapshot/exact-snapshots.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
 import { TornSnapshot } from './snapshot/snapshot-pages.ts';
-import { reportDone, SnapshotWords } from './snapshot/snapshot-words.ts';
-import { type Plan, Snapshots } from './snapshot/snapshots.ts';
+import { reportDone, SnapshotCommands } from './snapshot/snapshot-commands.ts';
+import { type Plan, ClusterSnapshots } from './snapshot/snapshots.ts';
 
 /** The version of Redis whose commands Piazza has. */
 const REDIS_VERSION = '7.0.0';
@@ -94,25 +94,27 @@ async function make(
   for (let tries = 1; ; tries += 1) {
     lost.forget();
     options.salvaged?.clear();
-    const words = new SnapshotWords(context, options.rate);
+    const commands = new SnapshotCommands(context, options.rate);
     const plan = {
       backup: randomBytes(8).toString('hex'),
       partitions,
       lost,
-      words,
+      commands,
       salvaged: options.salvaged,
     };
-    const snapshots = options.isExact ? new ExactSnapshots(context, plan) : new Snapshots(context, plan);
+    const snapshots = options.isExact
+      ? new ExactSnapshots(context, plan)
+      : new ClusterSnapshots(context, plan);
     const about = { ...aboutOf(context.world.wallMs(), partitions), ...users };
     const sink = await context.world.openSink(path, true);
     try {
       const output = new BackupOutput(
         sink,
         (writer) => writer.begin(about, libraries),
-        { onWritten: () => words.renew(), complain: (line) => context.world.complain(line) },
+        { onWritten: () => commands.renew(), complain: (line) => context.world.complain(line) },
         options.family,
       );
-      const progress = new Progress('backup', context.world);
+      const progress = new ProgressBar('backup', context.world);
       await pour(snapshots.records(), output, { progress, total }).finally(() => output.close());
       const made = await output.end();
       await sink.finish();

@@ -13,10 +13,10 @@ import { librariesFor } from './cluster/dumped-libraries.ts';
 import type { Context } from './context.ts';
 import { ExportOutput } from './files/export-output.ts';
 import { type RecordBatch, pour } from './pipeline.ts';
-import { Progress } from './progress.ts';
+import { ProgressBar } from './progress.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
-import { SnapshotWords } from './snapshot/snapshot-words.ts';
-import { Snapshots } from './snapshot/snapshots.ts';
+import { SnapshotCommands } from './snapshot/snapshot-commands.ts';
+import { ClusterSnapshots } from './snapshot/snapshots.ts';
 import { catalogOf } from './indexes/loading.ts';
 
 /** Keys per request. The server returns fewer if the values are large. */
@@ -31,10 +31,13 @@ export async function exportKeys(context: Context, path: string): Promise<number
   const libraries = await librariesFor('export', context);
   const sink = await context.world.openSink(path, true);
   try {
-    const words = new SnapshotWords(context, 0);
-    const output = new ExportOutput(sink, () => words.renew());
+    const commands = new SnapshotCommands(context, 0);
+    const output = new ExportOutput(sink, () => commands.renew());
     await output.addLibraries(libraries);
-    await pour(recordsOf(context, words), output, { progress: new Progress('export', context.world), total });
+    await pour(recordsOf(context, commands), output, {
+      progress: new ProgressBar('export', context.world),
+      total,
+    });
     await sink.finish();
     return output.keys;
   } catch (error) {
@@ -47,13 +50,13 @@ export async function exportKeys(context: Context, path: string): Promise<number
  * Prefers snapshots, since only they return large values in parts. Falls back to a scan if they are refused, as on a
  * full disk.
  */
-async function* recordsOf(context: Context, words: SnapshotWords): AsyncGenerator<RecordBatch> {
+async function* recordsOf(context: Context, commands: SnapshotCommands): AsyncGenerator<RecordBatch> {
   let hasBegun = false;
   try {
     const { partitions } = await context.cluster.ring(context.call);
     const lost = new LostPartitions(context);
-    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, words, resumes: true };
-    for await (const found of new Snapshots(context, plan).records()) {
+    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, commands, resumes: true };
+    for await (const found of new ClusterSnapshots(context, plan).records()) {
       hasBegun = true;
       yield found;
     }

@@ -15,8 +15,8 @@ import { loadCatalog } from './indexes/loading.ts';
 import { type Item, nameOf } from './load/batches.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
 import { Loader } from './load/loader.ts';
-import { TOO_EARLY } from './misfits.ts';
-import { Progress } from './progress.ts';
+import { TOO_EARLY } from './unsupported-data.ts';
+import { ProgressBar } from './progress.ts';
 import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
 
 /**
@@ -27,18 +27,18 @@ const SEARCH_LINES_MAX = 256;
 
 /** Resolves with whether everything was stored, and prints the reason if not. Throws the error of a failed write. */
 export async function importKeys(context: Context, source: Source, report: Report): Promise<boolean> {
-  const load = new Load(context, source);
+  const load = new Importer(context, source);
   await load.run();
   return load.report(report);
 }
 
-class Load {
+class Importer {
   readonly #context: Context;
   readonly #source: Source;
   readonly #loader: Loader;
   /** The `search` lines that have been read, but not loaded yet. */
   readonly #catalog: CatalogItem[] = [];
-  readonly #progress: Progress;
+  readonly #progress: ProgressBar;
   #line = 0;
   #bytes = 0;
   #expired = 0;
@@ -61,7 +61,7 @@ class Load {
     this.#context = context;
     this.#source = source;
     this.#loader = new Loader(context, false);
-    this.#progress = new Progress('import', context.world);
+    this.#progress = new ProgressBar('import', context.world);
   }
 
   async run(): Promise<void> {

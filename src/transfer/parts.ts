@@ -1,7 +1,7 @@
 /** A value in parts of bounded size, whether it was read with DUMP or page by page. */
 import { invariant } from '../common/invariant.ts';
 import { PART_BYTES_MAX, STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../common/limits.ts';
-import { type Contents, decodeContents } from '../redis/keyspace/record.ts';
+import { type RecordContents, decodeContents } from '../redis/keyspace/record.ts';
 import { formatOfPayload, valueIn } from '../redis/dumps/payload.ts';
 import type { DumpValue } from '../redis/dumps/value-reader.ts';
 import type { TypeDescriptor } from '../redis/datatypes/descriptor.ts';
@@ -9,7 +9,7 @@ import { streamType } from '../redis/datatypes/stream/type.ts';
 import { typeOfRecord } from '../redis/datatypes/table.ts';
 
 /** Some elements of a collection. */
-export interface Part extends Contents {
+export interface Part extends RecordContents {
   readonly type: TypeDescriptor;
 }
 

@@ -5,17 +5,17 @@
 import { RefusedError } from '../client/errors.ts';
 import type { KeyRecord } from '../common/key-record.ts';
 import { isKnown } from '../redis/datatypes/collection.ts';
-import type { Progress } from './progress.ts';
+import type { ProgressBar } from './progress.ts';
 import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
 
 /** Keys, or the search indexes that come before them. */
-export type Contents = readonly KeyRecord[] | { readonly catalog: readonly CatalogItem[] };
+export type PipelineChunk = readonly KeyRecord[] | { readonly catalog: readonly CatalogItem[] };
 
 /**
  * Records, or a marker about the records since the previous marker. `whole`: they complete a partition. `torn`: their
  * snapshot was interrupted.
  */
-export type RecordBatch = Contents | 'whole' | 'torn';
+export type RecordBatch = PipelineChunk | 'whole' | 'torn';
 
 export interface RecordSink {
   readonly keys: number;
@@ -32,7 +32,7 @@ export interface RecordSink {
 export async function pour(
   source: AsyncIterable<RecordBatch>,
   sink: RecordSink,
-  { progress, total }: { readonly progress: Progress; readonly total: number | undefined },
+  { progress, total }: { readonly progress: ProgressBar; readonly total: number | undefined },
 ): Promise<void> {
   try {
     for await (const found of source) {

@@ -14,7 +14,7 @@ export interface Step {
   readonly share: number | undefined;
 }
 
-export class Progress {
+export class ProgressBar {
   readonly #world: Pick<World, 'err' | 'monotonicMs' | 'terminal'>;
   readonly #name: string;
   readonly #startMs: number;

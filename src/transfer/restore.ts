@@ -30,15 +30,15 @@ import {
   KEY_TOO_EARLY,
   type Kind,
   misfitOf,
-  Misfits,
+  UnsupportedData,
   MISSING,
   TOO_EARLY,
   TYPE_TOO_EARLY,
   VALUE_TOO_EARLY,
-} from './misfits.ts';
+} from './unsupported-data.ts';
 import type { Context, KeptSource, Report } from './context.ts';
 import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
-import { fitting, withoutSkipped } from './indexes/fitness.ts';
+import { fitting, withoutSkipped } from './indexes/compatibility.ts';
 import { isIndex } from './indexes/differences.ts';
 
 export interface RestoreOptions {
@@ -197,8 +197,8 @@ export class Restore {
   /** Validates the whole file. Returns the reason if it cannot be restored. */
   async #check(options: RestoreOptions): Promise<string | undefined> {
     const { call } = this.#context;
-    const stopping = new Misfits();
-    const leftOut = new Misfits();
+    const stopping = new UnsupportedData();
+    const leftOut = new UnsupportedData();
     try {
       for await (const record of this.#records('check', options, isLastPart)) {
         if (call.signal.aborted) return 'interrupted';
@@ -223,12 +223,12 @@ export class Restore {
   /** Indexes are not restored if only matching keys, or only strings, are wanted. */
   async #checkCatalog(
     { match, isStringsOnly, skippedIndexes = [] }: RestoreOptions,
-    misfits: Misfits,
+    unsupported: UnsupportedData,
   ): Promise<void> {
     const items = withoutSkipped(this.#reader.catalog, skipping(skippedIndexes));
     if (items.length === 0 || match !== undefined || isStringsOnly) return;
     const partitions = this.#isWithoutCluster ? 1 : await partitionsOf(this.#context);
-    this.#catalog = fitting(items, partitions, misfits);
+    this.#catalog = fitting(items, partitions, unsupported);
   }
 
   /** Returns why the search indexes cannot be loaded, if they cannot. */
@@ -245,7 +245,7 @@ export class Restore {
   }
 
   /** Returns why an intact file cannot be restored. If it can be, warns about what will be missing. */
-  #verdict(options: RestoreOptions, stopping: Misfits, leftOut: Misfits): string | undefined {
+  #verdict(options: RestoreOptions, stopping: UnsupportedData, leftOut: UnsupportedData): string | undefined {
     const { world } = this.#context;
     const { gap, unknown, hasChecksum } = this.#reader;
     const lack = unknown ?? gap;

@@ -2,20 +2,20 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { type Base, Catalog } from '../../src/archive/catalog.ts';
-import { segmentsWithin } from '../../src/archive/changes.ts';
+import { segmentsWithin } from '../../src/archive/change-counts.ts';
 import { expiredIn } from '../../src/archive/retention.ts';
-import { NO_PARENT, type Segment } from '../../src/archive/segment-tree.ts';
+import { NO_PARENT, type ArchiveSegment } from '../../src/archive/segment-tree.ts';
 
 type Step = readonly [archiver: 0 | 1, what: 'segment' | 'base' | 'gap' | 'join', seconds?: number];
 
 interface Objects {
-  readonly segments: readonly Segment[];
+  readonly segments: readonly ArchiveSegment[];
   readonly bases: readonly Base[];
 }
 
 /** Two archivers write a segment in each step. With `join`, one goes on from the other's. */
 function written(steps: readonly Step[]): Objects & { readonly tips: readonly number[] } {
-  const [segments, bases, tips] = [[] as Segment[], [] as Base[], [NO_PARENT, NO_PARENT]];
+  const [segments, bases, tips] = [[] as ArchiveSegment[], [] as Base[], [NO_PARENT, NO_PARENT]];
   let now = 0;
   for (const [index, [archiver, what, seconds = 1]] of steps.entries()) {
     const id = index + 1;

@@ -8,8 +8,8 @@
  *     etcd     three members, puts at the leader
  *
  * Each is alone on the machine with the hogs (test/support/processes/hogs.ts), and begins anew for each load. Every server and every hog has a session,
- * and so a share of the processors, of its own. The rate is fixed and does not wait for answers. Before that, on the quiet machine, the
- * processor time is taken that the servers need for nothing, and for 200 writes a second.
+ * and so a share of the processors, of its own. The rate is fixed and does not wait for replies. Before that, on the
+ * quiet machine, the processor time is taken that the servers need for nothing, and for 200 writes a second.
  *
  * Where root runs this, Piazza takes a larger share of the processors by itself (src/common/io/priority.ts). As another user would see it:
  *

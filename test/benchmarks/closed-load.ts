@@ -14,7 +14,7 @@ import { HOST } from '../support/processes/cluster-processes.ts';
 import { pause } from '../support/processes/program.ts';
 import { percentile } from './open-load.ts';
 
-/** One client; it asks again when it has its answer. */
+/** One client; it asks again when it has its reply. */
 export interface Asker {
   ask(): Promise<unknown>;
   end(): void;
@@ -71,10 +71,10 @@ export class Line {
     );
   }
 
-  /** Resolves with the last of so many answers; an error among them rejects. */
-  ask(bytes: Buffer, answers = 1): Promise<void> {
+  /** Resolves with the last of so many replies; an error among them rejects. */
+  ask(bytes: Buffer, replies = 1): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#awaited = answers;
+      this.#awaited = replies;
       this.#settle = (error) => (error === undefined ? resolve() : reject(error));
       this.#connection.send(bytes);
     });

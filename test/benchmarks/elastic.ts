@@ -4,7 +4,7 @@
  *   npm run bench -- elastic [--keys 200000] [--rate 2000] [--connections 16] [--steady 10]
  *
  * Three slaves with default options, values of 64 bytes, at the gateway; of ten commands eight are GETs. The rate is
- * fixed and does not wait for answers (open-load.ts). A fourth slave joins, and when it holds what it is to hold it
+ * fixed and does not wait for replies (open-load.ts). A fourth slave joins, and when it holds what it is to hold it
  * is drained again.
  */
 import { parseArgs } from 'node:util';
@@ -133,13 +133,13 @@ function textOf(felt: readonly Felt[]): string {
     const [p50, p99, p999, max] = [0.5, 0.99, 0.999, 1].map((share) =>
       percentile(latencies, share).toFixed(1),
     );
-    const words = [...errors].map(([word, count]) => `${count} ${word}`).join(', ') || '0';
+    const args = [...errors].map(([arg, count]) => `${count} ${arg}`).join(', ') || '0';
     return [
       phase.name,
       seconds.toFixed(1),
       `${latencies.length}`,
       ...[p50, p99, p999, max].map(String),
-      words,
+      args,
     ];
   });
   return table([

@@ -100,7 +100,7 @@ export function etcdAsker({ port, keys, value }: EtcdQuestion): Asker {
   };
 }
 
-/** It is, if the leader's number in its answer is its own. */
+/** It is, if the leader's number in its reply is its own. */
 async function isLeader(port: number): Promise<boolean> {
   const session = connect(`http://${HOST}:${port}`);
   session.on('error', () => undefined);

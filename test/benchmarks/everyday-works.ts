@@ -24,9 +24,9 @@ export interface Work {
 const ANY = '__rand_int__';
 const VALUE = 'x'.repeat(64);
 
-function command(name: string, count: number, words: string, load = {}): Work {
+function command(name: string, count: number, args: string, load = {}): Work {
   const run = ({ host, port }: Contender, requests: number): Promise<Done> => {
-    const rest = words.replaceAll('#', ANY).replaceAll('VALUE', VALUE).split(' ');
+    const rest = args.replaceAll('#', ANY).replaceAll('VALUE', VALUE).split(' ');
     const usual = { connections: 50, pipeline: 1, keys: 100_000 };
     return redisBenchmark({ host, port, requests, rest, ...usual, ...load });
   };

@@ -42,9 +42,8 @@ const processorUsOf = (pid: number): number =>
   parseInt(readFileSync(`/proc/${pid}/schedstat`, 'latin1')) / 1_000;
 
 async function ask({ connection }: Server, line: string): Promise<void> {
-  const answer = await connection.ask(line.split(' '));
-  if (typeof answer === 'string' && answer.startsWith('-'))
-    throw new Error(`${line.slice(0, 80)}: ${answer}`);
+  const reply = await connection.ask(line.split(' '));
+  if (typeof reply === 'string' && reply.startsWith('-')) throw new Error(`${line.slice(0, 80)}: ${reply}`);
 }
 
 /** An entry for each argument. It has no blanks, since lines are split there. */
@@ -53,8 +52,8 @@ const ADDING = "for\t_,id\tin\tipairs(ARGV)do\tredis.call('XADD',KEYS[1],id,'f',
 async function fill(server: Server, size: number): Promise<void> {
   await ask(server, 'DEL places bitmap visitors list hash set zset lex set10 zset10 stream');
   for (let first = 0; first < size; first += FILLED_AT_ONCE) {
-    const all = (words: (number: number) => string): string =>
-      times(Math.min(FILLED_AT_ONCE, size - first), (at) => words(first + at)).join(' ');
+    const all = (args: (number: number) => string): string =>
+      times(Math.min(FILLED_AT_ONCE, size - first), (at) => args(first + at)).join(' ');
     await ask(server, `RPUSH list ${all((number) => `m${number}`)}`);
     await ask(server, `HSET hash ${all((number) => `m${number} ${number}`)}`);
     await ask(server, `SADD set ${all((number) => `m${number}`)}`);

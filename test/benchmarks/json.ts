@@ -33,12 +33,12 @@ const IDLE_LOOK_MS = 250;
 const IDLE_LOOKS_MAX = 40;
 
 /** No longer word can be given to `redis-benchmark`. */
-const WORD_BYTES_MAX = 128 << 10;
+const ARG_BYTES_MAX = 128 << 10;
 
 interface Work {
   readonly name: string;
   readonly document: string;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
 }
 
 function worksAt(size: string, bytes: number): readonly Work[] {
@@ -58,7 +58,7 @@ function worksAt(size: string, bytes: number): readonly Work[] {
     ['JSON.GET', 'document', `${middle}.name`],
     ['JSON.NUMINCRBY', 'document', `${middle}.id`, '1'],
     ['JSON.ARRAPPEND', 'document', '$.items', '0'],
-  ].map((words) => ({ name: `${words[0]} ${size}`, document, words }));
+  ].map((args) => ({ name: `${args[0]} ${size}`, document, args }));
 }
 
 interface Figures {
@@ -67,10 +67,10 @@ interface Figures {
 }
 
 /** The document grows by what is appended, so a round appends no more than its size. */
-function countFor({ words, document }: Work, last: Figures | undefined): number {
-  const first = words.includes(document) && document.length > 10_000 ? 4 * CONNECTIONS : 5_000;
+function countFor({ args, document }: Work, last: Figures | undefined): number {
+  const first = args.includes(document) && document.length > 10_000 ? 4 * CONNECTIONS : 5_000;
   const count = Math.max(first, Math.ceil((last?.rate ?? 0) * Number(values.seconds)));
-  return words[0] === 'JSON.ARRAPPEND' ? Math.min(count, document.length) : count;
+  return args[0] === 'JSON.ARRAPPEND' ? Math.min(count, document.length) : count;
 }
 
 /** Checkpoints and the removal of old pages follow a large write, and must not count for the next work. */
@@ -83,18 +83,18 @@ async function untilIdle(at: Contender): Promise<void> {
   }
 }
 
-async function figuresOf({ document, words }: Work, at: Contender, requests: number): Promise<Figures> {
+async function figuresOf({ document, args }: Work, at: Contender, requests: number): Promise<Figures> {
   const client = new Redis(at.port, at.host);
   await client.call('JSON.SET', 'document', '$', document);
   await client.call('JSON.TYPE', 'document', '$.items');
   await untilIdle(at);
   const before = processorMsAt(at);
-  const isLong = words.some(({ length }) => length > WORD_BYTES_MAX);
+  const isLong = args.some(({ length }) => length > ARG_BYTES_MAX);
   let count = isLong ? 0 : requests;
-  const ask = (): Promise<unknown> => client.call(words[0], ...words.slice(1)).then(() => (count += 1));
+  const ask = (): Promise<unknown> => client.call(args[0], ...args.slice(1)).then(() => (count += 1));
   const { perSecond } = isLong
     ? await closedLoad([{ ask, end: () => undefined }], 1_000 * Number(values.seconds))
-    : await redisBenchmark({ ...at, connections: CONNECTIONS, pipeline: 1, requests, keys: 1, rest: words });
+    : await redisBenchmark({ ...at, connections: CONNECTIONS, pipeline: 1, requests, keys: 1, rest: args });
   client.disconnect();
   return { rate: perSecond, micros: (1_000 * (processorMsAt(at) - before)) / count };
 }

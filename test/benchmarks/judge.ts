@@ -70,7 +70,7 @@ function measured(history: readonly Operation[]): readonly string[] {
   return [result.verdict, seconds.toFixed(1), Math.round(history.length / seconds).toString()];
 }
 
-/** The last answer of a read is one that was right long before. */
+/** The last reply of a read is one that was right long before. */
 function spoiled(history: readonly Operation[]): readonly Operation[] {
   const isRead = ({ command, reply }: Operation): boolean =>
     command[0] === 'GET' && typeof reply === 'string';

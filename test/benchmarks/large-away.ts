@@ -41,8 +41,8 @@ function beforeImageBytes({ program }: PiazzaServer): number {
 async function backUp(master: PiazzaServer): Promise<string> {
   await pause(STEADY_MS);
   const before = master.diskBytes;
-  const words = ['backup', '-', '--connect', `${master.host}:${master.port}`];
-  const backup = spawn(process.execPath, ['dist/client/main.js', ...words], {
+  const args = ['backup', '-', '--connect', `${master.host}:${master.port}`];
+  const backup = spawn(process.execPath, ['dist/client/main.js', ...args], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   const ended = once(backup, 'exit');

@@ -1,4 +1,4 @@
-/** The works of `large-values.ts`. Each throws if an answer is wrong. Some need what the one before has stored. */
+/** The works of `large-values.ts`. Each throws if a reply is wrong. Some need what the one before has stored. */
 import { Deque } from '../../src/common/util/deque.ts';
 import type { Address } from '../../src/common/address.ts';
 import { ClientConnection } from '../../src/redis/resp/io/client-connection.ts';
@@ -12,7 +12,7 @@ export interface Scene {
   readonly other: Address;
 }
 
-type Words = readonly (string | Buffer)[];
+type Args = readonly (string | Buffer)[];
 
 const LAST_BIT = `${2 ** 32 - 1}`;
 const BITMAP_BYTES = 2 ** 29;
@@ -39,9 +39,9 @@ class Client {
     return reply;
   }
 
-  ask(words: Words): Promise<Buffer> {
-    const bulks = words.flatMap((word) => [`$${word.length}\r\n`, word, '\r\n']);
-    for (const part of [`*${words.length}\r\n`, ...bulks])
+  ask(args: Args): Promise<Buffer> {
+    const bulks = args.flatMap((arg) => [`$${arg.length}\r\n`, arg, '\r\n']);
+    for (const part of [`*${args.length}\r\n`, ...bulks])
       this.#connection.send(typeof part === 'string' ? Buffer.from(part) : part);
     return this.next();
   }
@@ -52,10 +52,10 @@ class Client {
 }
 
 /** The reply to the last one. */
-async function ask(at: Address, ...commands: readonly Words[]): Promise<Buffer> {
+async function ask(at: Address, ...commands: readonly Args[]): Promise<Buffer> {
   const client = new Client(at);
   let reply: Buffer = Buffer.alloc(0);
-  for (const words of commands) reply = await client.ask(words);
+  for (const args of commands) reply = await client.ask(args);
   client.close();
   return reply;
 }
@@ -72,7 +72,7 @@ type Work = (scene: Scene) => Promise<void>;
 
 /** The last command must end its reply with the value. */
 const giving =
-  (commandsOf: (value: Buffer) => readonly Words[]): Work =>
+  (commandsOf: (value: Buffer) => readonly Args[]): Work =>
   async ({ asked, value }) =>
     expectEnd(await ask(asked, ...commandsOf(value)), value);
 
@@ -95,12 +95,12 @@ async function publish({ asked, other, value }: Scene): Promise<void> {
   expectEnd(message, value);
 }
 
-async function restore(at: Address, key: string, ...then: readonly Words[]): Promise<Buffer> {
+async function restore(at: Address, key: string, ...then: readonly Args[]): Promise<Buffer> {
   const payload = bulkIn(await ask(at, ['DUMP', key]));
   return ask(at, ['RESTORE', 'restored', '0', payload, 'REPLACE'], ...then);
 }
 
-async function bitmap({ asked }: Scene, make: Words, ones: number): Promise<void> {
+async function bitmap({ asked }: Scene, make: Args, ones: number): Promise<void> {
   await ask(asked, ['SETBIT', 'bits', LAST_BIT, '1'], make);
   if (bulkIn(await ask(asked, ['GET', 'result'])).length !== BITMAP_BYTES) throw new Error('a wrong length');
   expectEnd(await restore(asked, 'result', ['BITCOUNT', 'restored']), `:${ones}`);

@@ -51,9 +51,9 @@ const arrivals = join(folder, 'arrivals');
 execFileSync('cc', ['-O2', '-o', arrivals, join(import.meta.dirname, 'arrivals.c'), '-lm']);
 
 async function figuresAt(at: Contender, command: string, rate: number): Promise<Figures> {
-  const words = [at.host, at.port, CONNECTIONS, rate, values.seconds, command === 'SET' ? 100 : 0, KEYS];
+  const args = [at.host, at.port, CONNECTIONS, rate, values.seconds, command === 'SET' ? 100 : 0, KEYS];
   const before = processorMsAt(at);
-  const lines = await toolOutput(arrivals, words.map(String), { withinMs: 600_000 });
+  const lines = await toolOutput(arrivals, args.map(String), { withinMs: 600_000 });
   const usedMs = processorMsAt(at) - before;
   const all = lines.trimEnd().split('\n').map(Number);
   const [p50, p99, p999] = [0.5, 0.99, 0.999].map((share) => percentile(all, share) / 1_000);

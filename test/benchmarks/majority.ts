@@ -43,8 +43,8 @@ async function firstWrite(port: number, key: string, struckAt: number): Promise<
   client.on('error', () => undefined);
   try {
     while (performance.now() - struckAt < PATIENCE_MS) {
-      const answer = await client.set(key, 'after').catch(() => undefined);
-      if (answer === 'OK') return performance.now() - struckAt;
+      const reply = await client.set(key, 'after').catch(() => undefined);
+      if (reply === 'OK') return performance.now() - struckAt;
       await pause(1);
     }
     return Infinity;

@@ -2,7 +2,7 @@
  * Clients that ask at a fixed rate, whether they are answered or not.
  *
  * A latency is counted from the instant at which the command was due, not from when it could be sent: whoever
- * waits for an answer before he asks again does not notice a stall but once.
+ * waits for a reply before he asks again does not notice a stall but once.
  */
 import { Redis } from 'ioredis';
 
@@ -52,8 +52,8 @@ export class OpenLoad {
       const batch = connection?.pipeline();
       for (let at = from; at < Math.min(from + FILL_BATCH, this.#options.keys); at += 1)
         batch?.set(keyOf(at), this.#value);
-      const answers = (await batch?.exec()) ?? [];
-      const [failed] = answers.flatMap(([error]) => error ?? []);
+      const replies = (await batch?.exec()) ?? [];
+      const [failed] = replies.flatMap(([error]) => error ?? []);
       if (failed !== undefined) throw failed;
     }
   }
@@ -85,17 +85,17 @@ export class OpenLoad {
     if (connection === undefined) return;
     const key = keyOf(Math.floor(Math.random() * keys));
     const phase = this.#phase;
-    const answer = number % 100 < sets ? connection.set(key, this.#value) : connection.getBuffer(key);
+    const reply = number % 100 < sets ? connection.set(key, this.#value) : connection.getBuffer(key);
     this.#open += 1;
-    answer.then(
+    reply.then(
       () => {
         this.#open -= 1;
         phase.latencies.push(performance.now() - dueAt);
       },
       (error: unknown) => {
         this.#open -= 1;
-        const word = error instanceof Error ? (error.message.split(' ', 1)[0] ?? '') : 'unknown';
-        phase.errors.set(word, (phase.errors.get(word) ?? 0) + 1);
+        const arg = error instanceof Error ? (error.message.split(' ', 1)[0] ?? '') : 'unknown';
+        phase.errors.set(arg, (phase.errors.get(arg) ?? 0) + 1);
       },
     );
   }

@@ -83,9 +83,9 @@ const load =
     closedLoad(Array.from({ length: connections }, asker), MS);
 
 const speaking =
-  (bytesOf: (key: string) => Buffer, portOf: PortOf, answers = 1) =>
+  (bytesOf: (key: string) => Buffer, portOf: PortOf, replies = 1) =>
   (): Asker =>
-    respAsker({ bytesOf, portOf, answers, keys: KEYS });
+    respAsker({ bytesOf, portOf, answers: replies, keys: KEYS });
 
 async function started(
   slaves: number,

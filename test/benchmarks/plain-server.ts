@@ -12,22 +12,22 @@ const store = new Map<string, string>();
 function commandAt(
   text: string,
   from: number,
-): { readonly words: readonly string[]; readonly end: number } | undefined {
+): { readonly args: readonly string[]; readonly end: number } | undefined {
   let end = text.indexOf('\r\n', from);
   const count = Number(text.slice(from + 1, end));
-  const words: string[] = [];
+  const args: string[] = [];
   for (let index = 0; index < count; index += 1) {
     const lineEnd = text.indexOf('\r\n', end + 2);
     if (end === -1 || lineEnd === -1) return undefined;
     const start = lineEnd + 2;
     end = start + Number(text.slice(end + 3, lineEnd));
     if (text.length < end + 2) return undefined;
-    words.push(text.slice(start, end));
+    args.push(text.slice(start, end));
   }
-  return end === -1 ? undefined : { words, end: end + 2 };
+  return end === -1 ? undefined : { args, end: end + 2 };
 }
 
-function answerTo([name = '', key = '', value = '']: readonly string[]): string {
+function replyTo([name = '', key = '', value = '']: readonly string[]): string {
   if (name.toUpperCase() === 'SET') {
     store.set(key, value);
     return '+OK\r\n';
@@ -41,14 +41,14 @@ const server = createServer({ noDelay: true }, (socket) => {
   socket.on('error', () => undefined);
   socket.on('data', (chunk) => {
     text += chunk.toString('latin1');
-    let answers = '';
+    let replies = '';
     let at = 0;
     for (let next = commandAt(text, at); at < text.length && next !== undefined; next = commandAt(text, at)) {
-      answers += answerTo(next.words);
+      replies += replyTo(next.args);
       at = next.end;
     }
     text = text.slice(at);
-    if (answers !== '') socket.write(answers, 'latin1');
+    if (replies !== '') socket.write(replies, 'latin1');
   });
 });
 

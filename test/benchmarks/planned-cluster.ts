@@ -237,8 +237,8 @@ export class PlannedCluster {
     if (name === undefined || this.#links.get(name) !== link) return;
     if (message.kind === 'view') this.#countView(message);
     if (message.kind === 'registered') this.#beat(name);
-    for (const answer of this.#answersOf(slaveId(name), message)) {
-      this.#inputs.push({ kind: 'message', link, message: answer });
+    for (const reply of this.#repliesOf(slaveId(name), message)) {
+      this.#inputs.push({ kind: 'message', link, message: reply });
     }
   }
 
@@ -264,7 +264,7 @@ export class PlannedCluster {
     this.#cost = { ...this.#cost, viewBytes: viewBytes + bytes, viewFrames: viewFrames + 1 };
   }
 
-  #answersOf(slave: SlaveId, message: ToSlave): readonly FromSlave[] {
+  #repliesOf(slave: SlaveId, message: ToSlave): readonly FromSlave[] {
     switch (message.kind) {
       case 'view': {
         const isMine = ({ members }: Configuration): boolean => members[0]?.slave === slave;
@@ -274,7 +274,7 @@ export class PlannedCluster {
         return items.length === 0 ? [] : [{ kind: 'serving', items }];
       }
       case 'fence':
-        return [{ kind: 'fenced', epoch: message.epoch, answers: message.partitions.map(this.#fenceAnswer) }];
+        return [{ kind: 'fenced', epoch: message.epoch, answers: message.partitions.map(this.#fenceReply) }];
       case 'grow': {
         this.#cost = { ...this.#cost, grows: this.#cost.grows + 1 };
         const { epoch: number, partition, members, ownerNonce } = message;
@@ -285,7 +285,7 @@ export class PlannedCluster {
     }
   }
 
-  readonly #fenceAnswer = (
+  readonly #fenceReply = (
     partition: (ToSlave & { kind: 'fence' })['partitions'][number],
   ): (FromSlave & { kind: 'fenced' })['answers'][number] => ({
     partition,

@@ -29,7 +29,7 @@ export interface Cost {
   readonly refused: number;
   /** Answered, but later than LATE_MS. */
   readonly late: number;
-  /** The longest that a key was without an answer that was no error. */
+  /** The longest that a key was without a reply that was no error. */
   readonly silentMs: number;
 }
 
@@ -167,20 +167,20 @@ function sumOf(
   probes: readonly Probe[],
   struckAt: number,
 ): Pick<Cost, 'asked' | 'refused' | 'late' | 'silentMs'> {
-  const answers = probes.flatMap((probe) => probe.answers.filter(({ answeredAt }) => answeredAt >= struckAt));
+  const replies = probes.flatMap((probe) => probe.answers.filter(({ answeredAt }) => answeredAt >= struckAt));
   return {
-    asked: answers.length,
-    refused: answers.filter(({ isOk }) => !isOk).length,
-    late: answers.filter(({ isOk, dueAt, answeredAt }) => isOk && answeredAt - dueAt > LATE_MS).length,
+    asked: replies.length,
+    refused: replies.filter(({ isOk }) => !isOk).length,
+    late: replies.filter(({ isOk, dueAt, answeredAt }) => isOk && answeredAt - dueAt > LATE_MS).length,
     silentMs: Math.max(...probes.map((probe) => silenceOf(probe.answers, struckAt))),
   };
 }
 
-/** The longest time without a good answer, from the last one before the blow to the end of the watch. */
-function silenceOf(answers: readonly Answer[], struckAt: number): number {
-  const good = answers.filter(({ isOk }) => isOk).map(({ answeredAt }) => answeredAt);
+/** The longest time without a good reply, from the last one before the blow to the end of the watch. */
+function silenceOf(replies: readonly Answer[], struckAt: number): number {
+  const good = replies.filter(({ isOk }) => isOk).map(({ answeredAt }) => answeredAt);
   const before = good.findLast((at) => at < struckAt) ?? struckAt;
-  const end = answers.at(-1)?.answeredAt ?? Infinity;
+  const end = replies.at(-1)?.answeredAt ?? Infinity;
   const times = [before, ...good.filter((at) => at >= struckAt), end];
   return Math.max(...times.slice(1).map((at, index) => at - (times[index] ?? at)));
 }

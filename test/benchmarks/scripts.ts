@@ -15,13 +15,13 @@ import { Redis } from 'ioredis';
 
 import { scriptMeterOf } from '../../src/redis/lua/limits.ts';
 import { WriteSet, type Entry } from '../../src/redis/keyspace/write-set.ts';
-import { nowhere } from '../../src/redis/commands/nowhere.ts';
+import { nowhere } from '../../src/redis/commands/empty-view.ts';
 import { tuneCollector } from '../../src/common/io/garbage.ts';
 import { stamp } from '../../src/common/time.ts';
 import { EMPTY } from '../../src/common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../src/common/reply.ts';
 import { integerOf } from '../../src/redis/resp/parse/integer.ts';
-import { isWord } from '../../src/redis/resp/parse/word.ts';
+import { isKeyword } from '../../src/redis/resp/parse/keyword.ts';
 import { compile } from '../../src/redis/lua/script.ts';
 import type { Task } from '../../src/redis/lua/task.ts';
 import { sha1 } from '../../src/common/util/sha1.ts';
@@ -89,20 +89,20 @@ const timed =
     return (user + system) / RUNS;
   };
 
-const wordsOf = (text: string): readonly Buffer[] => callOf(text)('key').map((word) => Buffer.from(word));
+const argsOf = (text: string): readonly Buffer[] => callOf(text)('key').map((arg) => Buffer.from(arg));
 
 /** As little as these scripts need of commands. */
 function bareCommands(): Task['call'] {
   const values = new Map<string, Buffer>();
   return (args) => {
-    const [name, word, value, option] = args as [Buffer, Buffer, Buffer, Buffer?];
-    const key = word.toString('latin1');
+    const [name, arg, value, option] = args as [Buffer, Buffer, Buffer, Buffer?];
+    const key = arg.toString('latin1');
     const found = values.get(key);
-    if (isWord(name, 'get')) return found;
-    if (isWord(name, 'del')) return Number(values.delete(key));
-    if (isWord(name, 'pttl')) return 1_000;
-    if (isWord(name, 'set') && option !== undefined && found !== undefined) return undefined;
-    const sum = isWord(name, 'incrby')
+    if (isKeyword(name, 'get')) return found;
+    if (isKeyword(name, 'del')) return Number(values.delete(key));
+    if (isKeyword(name, 'pttl')) return 1_000;
+    if (isKeyword(name, 'set') && option !== undefined && found !== undefined) return undefined;
+    const sum = isKeyword(name, 'incrby')
       ? Number(integerOf(found ?? EMPTY)) + Number(integerOf(value))
       : undefined;
     values.set(key, sum === undefined ? value : Buffer.from(`${sum}`));
@@ -113,7 +113,7 @@ function bareCommands(): Task['call'] {
 function languageOf(text: string): Measure {
   const script = compile(Buffer.from(text));
   if (script instanceof Failure) throw new Error(script.text);
-  const [keys, args] = [wordsOf(text).slice(3, 4), wordsOf(text).slice(4)];
+  const [keys, args] = [argsOf(text).slice(3, 4), argsOf(text).slice(4)];
   const [call, mayCall, log] = [bareCommands(), () => true, () => undefined];
   const limits = { steps: 1e8, bytes: 1 << 28, stringBytes: 1 << 26, isOver: () => performance.now() < 0 };
   return timed(
@@ -123,11 +123,11 @@ function languageOf(text: string): Measure {
 
 function wholeOf(text: string): Measure {
   const interpreter = new Interpreter({ clock: () => performance.now(), log: () => undefined });
-  interpreter.book.load(Buffer.from(text));
+  interpreter.scriptCache.load(Buffer.from(text));
   const entries = new Map<string, Entry>();
   const find = (key: string): Entry | undefined => entries.get(key);
   const readView = { ...nowhere(stamp(Date.now())), scripts: interpreter.within(200), find };
-  const args = wordsOf(text);
+  const args = argsOf(text);
   return timed(() => {
     const writeSet = new WriteSet(readView);
     const reply = writeSet.script(args);

@@ -1,7 +1,7 @@
 /** The seeded documents and queries of `search.ts`. All are encoded before a clock starts, so that sending them costs little. */
 import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { encodeCommand } from '../../src/redis/resp/writer.ts';
-import type { Words } from '../support/clients/bulk-client.ts';
+import type { Args } from '../support/clients/bulk-client.ts';
 
 export interface Batch {
   readonly bytes: Buffer;
@@ -25,14 +25,14 @@ const OPTIONS = ['TIMEOUT', '0', 'DIALECT', '2'];
 const times = <Item>(length: number, itemOf: (at: number) => Item): Item[] =>
   Array.from({ length }, (_, at) => itemOf(at));
 
-const batchesOf = (count: number, commandsOf: (at: number) => readonly Words[]): readonly Batch[] =>
+const batchesOf = (count: number, commandsOf: (at: number) => readonly Args[]): readonly Batch[] =>
   times(Math.ceil(count / BATCH), (batch) => {
     const from = batch * BATCH;
     const commands = times(Math.min(BATCH, count - from), (at) => commandsOf(from + at)).flat();
     return { bytes: Buffer.concat(commands.map(encodeCommand)), count: commands.length };
   });
 
-function queriesOf(wordsOf: (random: Prng) => Words): readonly Buffer[] {
+function queriesOf(wordsOf: (random: Prng) => Args): readonly Buffer[] {
   const random = prng(1);
   return times(QUERIES, () => encodeCommand(wordsOf(random)));
 }
@@ -61,7 +61,7 @@ function rangeOf(random: Prng, share: number): string {
   return `@price:[${from} ${from + PRICES * share}]`;
 }
 
-const searchFor = (query: string): Words => ['FT.SEARCH', 'documents', query, ...OPTIONS];
+const searchFor = (query: string): Args => ['FT.SEARCH', 'documents', query, ...OPTIONS];
 const GROUPING = 'GROUPBY 1 @kind REDUCE COUNT 0 AS n REDUCE AVG 1 @price AS mean SORTBY 2 @n DESC'.split(
   ' ',
 );
@@ -132,7 +132,7 @@ export function vectorsOf(count: number, dimensions: number): Vectors {
 const checkpointIdOf = (at: number): string => `1f000000-0000-6000-8000-${`${at}`.padStart(12, '0')}`;
 
 /** What LangGraph's `RedisSaver` stores for a step of a thread: the checkpoint, a channel's value, and a pending write. */
-function checkpointOf(at: number, random: Prng): readonly Words[] {
+function checkpointOf(at: number, random: Prng): readonly Args[] {
   const thread = `thread${Math.floor(at / STEPS_PER_THREAD)}`;
   const step = at % STEPS_PER_THREAD;
   const id = checkpointIdOf(at);

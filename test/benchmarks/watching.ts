@@ -12,7 +12,7 @@ import { spawn } from 'node:child_process';
 import { parseArgs } from 'node:util';
 
 import { Latencies } from '../../src/common/latencies.ts';
-import { Live } from '../../src/coordination/io/web/live.ts';
+import { LiveFeed } from '../../src/coordination/io/web/live-feed.ts';
 import { serveHttp } from '../../src/coordination/io/web/server.ts';
 import { pause } from '../support/processes/program.ts';
 import { PlannedCluster, slaveNames } from './planned-cluster.ts';
@@ -56,7 +56,7 @@ async function loadOf(): Promise<number> {
 
 async function withLive(isOpen: boolean): Promise<number> {
   const latencies = new Latencies();
-  const live = new Live({
+  const live = new LiveFeed({
     state: () => cluster.state,
     peerPort: 0,
     latencies: () => latencies,

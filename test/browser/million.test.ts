@@ -28,14 +28,11 @@ describe('large collections in the data browser', function () {
   async function open(
     key: string,
     command: string,
-    wordsOf: (at: number) => readonly string[],
+    argsOf: (at: number) => readonly string[],
   ): Promise<void> {
     const size = key === 'list' ? MILLION : SOME;
     for (let from = 0; from < size; from += BATCH)
-      await redis.call(command, [
-        key,
-        ...Array.from({ length: BATCH }, (_, at) => wordsOf(from + at)).flat(),
-      ]);
+      await redis.call(command, [key, ...Array.from({ length: BATCH }, (_, at) => argsOf(from + at)).flat()]);
     received = 0;
     await data.page.locator('.keys').getByRole('searchbox').fill(key);
     await data.open(key);

@@ -24,8 +24,8 @@ describe('somebody on call', function () {
 
   for (const name of SITUATION_NAMES)
     it(`is told the same by dashboard, status and doctor: ${name}`, async () => {
-      const words = [trial, '--situations', name];
-      const { status, out, err } = await runTool(process.execPath, words, { withinMs: BOUND_MS });
+      const args = [trial, '--situations', name];
+      const { status, out, err } = await runTool(process.execPath, args, { withinMs: BOUND_MS });
       expect(status, out + err).to.equal(0);
       expect(out).to.include('1 of 1 situations are right');
     });

@@ -11,7 +11,7 @@ import { mapCluster, status, stringWorld, told } from './string-world.ts';
 describe('status --watch', () => {
   /** Looks as often as there are answers, then is told to stop. */
   async function watched(
-    answers: readonly (typeof status | Error)[],
+    replies: readonly (typeof status | Error)[],
     terminal: boolean,
     ...options: readonly string[]
   ) {
@@ -19,9 +19,9 @@ describe('status --watch', () => {
     let look = 0;
     const cluster = mapCluster({
       status: () => {
-        const answer = answers[look] ?? status;
+        const reply = replies[look] ?? status;
         look += 1;
-        return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer);
+        return reply instanceof Error ? Promise.reject(reply) : Promise.resolve(reply);
       },
     });
     const world = stringWorld(cluster, {
@@ -35,7 +35,7 @@ describe('status --watch', () => {
         rows: () => 4,
       },
       sleep: () => {
-        if (look >= answers.length) stop.abort();
+        if (look >= replies.length) stop.abort();
         return Promise.resolve();
       },
     });
@@ -143,9 +143,9 @@ describe('import', () => {
   it('stores a collection in one write', async () => {
     const asked: string[] = [];
     const cluster = mapCluster({
-      command: ([word, key, expiry, payload, ...options]) => {
+      command: ([arg, key, expiry, payload, ...options]) => {
         const { value = Buffer.of() } = valueIn(payload as Buffer, 1_000) ?? {};
-        asked.push([word, key, expiry, ...options, ...(decodeCollection(value)?.texts ?? [])].join(' '));
+        asked.push([arg, key, expiry, ...options, ...(decodeCollection(value)?.texts ?? [])].join(' '));
         return Promise.resolve(undefined);
       },
     });
@@ -160,9 +160,9 @@ describe('import', () => {
     const asked: string[] = [];
     const cluster = mapCluster({
       status: () => Promise.resolve({ ...status, level: 3 }),
-      command: ([word = '', , ...rest]) => {
-        asked.push(`${String(word)} ${rest.length}`);
-        return Promise.resolve(word === 'LLEN' ? 140_000 : 1);
+      command: ([arg = '', , ...rest]) => {
+        asked.push(`${String(arg)} ${rest.length}`);
+        return Promise.resolve(arg === 'LLEN' ? 140_000 : 1);
       },
     });
     const value = Array.from({ length: 140_000 }, (_, index) => `${index}`);
@@ -182,8 +182,8 @@ describe('import', () => {
   it('leaves out what has expired, and hands on when the rest will', async () => {
     const asked: string[] = [];
     const cluster = mapCluster({
-      command: (words) => {
-        asked.push(words.join(' '));
+      command: (args) => {
+        asked.push(args.join(' '));
         return Promise.resolve(undefined);
       },
     });
@@ -224,8 +224,8 @@ describe('export, by a user who may only scan', () => {
 
     const asked: string[] = [];
     const other = mapCluster({
-      command: (words) => {
-        asked.push(words.map((word) => Buffer.from(word).toString('latin1')).join(' '));
+      command: (args) => {
+        asked.push(args.map((arg) => Buffer.from(arg).toString('latin1')).join(' '));
         return asked.length === 2
           ? Promise.reject(new RefusedError('ERR', 'no'))
           : Promise.resolve(undefined);

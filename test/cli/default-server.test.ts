@@ -10,7 +10,7 @@ import { mapCluster, stringWorld, told } from './string-world.ts';
 const PIAZZA = new Failure("ERR wrong number of arguments for 'piazza' command");
 const REDIS = new Failure("ERR unknown command 'PIAZZA'");
 
-/** By port: the answer to the first command, or why none comes. Nobody listens at the others. */
+/** By port: the reply to the first command, or why none comes. Nobody listens at the others. */
 type Ports = Readonly<Record<number, Reply | string>>;
 
 async function connected(ports: Ports, argv: readonly string[], env: World['env'] = {}) {
@@ -20,9 +20,9 @@ async function connected(ports: Ports, argv: readonly string[], env: World['env'
     env,
     repliesTo: async function* (_, dial) {
       dials.push(dial);
-      const answer = ports[dial.port] ?? 'connection refused';
-      if (typeof answer === 'string') throw new ConnectionError(dial, answer);
-      yield answer;
+      const reply = ports[dial.port] ?? 'connection refused';
+      if (typeof reply === 'string') throw new ConnectionError(dial, reply);
+      yield reply;
     },
     connect: (given) => {
       options = given;

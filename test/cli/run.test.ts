@@ -46,7 +46,7 @@ describe('piazza-client', () => {
       );
     });
 
-    const words = [
+    const args = [
       { argv: ['put', '007', '1e3'], key: '007', value: '1e3' },
       { argv: ['put', 'k', ''], key: 'k', value: '' },
       { argv: ['put', '', 'v'], key: '', value: 'v' },
@@ -60,7 +60,7 @@ describe('piazza-client', () => {
       { argv: ['put', '__proto__', 'constructor'], key: '__proto__', value: 'constructor' },
       { argv: ['--connect', 'h:1', '--connect', 'h:2', 'put', ' k ', ' v '], key: ' k ', value: ' v ' },
     ];
-    for (const { argv, key, value } of words) {
+    for (const { argv, key, value } of args) {
       it(`stores the words of ${JSON.stringify(argv)} unchanged`, async () => {
         const cluster = mapCluster();
         expect((await told(stringWorld(cluster), ...argv)).status).to.equal(0);
@@ -189,11 +189,11 @@ describe('piazza-client', () => {
       const given: string[] = [];
       const world = stringWorld(mapCluster(), {
         connect: ({ password }) => {
-          const word = String(password);
-          given.push(word);
+          const arg = String(password);
+          given.push(arg);
           const wrong = new RefusedError('WRONGPASS', 'invalid username-password pair');
           return Promise.resolve(
-            mapCluster({ command: () => (word === right ? Promise.resolve(OK) : Promise.reject(wrong)) }),
+            mapCluster({ command: () => (arg === right ? Promise.resolve(OK) : Promise.reject(wrong)) }),
           );
         },
       });

@@ -104,8 +104,8 @@ export function mapCluster(parts: Partial<Cluster> = {}): Cluster & { readonly t
     ...parts,
   };
   // Loads ask it before and after their own commands.
-  const command = (words, options) =>
-    words[0] === 'INFO' ? Promise.resolve(bytes('evicted_keys:0')) : cluster.command(words, options);
+  const command = (args, options) =>
+    args[0] === 'INFO' ? Promise.resolve(bytes('evicted_keys:0')) : cluster.command(args, options);
   return { ...cluster, command };
 }
 

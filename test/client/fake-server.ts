@@ -7,7 +7,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Failure, type Reply } from '../../src/common/reply.ts';
 import { encodeReply } from '../../src/redis/resp/writer.ts';
 
-export type Behaviour = (words: readonly string[]) => { readonly reply: Reply } | 'hang-up' | 'silence';
+export type Behaviour = (args: readonly string[]) => { readonly reply: Reply } | 'hang-up' | 'silence';
 
 export interface FakeServer {
   readonly port: number;
@@ -32,15 +32,15 @@ export async function fakeServer(behaviour: Behaviour, { numbersWrites = false }
       rest += chunk.toString('latin1');
       for (let taken = take(rest); taken !== undefined; taken = take(rest)) {
         rest = taken.rest;
-        const command = taken.words.join(' ');
+        const command = taken.args.join(' ');
         if (command === 'PIAZZA ONCE') {
           socket.write(encodeReply(numbersWrites ? Date.now() : noSuchCommand, 2));
           continue;
         }
         heard.push(command);
-        const answer = behaviour(taken.words);
-        if (answer === 'hang-up') socket.destroy();
-        else if (answer !== 'silence') socket.write(encodeReply(answer.reply, 2));
+        const reply = behaviour(taken.args);
+        if (reply === 'hang-up') socket.destroy();
+        else if (reply !== 'silence') socket.write(encodeReply(reply.reply, 2));
       }
     });
   });
@@ -59,10 +59,10 @@ export async function fakeServer(behaviour: Behaviour, { numbersWrites = false }
 }
 
 /** The first whole command in the text (latin1), and what follows it. */
-function take(text: string): { readonly words: readonly string[]; readonly rest: string } | undefined {
+function take(text: string): { readonly args: readonly string[]; readonly rest: string } | undefined {
   const head = /^\*(\d+)\r\n/.exec(text);
   if (head === null) return undefined;
-  const words: string[] = [];
+  const args: string[] = [];
   let at = head[0].length;
   for (let count = Number(head[1]); count > 0; count -= 1) {
     const length = /^\$(\d+)\r\n/.exec(text.slice(at, at + 16));
@@ -70,8 +70,8 @@ function take(text: string): { readonly words: readonly string[]; readonly rest:
     const from = at + length[0].length;
     const end = from + Number(length[1]);
     if (text.length < end + 2) return undefined;
-    words.push(text.slice(from, end));
+    args.push(text.slice(from, end));
     at = end + 2;
   }
-  return { words, rest: text.slice(at) };
+  return { args, rest: text.slice(at) };
 }

@@ -1,14 +1,14 @@
 /** Numbers for writes: which commands get one, and which number. */
 import { expect } from 'chai';
 
-import { Numbering } from '../../src/client/numbering.ts';
+import { WriteNumbering } from '../../src/client/numbering.ts';
 import { notNumbered } from '../../src/redis/commands/piazza/once.ts';
 
 const NOW = 1_000_000;
 
-function begun(): Numbering {
+function begun(): WriteNumbering {
   let ids = 0;
-  const numbering = new Numbering(() => `writer${(ids += 1)}`);
+  const numbering = new WriteNumbering(() => `writer${(ids += 1)}`);
   numbering.learn(NOW + 500, NOW);
   return numbering;
 }
@@ -35,11 +35,11 @@ describe('the numbering of writes', () => {
 
   it('goes by the time that a server tells when it refuses a number', () => {
     const numbering = begun();
-    const words = ['SET', 'k', 'v'];
+    const args = ['SET', 'k', 'v'];
     const refusal = `NOTONCE ${NOW + 3_600_000} is the partition's time, and the write's deadline has passed; nothing was done`;
-    expect(numbering.mayGoOn(refusal, words, NOW)).to.equal(true);
-    expect(numbering.isPlain(words)).to.equal(false);
-    const [, , , , until] = numbering.numbered(words, numbering.take(), { now: NOW, timeoutMs: 3_000 });
+    expect(numbering.mayGoOn(refusal, args, NOW)).to.equal(true);
+    expect(numbering.isPlain(args)).to.equal(false);
+    const [, , , , until] = numbering.numbered(args, numbering.take(), { now: NOW, timeoutMs: 3_000 });
     expect(Number(until)).to.equal(NOW + 3_600_000 + 33_000);
   });
 

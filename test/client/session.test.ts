@@ -6,7 +6,7 @@ import { prng } from '../../src/common/util/prng.ts';
 import { Failure, OK } from '../../src/common/reply.ts';
 import { type Instant, instant } from '../../src/common/time.ts';
 import { formatAddress } from '../../src/common/address.ts';
-import type { Manner } from '../../src/client/retry.ts';
+import type { RetryMode } from '../../src/client/retry.ts';
 import {
   type Effect,
   HOPS_MAX,
@@ -22,11 +22,11 @@ const b = { host: 'b', port: 2 };
 
 /** A session that has begun at 0 and ends at 1000, in a few words. */
 function begun(
-  manner: Manner,
+  retryMode: RetryMode,
   contacts = [a],
   failFast = false,
 ): { state: State; say(input: Input): string } {
-  const state = init({ contacts, manner, failFast, deadline: instant(1_000), random: { next: () => 0 } });
+  const state = init({ contacts, retryMode, failFast, deadline: instant(1_000), random: { next: () => 0 } });
   const say = (input: Input): string => step(state, input).map(told).join(', ');
   say({ kind: 'begin', now: instant(0) });
   return { state, say };
@@ -136,7 +136,12 @@ describe('a session', () => {
   });
 
   it('is not sent round for ever', () => {
-    const state = init({ contacts: [a], manner: 'read', deadline: instant(1e9), random: { next: () => 0 } });
+    const state = init({
+      contacts: [a],
+      retryMode: 'read',
+      deadline: instant(1e9),
+      random: { next: () => 0 },
+    });
     let effects = step(state, { kind: 'begin', now: instant(0) });
     for (let hop = 1; hop <= HOPS_MAX + 1; hop += 1) {
       step(state, sent(state.attempt, hop * 1_000));
@@ -214,8 +219,8 @@ describe('a session', () => {
   });
 
   it('names why the outcome is not known: what happened last to an attempt that may have been done', () => {
-    const reasonAfter = (manner: Manner, ...inputs: readonly Input[]): unknown => {
-      const { state } = begun(manner);
+    const reasonAfter = (retryMode: RetryMode, ...inputs: readonly Input[]): unknown => {
+      const { state } = begun(retryMode);
       const [settled] = inputs.flatMap((input) => step(state, input)).filter(({ kind }) => kind === 'settle');
       return settled?.kind === 'settle' && 'reason' in settled.outcome && settled.outcome.reason;
     };
@@ -262,8 +267,8 @@ type Happening =
   'sent' | 'broken' | 'wake' | 'pause' | 'TRYAGAIN x' | 'UNCERTAIN x' | 'MOVED 1 b:2' | 'ERR x';
 
 /** Plays chance against a session; answers with what reached the other side, and how it ended. */
-function play(manner: Manner, seed: number, happenings: readonly Happening[]): readonly string[] {
-  const state = init({ contacts: [a, b], manner, deadline: instant(5_000), random: prng(seed) });
+function play(retryMode: RetryMode, seed: number, happenings: readonly Happening[]): readonly string[] {
+  const state = init({ contacts: [a, b], retryMode, deadline: instant(5_000), random: prng(seed) });
   const diary: string[] = [];
   let now: Instant = instant(0);
   const feed = (input: Input): void => {
@@ -309,11 +314,11 @@ describe('a session, whatever happens', () => {
   it('ends exactly once, with its last word', () => {
     fc.assert(
       fc.property(
-        fc.constantFrom<Manner>('read', 'write', 'numbered'),
+        fc.constantFrom<RetryMode>('read', 'write', 'numbered'),
         fc.nat(),
         anything,
-        (manner, seed, happenings) => {
-          const diary = play(manner, seed, happenings);
+        (retryMode, seed, happenings) => {
+          const diary = play(retryMode, seed, happenings);
           expect(diary.filter((line) => ends.includes(line))).to.have.length(1);
           expect(ends).to.include(diary.at(-1));
         },
@@ -341,11 +346,9 @@ describe('a session, whatever happens', () => {
     fc.assert(
       fc.property(fc.nat(), anything, (seed, happenings) => {
         const diary = play('numbered', seed, happenings);
-        const words = diary.filter(
-          (line) => line === 'sent' || /^(TRYAGAIN|UNCERTAIN|MOVED|ERR) /.test(line),
-        );
-        const isDoubtful = words.some(
-          (line, place) => line === 'UNCERTAIN x' || (line === 'sent' && !/ /.test(words[place + 1] ?? '')),
+        const args = diary.filter((line) => line === 'sent' || /^(TRYAGAIN|UNCERTAIN|MOVED|ERR) /.test(line));
+        const isDoubtful = args.some(
+          (line, place) => line === 'UNCERTAIN x' || (line === 'sent' && !/ /.test(args[place + 1] ?? '')),
         );
         expect(diary.at(-1) === 'uncertain', diary.join('; ')).to.equal(isDoubtful);
       }),
@@ -356,10 +359,10 @@ describe('a session, whatever happens', () => {
     fc.assert(
       fc.property(fc.nat(), anything, (seed, happenings) => {
         const diary = play('write', seed, happenings);
-        const words = diary
+        const args = diary
           .filter((line) => line === 'sent' || / /.test(line))
           .filter((line) => !/^(try|abandon)/.test(line));
-        const open = words.at(-1) === 'sent' || words.at(-1) === 'UNCERTAIN x';
+        const open = args.at(-1) === 'sent' || args.at(-1) === 'UNCERTAIN x';
         expect(diary.at(-1) === 'uncertain', diary.join('; ')).to.equal(open);
       }),
     );

@@ -7,8 +7,8 @@ describe('supports', () => {
   const founded = viewOf(['a']);
 
   it('has a feature from its feature version on', () => {
-    const answers = [2, 3, 4].map((level) => supports({ ...founded, level }, 'paged-collections'));
-    expect(answers).to.deep.equal([false, true, true]);
+    const replies = [2, 3, 4].map((level) => supports({ ...founded, level }, 'paged-collections'));
+    expect(replies).to.deep.equal([false, true, true]);
   });
 
   it('has every feature before the cluster is founded, unlike the bare level', () => {

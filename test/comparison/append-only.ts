@@ -55,14 +55,14 @@ async function compare(program: string, preamble: string): Promise<boolean> {
     source = await startServer(program, '--dir', dir, ...options);
     await server.start();
     console.log(server.program.errors.filter((line) => /is loaded|passed over/.test(line)).join('\n'));
-    const words = [
+    const args = [
       '--connect',
       `${server.host}:${server.port}`,
       'compare',
       '--with',
       `redis://127.0.0.1:${source.port}`,
     ];
-    return spawnSync(process.execPath, ['dist/client/main.js', ...words], { stdio: 'inherit' }).status === 0;
+    return spawnSync(process.execPath, ['dist/client/main.js', ...args], { stdio: 'inherit' }).status === 0;
   } finally {
     redis.disconnect();
     source.stop();

@@ -39,7 +39,7 @@ export interface Setup {
 }
 
 export interface Outcome {
-  /** How many answers. */
+  /** How many replies. */
   readonly compared: number;
   readonly kills: number;
   /** An account of the first. The servers are of no more use then. */

@@ -22,7 +22,7 @@ export class Connection {
   #unread: Buffer[] = [];
   /** How many bytes must still come before reading can go on. */
   #missing = 0;
-  #answers: Answer[] = [];
+  #replies: Answer[] = [];
   #trouble: string | undefined;
   #wake = (): void => undefined;
 
@@ -42,32 +42,32 @@ export class Connection {
   async pipeline(commands: readonly Command[]): Promise<readonly Answer[]> {
     this.#socket.setTimeout(SILENCE_MS_MAX);
     this.send(commands);
-    while (this.#answers.length < commands.length) {
+    while (this.#replies.length < commands.length) {
       if (this.#trouble !== undefined)
-        throw new Error(`after ${this.#answers.length} of ${commands.length} answers ${this.#trouble}`);
+        throw new Error(`after ${this.#replies.length} of ${commands.length} answers ${this.#trouble}`);
       await new Promise<void>((resolve) => (this.#wake = resolve));
     }
     this.#socket.setTimeout(0);
-    const answers = this.#answers;
-    this.#answers = [];
-    if (answers.length > commands.length) throw new Error('more answers came than commands were sent');
-    return answers;
+    const replies = this.#replies;
+    this.#replies = [];
+    if (replies.length > commands.length) throw new Error('more answers came than commands were sent');
+    return replies;
   }
 
-  /** For commands whose answers are fetched with `take`. */
+  /** For commands whose replies are fetched with `take`. */
   send(commands: readonly Command[]): void {
     this.#socket.write(commands.map(wireOf).join(''), 'latin1');
   }
 
-  /** The answers and pushes that have come since the last time. */
+  /** The replies and pushes that have come since the last time. */
   take(): readonly Answer[] {
     if (this.#trouble !== undefined) throw new Error(this.#trouble);
-    return this.#answers.splice(0);
+    return this.#replies.splice(0);
   }
 
   async ask(command: Command): Promise<Answer> {
-    const [answer = ''] = await this.pipeline([command]);
-    return answer;
+    const [reply = ''] = await this.pipeline([command]);
+    return reply;
   }
 
   close(): void {
@@ -111,9 +111,9 @@ export class Connection {
     return this.#missing <= 0;
   }
 
-  #add(answer: Answer): void {
+  #add(reply: Answer): void {
     const parent = this.#open.at(-1);
-    (parent?.items ?? this.#answers).push(answer);
+    (parent?.items ?? this.#replies).push(reply);
     if (parent === undefined || parent.items.length < parent.count) return;
     this.#open.pop();
     this.#add({ sign: parent.sign, items: parent.items });
@@ -121,12 +121,12 @@ export class Connection {
 }
 
 const wireOf = (command: Command): string =>
-  `*${command.length}\r\n${command.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+  `*${command.length}\r\n${command.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join('')}`;
 
 /** The single values in it, in their order. */
-export const valuesIn = (answer: Answer): readonly string[] =>
-  typeof answer === 'string' ? [answer] : answer.items.flatMap(valuesIn);
+export const valuesIn = (reply: Answer): readonly string[] =>
+  typeof reply === 'string' ? [reply] : reply.items.flatMap(valuesIn);
 
 /** The texts in it, without their signs. */
-export const textsIn = (answer: Answer): readonly string[] =>
-  valuesIn(answer).flatMap((value) => (value.startsWith('$') ? [value.slice(1)] : []));
+export const textsIn = (reply: Answer): readonly string[] =>
+  valuesIn(reply).flatMap((value) => (value.startsWith('$') ? [value.slice(1)] : []));

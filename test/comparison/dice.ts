@@ -26,8 +26,8 @@ export class Dice {
   }
 
   /** These words, or none. */
-  maybe(...words: readonly string[]): readonly string[] {
-    return this.oneIn(2) ? words : [];
+  maybe(...args: readonly string[]): readonly string[] {
+    return this.oneIn(2) ? args : [];
   }
 }
 

@@ -1,4 +1,4 @@
-/** Whether two answers to a command say the same, and if not, where they part: short enough to be read. */
+/** Whether two replies to a command say the same, and if not, where they part: short enough to be read. */
 import type { Answer } from './connection.ts';
 import type { Command } from './scene.ts';
 
@@ -14,7 +14,7 @@ const UNORDERED: Readonly<Record<string, number>> = {
   SUNION: 1,
 };
 
-const [WORDS_SHOWN, CHARACTERS_SHOWN, ERROR_CHARACTERS_SHOWN] = [12, 32, 300];
+const [ARGS_SHOWN, CHARACTERS_SHOWN, ERROR_CHARACTERS_SHOWN] = [12, 32, 300];
 
 export function differenceIn(command: Command, ours: Answer, theirs: Answer): string | undefined {
   const [name = ''] = command;
@@ -22,13 +22,13 @@ export function differenceIn(command: Command, ours: Answer, theirs: Answer): st
   return where && `${shownCommand(command)}\n${where}`;
 }
 
-function settled(name: string, answer: Answer): Answer {
+function settled(name: string, reply: Answer): Answer {
   // It repeats the key, and in Piazza only as far as that is UTF-8.
-  if (typeof answer === 'string' && answer.startsWith('-NOGROUP ')) return '-NOGROUP';
-  if (/^B?Z/.test(name)) return withPlainScores(answer);
+  if (typeof reply === 'string' && reply.startsWith('-NOGROUP ')) return '-NOGROUP';
+  if (/^B?Z/.test(name)) return withPlainScores(reply);
   const width = UNORDERED[name];
-  if (width === undefined || typeof answer === 'string') return answer;
-  const { sign, items } = answer;
+  if (width === undefined || typeof reply === 'string') return reply;
+  const { sign, items } = reply;
   const rows = items.flatMap((item, at) =>
     at % width === 0 ? [{ first: item, row: items.slice(at, at + width) }] : [],
   );
@@ -40,17 +40,17 @@ function settled(name: string, answer: Answer): Answer {
  * Valkey keeps the sign of a zero in large sorted sets, and not in small ones. Piazza keeps none. And one score in a thousand has
  * a digit more than it needs there.
  */
-function withPlainScores(answer: Answer): Answer {
-  if (typeof answer !== 'string') return { sign: answer.sign, items: answer.items.map(withPlainScores) };
+function withPlainScores(reply: Answer): Answer {
+  if (typeof reply !== 'string') return { sign: reply.sign, items: reply.items.map(withPlainScores) };
   const isLoose =
-    /^[$,](?:-0|-?\d+\.\d+(?:e[-+]\d+)?|-?\d{19,})$/.test(answer) &&
-    (answer.length > 16 || answer.endsWith('-0'));
-  return isLoose ? `${answer.charAt(0)}${Number(answer.slice(1))}` : answer;
+    /^[$,](?:-0|-?\d+\.\d+(?:e[-+]\d+)?|-?\d{19,})$/.test(reply) &&
+    (reply.length > 16 || reply.endsWith('-0'));
+  return isLoose ? `${reply.charAt(0)}${Number(reply.slice(1))}` : reply;
 }
 
 function partingOf(ours: Answer | undefined, theirs: Answer | undefined): string | undefined {
   if (ours === theirs) return undefined;
-  const both = (): string => `  Piazza: ${shownAnswer(ours)}\n  Valkey: ${shownAnswer(theirs)}`;
+  const both = (): string => `  Piazza: ${shownReply(ours)}\n  Valkey: ${shownReply(theirs)}`;
   if (typeof ours !== 'object' || typeof theirs !== 'object' || ours.sign !== theirs.sign) return both();
   for (let at = 0; at < Math.max(ours.items.length, theirs.items.length); at += 1) {
     const where = partingOf(ours.items[at], theirs.items[at]);
@@ -59,18 +59,18 @@ function partingOf(ours: Answer | undefined, theirs: Answer | undefined): string
   return undefined;
 }
 
-export function shownAnswer(answer: Answer | undefined): string {
-  if (answer === undefined) return 'nothing';
-  if (typeof answer !== 'string') return `${answer.sign}${answer.items.length} elements`;
-  return answer.startsWith('$') ? shownWord(answer.slice(1)) : answer.slice(0, ERROR_CHARACTERS_SHOWN);
+export function shownReply(reply: Answer | undefined): string {
+  if (reply === undefined) return 'nothing';
+  if (typeof reply !== 'string') return `${reply.sign}${reply.items.length} elements`;
+  return reply.startsWith('$') ? shownArg(reply.slice(1)) : reply.slice(0, ERROR_CHARACTERS_SHOWN);
 }
 
 export function shownCommand(command: Command): string {
-  const shown = command.slice(0, WORDS_SHOWN).map(shownWord).join(' ');
-  return command.length > WORDS_SHOWN ? `${shown} … (${command.length} words)` : shown;
+  const shown = command.slice(0, ARGS_SHOWN).map(shownArg).join(' ');
+  return command.length > ARGS_SHOWN ? `${shown} … (${command.length} words)` : shown;
 }
 
-function shownWord(word: string): string {
-  if (word.length <= CHARACTERS_SHOWN) return /^[!-~]+$/.test(word) ? word : JSON.stringify(word);
-  return `${JSON.stringify(`${word.slice(0, 10)}…${word.slice(-10)}`)}(${word.length} bytes)`;
+function shownArg(arg: string): string {
+  if (arg.length <= CHARACTERS_SHOWN) return /^[!-~]+$/.test(arg) ? arg : JSON.stringify(arg);
+  return `${JSON.stringify(`${arg.slice(0, 10)}…${arg.slice(-10)}`)}(${arg.length} bytes)`;
 }

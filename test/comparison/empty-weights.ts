@@ -1,5 +1,5 @@
 /**
- * Makes Valkey sort an empty element as 0, as Redis 7 and Piazza do, so that every answer to SORT is compared.
+ * Makes Valkey sort an empty element as 0, as Redis 7 and Piazza do, so that every reply to SORT is compared.
  *
  * Valkey refuses an empty weight, but takes a missing one for 0. So a refused SORT is repeated by weights in keys, which only the
  * empty element lacks. Valkey still reads all other numbers, orders, limits and stores.

@@ -1,5 +1,5 @@
 /**
- * Random commands for each type, by what they cost. Each has one right answer, but for the order of its elements.
+ * Random commands for each type, by what they cost. Each has one right reply, but for the order of its elements.
  *
  * Those that choose by chance, or need several requests, are in `probes.ts`.
  */
@@ -105,10 +105,10 @@ const fields = (names: Command): Command => ['FIELDS', ...counted(names)];
 const instant = (s: Scene): string => (s.dice.oneIn(5) ? '1' : `${4_102_444_800_000 + s.number()}`);
 
 function hsetex(s: Scene): Command {
-  const words = s.some(() => [s.member(), s.value()]);
+  const args = s.some(() => [s.member(), s.value()]);
   const expiry = s.dice.pick([[], ['KEEPTTL'], ['PXAT', instant(s)], ['PXAT', instant(s)]]);
   const condition = s.dice.oneIn(4) ? [s.dice.pick(['FNX', 'FXX'])] : [];
-  return ['HSETEX', s.key(), ...condition, ...expiry, 'FIELDS', `${words.length / 2}`, ...words];
+  return ['HSETEX', s.key(), ...condition, ...expiry, 'FIELDS', `${args.length / 2}`, ...args];
 }
 
 const hash: Family = {

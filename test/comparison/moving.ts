@@ -26,9 +26,9 @@ const LEFT_OUT = /^(b[lrz]\w*(pop|move)\w*|flush\w+|swapdb)$/i;
 
 function commandsFor(seed: number): readonly Command[] {
   const random = randomCommands(prng(seed));
-  const short = times(2_000, () => random.next().map((word) => word.toString('latin1')));
+  const short = times(2_000, () => random.next().map((arg) => arg.toString('latin1')));
   return [...commandsOf(new Scene(seed, { sizeMax: 1_000 })), ...LATER_FORMS, ...short].filter(
-    ([name = '', ...words]) => !LEFT_OUT.test(name) && !words.some((word) => /^block$/i.test(word)),
+    ([name = '', ...args]) => !LEFT_OUT.test(name) && !args.some((arg) => /^block$/i.test(arg)),
   );
 }
 

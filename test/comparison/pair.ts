@@ -1,6 +1,6 @@
 /** A connection to Piazza and one to Redis. What is sent to both must be answered alike; otherwise this throws. */
 import type { Answer, Connection } from './connection.ts';
-import { differenceIn, shownAnswer, shownCommand } from './difference.ts';
+import { differenceIn, shownReply, shownCommand } from './difference.ts';
 import { forOracle, ORACLE_CALL } from './empty-weights.ts';
 import type { Command } from './scene.ts';
 
@@ -14,12 +14,12 @@ end
 return answers`;
 
 /** Lua's `unpack` takes no more than 8,000. */
-export const CALL_WORDS_MAX = 7_000;
+export const CALL_ARGS_MAX = 7_000;
 
 export class Pair {
   readonly ours: Connection;
   readonly theirs: Connection;
-  /** How many answers were compared. */
+  /** How many replies were compared. */
   compared = 0;
   readonly #tell: (line: string) => void;
 
@@ -43,8 +43,8 @@ export class Pair {
   }
 
   async script(commands: readonly Command[]): Promise<void> {
-    const words = commands.flatMap((command) => [`${command.length}`, ...command]);
-    const scriptWith = (call: string): Command => ['EVAL', `${call}\n${CALLING}`, '0', ...words];
+    const args = commands.flatMap((command) => [`${command.length}`, ...command]);
+    const scriptWith = (call: string): Command => ['EVAL', `${call}\n${CALLING}`, '0', ...args];
     this.begin('a script', commands);
     const [ours, theirs] = await Promise.all([
       this.ours.ask(scriptWith('local call = redis.pcall')),
@@ -81,7 +81,7 @@ export class Pair {
 
   #expectParts(name: string, commands: readonly Command[], ours?: Answer, theirs?: Answer): void {
     if (typeof ours !== 'object' || typeof theirs !== 'object' || ours.items.length !== commands.length)
-      throw new Error(`${name}\n  Piazza: ${shownAnswer(ours)}\n  Redis:  ${shownAnswer(theirs)}`);
+      throw new Error(`${name}\n  Piazza: ${shownReply(ours)}\n  Redis:  ${shownReply(theirs)}`);
     this.#expectEach(commands, ours.items, theirs.items);
   }
 }

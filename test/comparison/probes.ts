@@ -1,6 +1,9 @@
-/** Commands whose answers may differ from those of Redis, because chance or the server chooses. Redis says whether they are right. */
+/**
+ * Commands whose replies may differ from those of Redis, because chance or the server chooses. Redis says whether they
+ * are right.
+ */
 import { type Answer, type Connection, textsIn, valuesIn } from './connection.ts';
-import { shownAnswer } from './difference.ts';
+import { shownReply } from './difference.ts';
 import { families } from './families.ts';
 import type { Pair } from './pair.ts';
 import type { Command, Scene, Type } from './scene.ts';
@@ -8,8 +11,8 @@ import type { Command, Scene, Type } from './scene.ts';
 type Probe = (scene: Scene, pair: Pair) => Promise<void>;
 
 const listOf = (items: readonly Answer[]): Answer => ({ sign: '*', items });
-const sizeIn = (answer: Answer): Answer =>
-  typeof answer === 'string' ? answer.charAt(0) : `:${valuesIn(answer).length}`;
+const sizeIn = (reply: Answer): Answer =>
+  typeof reply === 'string' ? reply.charAt(0) : `:${valuesIn(reply).length}`;
 
 /** As many as Redis chooses, none twice unless that is allowed, and each with what `lookUp` finds for it at Redis. */
 const choosing =
@@ -88,9 +91,9 @@ const dumping: Probe = async (scene, pair) => {
     pair.ours.ask(restore(fromTheirs)),
     pair.theirs.ask(restore(fromOurs.charCodeAt(0) === HASH_WITH_TIMES ? fromTheirs : fromOurs)),
   ]);
-  if (restored.some((answer) => answer !== '+OK'))
+  if (restored.some((reply) => reply !== '+OK'))
     throw new Error(
-      `RESTORE of the other's dump\n  Piazza: ${shownAnswer(restored[0])}\n  Redis:  ${shownAnswer(restored[1])}`,
+      `RESTORE of the other's dump\n  Piazza: ${shownReply(restored[0])}\n  Redis:  ${shownReply(restored[1])}`,
     );
   await pair.pipeline([families[scene.type].contents(target)]);
 };

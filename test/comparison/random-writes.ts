@@ -52,9 +52,9 @@ export function commandsOf(scene: Scene): readonly Command[] {
 }
 
 export async function write(redis: Redis, commands: readonly Command[]): Promise<void> {
-  const bytesOf = (word: string): Buffer => Buffer.from(word, 'latin1');
+  const bytesOf = (arg: string): Buffer => Buffer.from(arg, 'latin1');
   // Errors are a part of the random commands.
   await Promise.allSettled(
-    commands.map(([name = '', ...words]) => redis.callBuffer(name, ...words.map(bytesOf))),
+    commands.map(([name = '', ...args]) => redis.callBuffer(name, ...args.map(bytesOf))),
   );
 }

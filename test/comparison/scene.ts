@@ -110,8 +110,8 @@ export class Scene {
     return this.dice.upTo(Math.floor(most));
   }
 
-  some(words: () => string | Command): Command {
-    return times(this.few(), words).flat();
+  some(args: () => string | Command): Command {
+    return times(this.few(), args).flat();
   }
 
   /** Members with numbers that follow each other, up to as many as there are. */

@@ -6,7 +6,7 @@
 import { valuesIn } from './connection.ts';
 import { times } from './dice.ts';
 import { families } from './families.ts';
-import { CALL_WORDS_MAX, type Pair } from './pair.ts';
+import { CALL_ARGS_MAX, type Pair } from './pair.ts';
 import { probes } from './probes.ts';
 import type { Command, Scene } from './scene.ts';
 import { streamFilling } from './streams.ts';
@@ -19,7 +19,7 @@ const BATCH_ELEMENTS_MAX = 100_000;
 
 const BATCH_COMMANDS_MAX = 30_000;
 
-const bytesOf = (command: Command): number => command.reduce((sum, word) => sum + word.length + 8, 0);
+const bytesOf = (command: Command): number => command.reduce((sum, arg) => sum + arg.length + 8, 0);
 
 /** Filling it takes longer than all small commands together, so most steps are large ones. */
 const isHuge = ({ size, isBulky }: Scene): boolean => size > 20_000 || isBulky;
@@ -75,8 +75,8 @@ const SIZES = { list: 'LLEN', hash: 'HLEN', set: 'SCARD', zset: 'ZCARD', stream:
 async function keepSize(scene: Scene, pair: Pair): Promise<void> {
   const { type, keys, size, dice } = scene;
   if (type === 'string') return;
-  const answers = await pair.theirs.pipeline(keys.map((key) => [SIZES[type], key]));
-  const sizes = answers.map((answer) => Number(valuesIn(answer)[0]?.slice(1)));
+  const replies = await pair.theirs.pipeline(keys.map((key) => [SIZES[type], key]));
+  const sizes = replies.map((reply) => Number(valuesIn(reply)[0]?.slice(1)));
   const grown = keys.filter((_, at) => type === 'list' && (sizes[at] ?? 0) > 2 * size);
   if (grown.length > 0) await pair.pipeline(grown.map((key) => ['LTRIM', key, `${-size}`, '-1']));
   if ((sizes[0] ?? 0) < size / 2 && dice.oneIn(2)) await fill(scene, pair, keys[0], size);
@@ -125,7 +125,7 @@ function batchesOf(commands: readonly Command[]): readonly (readonly Command[])[
 
 function send({ dice }: Scene, pair: Pair, commands: readonly Command[]): Promise<void> {
   const way = dice.pick(['pipeline', 'pipeline', 'transaction', 'script'] as const);
-  const isCallable = commands.every((command) => command.length <= CALL_WORDS_MAX);
+  const isCallable = commands.every((command) => command.length <= CALL_ARGS_MAX);
   return pair[way === 'script' && !isCallable ? 'transaction' : way](commands);
 }
 

@@ -1,4 +1,4 @@
-/** Random commands on streams. Element n has the id n+1, and no answer has a time in it. */
+/** Random commands on streams. Element n has the id n+1, and no reply has a time in it. */
 import { times } from './dice.ts';
 import type { Command, Scene } from './scene.ts';
 

@@ -25,7 +25,7 @@ function heartbeat(bench: CoordinatorBench, name: string, more: Partial<Heartbea
   };
   bench.effects = [];
   bench.feed({ kind: 'heartbeat', heartbeat: beat, from: { host: 'x', port: 1 } });
-  return bench.of('answer-heartbeat')[0]?.answer.verdict;
+  return bench.of('answer-heartbeat')[0]?.reply.verdict;
 }
 
 it('confirms to nobody but the owner that it still is the owner (P7)', () => {

@@ -1,6 +1,6 @@
 /** Small pictures of clusters for the tests of the dashboard. */
 import type { ClusterEvent } from '../../src/common/message/admin.ts';
-import type { Moment, Picture, PictureSlave } from '../../src/status/picture.ts';
+import type { PictureUpdate, Picture, PictureSlave } from '../../src/status/picture.ts';
 import { type Scene, sceneOf } from '../../src/dashboard/scene.ts';
 
 export const slave = (id: string, state = 'alive'): PictureSlave => ({
@@ -42,7 +42,10 @@ export function pictureWith(parts: Parts = {}, at = 1_000): Picture {
 
 export const sceneWith = (parts?: Parts): Scene => sceneOf(pictureWith(parts));
 
-export const shown = (parts?: Parts, at?: number): Moment => ({ kind: 'picture', ...pictureWith(parts, at) });
+export const shown = (parts?: Parts, at?: number): PictureUpdate => ({
+  kind: 'picture',
+  ...pictureWith(parts, at),
+});
 
 export const event = (number: number, kind: string, more: Partial<ClusterEvent> = {}): ClusterEvent => ({
   number,

@@ -5,7 +5,7 @@
  *
  *     client 17   INCR counter:17 ─► 841 ─► 842 ──── the owner is killed ────► 843 ─► 844 …
  *
- * Each client has one `INCR` on its way at any time. The answer must always be the next number: an error, a number that
+ * Each client has one `INCR` on its way at any time. The reply must always be the next number: an error, a number that
  * is left out or one that comes twice ends the program with status 1.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -35,7 +35,7 @@ const QUIET_MS = 500;
 /** Counts until it is stopped, or something is wrong. */
 class Counter {
   count = 0;
-  /** The longest that it had to wait for an answer. */
+  /** The longest that it had to wait for a reply. */
   longestMs = 0;
   wrong: string | undefined;
   isStopped = false;
@@ -51,10 +51,10 @@ class Counter {
   async run(): Promise<void> {
     while (!this.isStopped && this.wrong === undefined) {
       const askedAt = performance.now();
-      const answer = await this.#redis.incr(this.#name).catch(messageOf);
+      const reply = await this.#redis.incr(this.#name).catch(messageOf);
       this.longestMs = Math.max(this.longestMs, performance.now() - askedAt);
-      if (answer === this.count + 1) this.count = answer;
-      else this.wrong = `${this.#name}: after ${this.count} came ${answer}`;
+      if (reply === this.count + 1) this.count = reply;
+      else this.wrong = `${this.#name}: after ${this.count} came ${reply}`;
     }
     this.#redis.disconnect();
   }

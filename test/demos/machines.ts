@@ -5,9 +5,10 @@
  *
  *     10.0.0.1  leads ── killed ──► 10.0.0.2 leads ── killed ──► 10.0.0.3 leads …
  *
- * Three clients count, each through the gateway of one machine, and a fourth one through any. Every answer must be the next
- * number. It prints after how many seconds every counter of the other two gateways had been raised again. With --silently a
- * machine vanishes with its network: no connection is closed. It needs Linux and root, for network namespaces of its own.
+ * Three clients count, each through the gateway of one machine, and a fourth one through any. Every reply must be the
+ * next number. It prints after how many seconds every counter of the other two gateways had been raised again. With
+ * --silently a machine vanishes with its network: no connection is closed. It needs Linux and root, for network
+ * namespaces of its own.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';

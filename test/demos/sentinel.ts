@@ -36,9 +36,9 @@ function enterRoom(): number {
     return 2;
   }
   const self = [process.execPath, '--import', 'tsx', fileURLToPath(import.meta.url)];
-  const [command = '', ...words] = inRoom([...self, ...process.argv.slice(2)]);
+  const [command = '', ...args] = inRoom([...self, ...process.argv.slice(2)]);
   return (
-    spawnSync(command, words, { stdio: 'inherit', env: { ...process.env, TRIAL_ROOM: 'yes' } }).status ?? 1
+    spawnSync(command, args, { stdio: 'inherit', env: { ...process.env, TRIAL_ROOM: 'yes' } }).status ?? 1
   );
 }
 

@@ -54,9 +54,9 @@ class Client {
   /** While a server's death has not been noticed, its keys cannot be written. A SET may be repeated. */
   async set(key: string, value: string): Promise<void> {
     for (;;) {
-      const answer = await this.#redis.set(key, value).catch(messageOf);
-      tell(`${this.#name}: SET ${key} ${value}  ->  ${answer}`);
-      if (answer === 'OK' || answer.startsWith('ABORTED')) return;
+      const reply = await this.#redis.set(key, value).catch(messageOf);
+      tell(`${this.#name}: SET ${key} ${value}  ->  ${reply}`);
+      if (reply === 'OK' || reply.startsWith('ABORTED')) return;
       await pause(AGAIN_MS);
     }
   }

@@ -4,14 +4,14 @@ import fc from 'fast-check';
 import {
   DATAGRAM_BYTES_MAX,
   decodeHeartbeat,
-  decodeHeartbeatAnswer,
+  decodeHeartbeatReply,
   encodeHeartbeat,
-  encodeHeartbeatAnswer,
+  encodeHeartbeatReply,
 } from '../../src/common/wire/datagram.ts';
-import { answers, heartbeats } from '../support/datagrams.ts';
+import { replies, heartbeats } from '../support/datagrams.ts';
 
 /** Any bytes; and, because those hardly ever pass the magic, good datagrams that were cut, spoiled or lengthened. */
-const whole = fc.oneof(heartbeats.map(encodeHeartbeat), answers.map(encodeHeartbeatAnswer));
+const whole = fc.oneof(heartbeats.map(encodeHeartbeat), replies.map(encodeHeartbeatReply));
 const noise = fc.uint8Array({ maxLength: 1_400 }).map((bytes) => Buffer.from(bytes));
 const damage = fc.record({ at: fc.nat({ max: DATAGRAM_BYTES_MAX }), byte: fc.nat({ max: 255 }) });
 const damaged = fc
@@ -30,10 +30,10 @@ describe('the datagram decoders, fed with anything', () => {
     fc.assert(
       fc.property(datagrams, (bytes) => {
         const heartbeat = decodeHeartbeat(bytes);
-        const answer = decodeHeartbeatAnswer(bytes);
-        expect(heartbeat === undefined || answer === undefined, 'never both').to.equal(true);
+        const reply = decodeHeartbeatReply(bytes);
+        expect(heartbeat === undefined || reply === undefined, 'never both').to.equal(true);
         if (heartbeat) expect(bytes.indexOf(encodeHeartbeat(heartbeat))).to.equal(0);
-        if (answer) expect(bytes.indexOf(encodeHeartbeatAnswer(answer))).to.equal(0);
+        if (reply) expect(bytes.indexOf(encodeHeartbeatReply(reply))).to.equal(0);
       }),
     );
   });
@@ -43,7 +43,7 @@ describe('the datagram decoders, fed with anything', () => {
       fc.property(whole, fc.nat(), (bytes, pick) => {
         const beginning = bytes.subarray(0, pick % bytes.length);
         expect(decodeHeartbeat(beginning)).to.equal(undefined);
-        expect(decodeHeartbeatAnswer(beginning)).to.equal(undefined);
+        expect(decodeHeartbeatReply(beginning)).to.equal(undefined);
       }),
     );
   });

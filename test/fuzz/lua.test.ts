@@ -7,15 +7,15 @@ import { prng } from '../../src/common/util/prng.ts';
 import { Failure } from '../../src/common/reply.ts';
 import { compile } from '../../src/redis/lua/script.ts';
 import { encodeReply } from '../../src/redis/resp/writer.ts';
-import answers from '../redis/lua/answers.json' with { type: 'json' };
+import replies from '../redis/lua/answers.json' with { type: 'json' };
 import { RandomScripts } from '../redis/lua/random-scripts.ts';
 import { limits, taskOf } from '../redis/lua/scene.ts';
 
-const known = Object.keys(answers);
-const words = known.flatMap((text) => text.match(/\w+|\s+|[^\w\s]+/g) ?? []);
+const known = Object.keys(replies);
+const args = known.flatMap((text) => text.match(/\w+|\s+|[^\w\s]+/g) ?? []);
 
 const noise = fc.uint8Array({ maxLength: 100 }).map((bytes) => Buffer.from(bytes).toString('latin1'));
-const shuffled = fc.array(fc.constantFrom(...words), { maxLength: 40 }).map((parts) => parts.join(' '));
+const shuffled = fc.array(fc.constantFrom(...args), { maxLength: 40 }).map((parts) => parts.join(' '));
 const programs = fc.oneof(
   fc.constantFrom(...known),
   fc.nat().map((seed) => new RandomScripts(prng(seed)).next()),

@@ -14,7 +14,7 @@ const buffers = fc.uint8Array({ maxLength: 20 }).map((array) => Buffer.from(arra
 const commands = fc.array(buffers, { minLength: 1, maxLength: 5 });
 const cuts = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 8 });
 
-/** Pieces of requests and of answers, right and wrong: noise alone would hardly ever pass the first byte. */
+/** Pieces of requests and of replies, right and wrong: noise alone would hardly ever pass the first byte. */
 const fragments = fc.oneof(
   { weight: 4, arbitrary: commands.map((args) => encodeCommand(args)) },
   {
@@ -62,7 +62,7 @@ const answerFragments = fc.oneof(
   { weight: 1, arbitrary: fc.constantFrom('*', '$', ':', '\r', '\n', '\r\n', '-1', '9').map(bytes) },
   { weight: 1, arbitrary: buffers },
 );
-const answers = fc.array(answerFragments, { maxLength: 10 }).map((parts) => Buffer.concat(parts));
+const responses = fc.array(answerFragments, { maxLength: 10 }).map((parts) => Buffer.concat(parts));
 
 describe('the request parser, fed with anything', () => {
   for (const limits of [undefined, tight]) {
@@ -102,7 +102,7 @@ describe('the request parser, fed with anything', () => {
 describe('the reply scanner, fed with anything', () => {
   it('hears the same however it is cut', () => {
     fc.assert(
-      fc.property(answers, cuts, (stream, lengths) => {
+      fc.property(responses, cuts, (stream, lengths) => {
         expect(scannedFrom(pieces(stream, lengths))).to.deep.equal(scannedFrom([stream]));
       }),
     );
@@ -110,7 +110,7 @@ describe('the reply scanner, fed with anything', () => {
 
   it('yields nothing that the decoder cannot read', () => {
     fc.assert(
-      fc.property(answers, (stream) => {
+      fc.property(responses, (stream) => {
         const scanner = new ReplyScanner();
         scanner.push(stream);
         for (let next = scanner.next(); next?.kind === 'reply'; next = scanner.next()) {
@@ -133,7 +133,7 @@ describe('the reply decoder', () => {
 
   it('gives a value for any bytes', () => {
     fc.assert(
-      fc.property(answers, (stream) => {
+      fc.property(responses, (stream) => {
         decodeReply(stream);
       }),
     );

@@ -2,10 +2,10 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { Refusal } from '../../src/redis/keyspace/refusal.ts';
+import { CommandError } from '../../src/redis/keyspace/command-error.ts';
 import { parseAggregate } from '../../src/redis/search/aggregation/aggregate.ts';
-import { alteredBy, parseDefinition } from '../../src/redis/search/definition/parser.ts';
-import { wordsOf } from '../../src/redis/search/definition/words.ts';
+import { alteredBy, parseSchema } from '../../src/redis/search/schema/parser.ts';
+import { argsOf } from '../../src/redis/search/schema/create-command.ts';
 import { parseExpression } from '../../src/redis/search/expressions/parser.ts';
 import { parseQuery } from '../../src/redis/search/query/parser.ts';
 import { parseSearch } from '../../src/redis/search/results/search.ts';
@@ -34,7 +34,7 @@ const SCHEMA =
 
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-const definition = parseDefinition(`FT.CREATE i SCHEMA ${SCHEMA}`.split(' ').map(bytesOf));
+const schema = parseSchema(`FT.CREATE i SCHEMA ${SCHEMA}`.split(' ').map(bytesOf));
 const params = new Map([
   ['k', bytesOf('3')],
   ['b', bytesOf('12345678')],
@@ -52,7 +52,7 @@ const commandTarget = (parse: (args: Buffer[]) => unknown, samples: readonly str
 
 const queryTarget = (dialect: number, samples: readonly string[]): Target =>
   textTarget(
-    (text) => parseQuery(text, { definition, dialect, params, hasStopwords: true }),
+    (text) => parseQuery(text, { schema, dialect, params, hasStopwords: true }),
     [
       '@t|g:(x|-y) ~"p q" the %%z%% *ab* c\\-d=>{$weight:2;$slop:1}',
       '@g:{x y|z*} @n:[(1.5 +inf] @l:[1 2 3 km]',
@@ -61,8 +61,8 @@ const queryTarget = (dialect: number, samples: readonly string[]): Target =>
   );
 
 function parseAndStore(args: Buffer[]): void {
-  const words = wordsOf(parseDefinition(args));
-  expect(() => parseDefinition(words)).not.to.throw();
+  const words = argsOf(parseSchema(args));
+  expect(() => parseSchema(words)).not.to.throw();
 }
 
 const TARGETS: Readonly<Record<string, Target>> = {
@@ -79,9 +79,9 @@ const TARGETS: Readonly<Record<string, Target>> = {
     `PREFIX 2 a b FILTER @n>1 LANGUAGE german SCORE 0.5 SCORE_FIELD s NOFREQS STOPWORDS 1 x SCHEMA ${SCHEMA}`,
     'ON JSON SCHEMA $.a[*] AS a TAG CASESENSITIVE $..b AS b TEXT SORTABLE UNF NOINDEX',
   ]),
-  'FT.ALTER': commandTarget((args) => alteredBy(definition, args), ['SCHEMA ADD x AS y TEXT WEIGHT 2 z TAG']),
+  'FT.ALTER': commandTarget((args) => alteredBy(schema, args), ['SCHEMA ADD x AS y TEXT WEIGHT 2 z TAG']),
   'FT.SEARCH': commandTarget(
-    (args) => parseSearch(args, definition, SEARCH_SETTINGS_PRESET),
+    (args) => parseSearch(args, schema, SEARCH_SETTINGS_PRESET),
     [
       'x VERBATIM WITHSCORES FILTER n 1 2 GEOFILTER l 1 2 3 m INKEYS 1 a INFIELDS 1 t SLOP 1 INORDER SCORER BM25',
       'x RETURN 3 t AS u SUMMARIZE FIELDS 1 t FRAGS 2 LEN 3 SEPARATOR , HIGHLIGHT TAGS < > LANGUAGE french',
@@ -89,7 +89,7 @@ const TARGETS: Readonly<Record<string, Target>> = {
     ],
   ),
   'FT.AGGREGATE': commandTarget(
-    (args) => parseAggregate(args, definition, SEARCH_SETTINGS_PRESET),
+    (args) => parseAggregate(args, schema, SEARCH_SETTINGS_PRESET),
     [
       '* ADDSCORES LOAD 3 @g AS h APPLY @n*2 AS m FILTER @m>1 SORTBY 2 @m DESC MAX 3 LIMIT 0 2 DIALECT 3',
       '* GROUPBY 1 @t REDUCE QUANTILE 2 @n 0.5 AS q REDUCE FIRST_VALUE 4 @n BY @t ASC REDUCE RANDOM_SAMPLE 2 @n 3',
@@ -132,7 +132,7 @@ function expectResultOrRefusal(target: Target, parts: readonly string[]): void {
   try {
     target.parse(parts);
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof CommandError)) throw error;
     expect(error.failure.text).to.match(/^[^\r\n]{1,1024}$/);
   }
   expect(process.cpuUsage(start).user / 1000).to.be.below(PARSE_MS_MAX);

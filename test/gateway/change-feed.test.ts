@@ -34,8 +34,8 @@ class Scene {
   }
 
   deliver(): void {
-    for (let words = this.#sent.shift(); words !== undefined; words = this.#sent.shift()) {
-      const [, name, ...rest] = words;
+    for (let args = this.#sent.shift(); args !== undefined; args = this.#sent.shift()) {
+      const [, name, ...rest] = args;
       if (`${name}` === 'CHANGES') this.#answer(this.listeners.listen(this.#link, rest));
       else if (this.isEarlier) this.#answer(new Failure('ERR unknown subcommand'));
       else this.#answer(this.listeners.subscribe(this.#link, rest));

@@ -1,7 +1,7 @@
 /**
  * The gateway's law, against slaves that refuse when they like, links that break, owners that change and time that
- * passes: every command has one answer; what each client sent to one partition takes effect in its order; a write
- * takes effect at most once, exactly once if it was answered well, and never if it was refused; and no answer is lost,
+ * passes: every command has one reply; what each client sent to one partition takes effect in its order; a write
+ * takes effect at most once, exactly once if it was answered well, and never if it was refused; and no reply is lost,
  * though partitions forget those that the gateway says it has. Slaves know every script that a command names. Where followers may
  * answer reads, which lag as they like, what a client reads in a partition still never goes back, and holds what it wrote.
  */

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { uncertain } from '../../src/common/fault.ts';
 import { partition } from '../../src/common/ids.ts';
 import { encodeReply } from '../../src/redis/resp/writer.ts';
-import type { NamedText } from '../../src/redis/frontend/scripting/script-book.ts';
+import type { NamedText } from '../../src/redis/frontend/scripting/script-cache.ts';
 import { stamp } from '../../src/common/time.ts';
 import type { View } from '../../src/common/view.ts';
 import { DedupTable } from '../../src/slave/log/dedup-table.ts';
@@ -22,7 +22,7 @@ import { get, set, viewOf, World } from '../support/fakes/gateway-world.ts';
 /** Every third command is written so, and is large. */
 const LARGE_BYTES = 8;
 /** Long enough to be kept only until it is heard. */
-const ANSWER_BYTES = 1_100;
+const REPLY_BYTES = 1_100;
 
 interface Socket {
   /** Sent by the gateway and not read by the slave. */
@@ -206,17 +206,17 @@ export class Model {
 
   serve(slave: string, socket: Socket, command: string, mood: Mood): string {
     socket.place += 1;
-    const [word, first, second] = command.split(' ');
-    if (word === 'resume') {
+    const [arg, first, second] = command.split(' ');
+    if (arg === 'resume') {
       socket.latched.delete(Number(first));
       socket.order.lane(partition(Number(first))).resume(socket.place, Number(second));
       return '+OK';
     }
-    if (word === 'again') {
+    if (arg === 'again') {
       socket.order.repeats(socket.place + 1, Number(first));
       return '+OK';
     }
-    if (word === 'heard') {
+    if (arg === 'heard') {
       if (this.owners[Number(first)] === slave.split(' ')[0])
         this.accounts[Number(first)]?.hear(SENDER, Number(second), stamp(this.world.now));
       return '+OK';
@@ -245,8 +245,8 @@ export class Model {
 
   /** Whether it is the text of a script, or that all may be forgotten. Any other command names only what was read before. */
   hearScript({ scripts }: Pick<Socket, 'scripts'>, command: string): boolean {
-    const [word, name] = command.split(' ');
-    if (word !== 'script') {
+    const [arg, name] = command.split(' ');
+    if (arg !== 'script') {
       const unknown = scriptsOf(Number(command)).filter(({ sha }) => !scripts.has(sha));
       expect(unknown, `scripts of ${command} that the slave does not know`).to.deep.equal([]);
       return false;
@@ -261,16 +261,16 @@ export class Model {
     const once = socket.order.onceOf(socket.order.lane(partition(index)), socket.place);
     const verdict = accounts.judge(once);
     if (verdict.kind === 'done') {
-      const { answer } = verdict;
-      return answer instanceof Buffer ? `$${answer.toString()}` : encodeReply(answer, 2).toString().trimEnd();
+      const { reply } = verdict;
+      return reply instanceof Buffer ? `$${reply.toString()}` : encodeReply(reply, 2).toString().trimEnd();
     }
     if (verdict.kind === 'refused') {
       socket.latched.add(index);
       return '-TRYAGAIN behind what was not done';
     }
-    const answer = `${request}@${this.deeds[index]?.push({ request, write: true })}`;
-    accounts.note(once, Buffer.from(answer.padEnd(ANSWER_BYTES)), stamp(this.world.now), true);
-    return `$${answer}`;
+    const reply = `${request}@${this.deeds[index]?.push({ request, write: true })}`;
+    accounts.note(once, Buffer.from(reply.padEnd(REPLY_BYTES)), stamp(this.world.now), true);
+    return `$${reply}`;
   }
 
   refusalOf(slave: string, partition: number, write: boolean, mood: Mood): string | undefined {
@@ -363,13 +363,13 @@ export class Model {
     const { answers, state } = this.world;
     expect([state.live, state.deadlineAt], 'all is answered').to.deep.equal([0, undefined]);
     this.issued.forEach(({ write, partition }, request) => {
-      const answer = answers.get(request);
-      expect(answer, `the answer to ${request}`).to.match(/^[+$-][^|]*$/);
-      expect(answer).to.not.equal(LOST);
+      const reply = answers.get(request);
+      expect(reply, `the answer to ${request}`).to.match(/^[+$-][^|]*$/);
+      expect(reply).to.not.equal(LOST);
       const times = this.deeds[partition]?.filter((deed) => deed.request === request).length ?? 0;
       if (!write) return;
-      if (GOOD.test(answer ?? '')) expect(times, `write ${request}, answered well`).to.equal(1);
-      else if (answer?.startsWith('-UNCERTAIN') === true) expect(times, `write ${request}`).to.be.at.most(1);
+      if (GOOD.test(reply ?? '')) expect(times, `write ${request}, answered well`).to.equal(1);
+      else if (reply?.startsWith('-UNCERTAIN') === true) expect(times, `write ${request}`).to.be.at.most(1);
       else expect(times, `write ${request}, refused`).to.equal(0);
     });
     this.deeds.forEach((deeds, partition) => {
@@ -382,11 +382,11 @@ export class Model {
   checkSights(deeds: readonly Deed[], partition: number, client: number): void {
     let seen = 0;
     this.issued.forEach((command, request) => {
-      const answer = this.world.answers.get(request) ?? '';
-      if (command.client !== client || command.partition !== partition || !GOOD.test(answer)) return;
-      const place = command.write ? deeds.findIndex((deed) => deed.request === request) + 1 : placeOf(answer);
-      const found = Number(/#(\d+)$/.exec(answer)?.[1] ?? countWrites(deeds, place));
-      expect(found, `${answer} to client ${client}, in partition ${partition}`).to.be.at.least(
+      const reply = this.world.answers.get(request) ?? '';
+      if (command.client !== client || command.partition !== partition || !GOOD.test(reply)) return;
+      const place = command.write ? deeds.findIndex((deed) => deed.request === request) + 1 : placeOf(reply);
+      const found = Number(/#(\d+)$/.exec(reply)?.[1] ?? countWrites(deeds, place));
+      expect(found, `${reply} to client ${client}, in partition ${partition}`).to.be.at.least(
         command.write ? seen + 1 : seen,
       );
       seen = found;
@@ -422,7 +422,7 @@ const LOST = `-${uncertain('answer-lost').text}`;
 const SENDER: Sender = { writer: 'gateway1' as Sender['writer'], start: 1, hears: true }; // Eight characters.
 
 /** Where in the deeds of its partition the owner answered a read. */
-const placeOf = (answer: string): number => Number(/@(\d+)$/.exec(answer)?.[1] ?? 0);
+const placeOf = (reply: string): number => Number(/@(\d+)$/.exec(reply)?.[1] ?? 0);
 
 const countWrites = (deeds: readonly Deed[], upTo: number): number =>
   deeds.slice(0, upTo).filter(({ write }) => write).length;

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { uncertain } from '../../src/common/fault.ts';
 import { DEADLINE_GRAIN_MS } from '../../src/gateway/gateway.ts';
-import type { Routed } from '../../src/gateway/route.ts';
+import type { Routed } from '../../src/gateway/routing.ts';
 import { quietWorld, get, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
 
 describe('gateway, with answers that a partition keeps', () => {

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { partition, slaveId } from '../../src/common/ids.ts';
-import { commandOf } from '../../src/gateway/scatter-gather/questions.ts';
+import { commandOf } from '../../src/gateway/scatter-gather/subrequests.ts';
 import { get, k0, set, viewOf, wanted, World } from '../support/fakes/gateway-world.ts';
 
 const LATCHED = '-TRYAGAIN behind a refusal';

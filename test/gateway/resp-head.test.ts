@@ -10,8 +10,8 @@ describe("readers of slaves' replies", () => {
       maxLength: 12,
     });
     fc.assert(
-      fc.property(near, (words) => {
-        const raw = Buffer.from(words.join(''), 'latin1');
+      fc.property(near, (args) => {
+        const raw = Buffer.from(args.join(''), 'latin1');
         const values = bulksOf(raw, 2);
         if (values !== undefined) expect(values).to.have.length(2);
         headOf(raw, 0, '$');

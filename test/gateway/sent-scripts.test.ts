@@ -1,7 +1,7 @@
 /** Scripts on their way to slaves: what is sent in front of the commands that name them. */
 import { expect } from 'chai';
 
-import type { Routed } from '../../src/gateway/route.ts';
+import type { Routed } from '../../src/gateway/routing.ts';
 import { quietWorld, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
 
 const LARGE_BYTES = 256 * 1_024;

@@ -12,18 +12,18 @@ const specs: ReadonlyMap<string, CommandSpec> = new Map(
 const specOf = ([name = '']: readonly string[]): CommandSpec | undefined => specs.get(name.toUpperCase());
 
 /** A command that is not registered, such as the judge's own FORFEIT, has one argument, its key. */
-export function isComplete(words: readonly string[]): boolean {
-  const spec = specOf(words);
-  return spec === undefined ? words.length === 2 : hasArity(spec, words.length);
+export function isComplete(args: readonly string[]): boolean {
+  const spec = specOf(args);
+  return spec === undefined ? args.length === 2 : hasArity(spec, args.length);
 }
 
-export function keysOf(words: readonly string[]): readonly string[] {
-  const spec = specOf(words);
-  if (spec === undefined) return words.slice(1, 2);
+export function keysOf(args: readonly string[]): readonly string[] {
+  const spec = specOf(args);
+  if (spec === undefined) return args.slice(1, 2);
   return keysOfSpec(
     spec,
-    words.map((word) => Buffer.from(word, 'latin1')),
+    args.map((arg) => Buffer.from(arg, 'latin1')),
   );
 }
 
-export const isRead = (words: readonly string[]): boolean => specOf(words)?.kind === 'read';
+export const isRead = (args: readonly string[]): boolean => specOf(args)?.kind === 'read';

@@ -204,16 +204,16 @@ const absenceTold = (key: string, condition: 'NX' | 'XX' | undefined, isSet: boo
 /** No history lasts until an instant that is named. */
 const UNIT_MS: Readonly<Record<string, number>> = { EX: 1_000, PX: 1, PXAT: 0 };
 
-function setOptionsOf(words: readonly string[]): SetOptions | undefined {
+function setOptionsOf(args: readonly string[]): SetOptions | undefined {
   let options: SetOptions = {};
-  for (let index = 0; index < words.length; index += 1) {
-    const word = words[index]?.toUpperCase();
-    if (word === 'NX' || word === 'XX') options = { ...options, condition: word };
-    else if (word === 'GET') options = { ...options, get: true };
-    else if (word === 'KEEPTTL') options = { ...options, keeps: true };
+  for (let index = 0; index < args.length; index += 1) {
+    const arg = args[index]?.toUpperCase();
+    if (arg === 'NX' || arg === 'XX') options = { ...options, condition: arg };
+    else if (arg === 'GET') options = { ...options, get: true };
+    else if (arg === 'KEEPTTL') options = { ...options, keeps: true };
     else {
-      const unitMs = UNIT_MS[word ?? ''];
-      const time = integerOf(words[(index += 1)]);
+      const unitMs = UNIT_MS[arg ?? ''];
+      const time = integerOf(args[(index += 1)]);
       if (unitMs === undefined || time === undefined || time <= 0) return undefined;
       if (unitMs > 0) options = { ...options, ttlMs: time * unitMs };
     }

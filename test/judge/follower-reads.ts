@@ -24,7 +24,7 @@ import type { Answer, Operation } from './history.ts';
 import type { Holding } from './meaning.ts';
 
 export interface CopyOptions {
-  /** Keys of one answer follow one log, so what a copy shows of them goes on together. Absent: each key alone. */
+  /** Keys of one reply follow one log, so what a copy shows of them goes on together. Absent: each key alone. */
   readonly partitionOf?: (key: string) => string;
 }
 
@@ -62,7 +62,7 @@ export function judgeFollowerReads(
       const wrong = wrongOf(read, part, sights);
       if (wrong !== undefined) return { verdict: 'impossible', key: part.key, failed: read, ...wrong };
     }
-    // All parts of one answer are of one moment, so they are held against what was seen before it.
+    // All parts of one reply are of one moment, so they are held against what was seen before it.
     for (const { value, writing, names } of told) {
       for (const name of names) remember(sights, name, { moment: writing.earliestOf(value), read });
     }

@@ -59,7 +59,7 @@ function operationOf(line: string): Operation | undefined {
 }
 
 const isCommand = (command: unknown): command is readonly string[] =>
-  Array.isArray(command) && command.every((word) => typeof word === 'string');
+  Array.isArray(command) && command.every((arg) => typeof arg === 'string');
 
 function parsed(line: string): unknown {
   try {

@@ -23,7 +23,7 @@ const AMOUNT_MAX = 9;
 /** Seconds. */
 const WAITS = ['0.02', '0.1', '0.5'];
 
-const oneOf = (random: Prng, words: readonly string[]): string => words[below(random, words.length)] ?? '';
+const oneOf = (random: Prng, args: readonly string[]): string => args[below(random, args.length)] ?? '';
 
 const list = (key: string): Command => ['LRANGE', key, '0', '-1'];
 const text = (key: string): Command => ['GET', key];

@@ -110,7 +110,7 @@ const amounts: Commands = [
 
 const mixes = { registers, conditions, counters, measures, families, lists, sets, locks, amounts };
 
-/** What has answers of its own kind, or of which a wrong answer may be right: nobody knows for whom others wait. */
+/** What has answers of its own kind, or of which a wrong reply may be right: nobody knows for whom others wait. */
 const others: Readonly<Record<string, Commands>> = {
   mortals,
   queues: [

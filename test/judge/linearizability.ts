@@ -30,7 +30,7 @@ export interface Impossible {
   /** The keys of the object. */
   readonly keys: readonly string[];
   /**
-   * With its answer the beginning of the history is impossible. Without it everything that was answered before can be
+   * With its reply the beginning of the history is impossible. Without it everything that was answered before can be
    * explained, or would take long to search.
    */
   readonly failed: Operation;
@@ -111,7 +111,7 @@ function verdictOf(operations: readonly Operation[], settings: Settings): Verdic
 }
 
 /**
- * What began before the `count`-th answer, with the first `count` answers only: the others were still to come. A
+ * What began before the `count`-th reply, with the first `count` replies only: the others were still to come. A
  * history is as impossible as its first impossible beginning, and every longer beginning is impossible too.
  */
 function beginningOf(operations: readonly Operation[], count: number): readonly Operation[] {
@@ -134,7 +134,7 @@ function findingOf(operations: readonly Operation[], settings: Settings): Findin
   return 'unread' in subject ? 'undecided' : search(subject, settings);
 }
 
-/** Finds the first answer that cannot be explained, by halves; a beginning that takes too long counts as possible. */
+/** Finds the first reply that cannot be explained, by halves; a beginning that takes too long counts as possible. */
 function explained(operations: readonly Operation[], given: Settings, keys: readonly string[]): Impossible {
   const enough = Math.max(TELLING_MIN, operations.length * TELLING_PER_OPERATION);
   const settings = { ...given, configurationsMax: Math.min(given.configurationsMax, enough) };
@@ -184,7 +184,7 @@ const contentsOf = ({ keys }: Subject, { cells }: State): Contents =>
 /** The latest before it, and whoever wrote what it says it saw. */
 function nearbyOf(before: readonly Operation[], failed: Operation): readonly Operation[] {
   const seen = new Set([failed.reply].flat().filter((part) => typeof part === 'string' && part !== 'OK'));
-  const writers = before.filter(({ command }) => command.slice(1).some((word) => seen.has(word))).slice(-2);
+  const writers = before.filter(({ command }) => command.slice(1).some((arg) => seen.has(arg))).slice(-2);
   const latest = before
     .filter((operation) => !writers.includes(operation))
     .sort((a, b) => Math.min(a.ended, failed.ended) - Math.min(b.ended, failed.ended) || a.began - b.began)

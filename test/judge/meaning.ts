@@ -2,7 +2,7 @@
  * What a command can mean: on each of its keys, what it answers and leaves for what was there.
  *
  *     INCR k, answered 5   parts:   k: "4" → "5"          the reply is the part's own
- *                          demands: k was "4"             nothing else explains the answer
+ *                          demands: k was "4"             nothing else explains the reply
  *                          yields:  k becomes "5"
  *
  * `parts` is the truth; everything beside it only says beforehand what the search may leave out, and may always say less.
@@ -49,7 +49,7 @@ export interface Command {
 /** What is not said is not so. */
 export type Told = Pick<Command, 'parts' | 'joined'> & Partial<Omit<Command, 'isRead'>>;
 
-const NO_HOLDINGS: readonly Holding[] = [];
+const NO_CLIENT_MEMORY: readonly Holding[] = [];
 
 /** All of one shape, which makes a search that looks at millions of them several times faster. */
 export const whole = (told: Told, isRead: boolean): Command => ({
@@ -59,8 +59,8 @@ export const whole = (told: Told, isRead: boolean): Command => ({
   isSilent: told.isSilent ?? isRead,
   overwrites: told.overwrites ?? false,
   isDeaf: told.isDeaf ?? false,
-  demands: told.demands ?? NO_HOLDINGS,
-  yields: told.yields ?? NO_HOLDINGS,
+  demands: told.demands ?? NO_CLIENT_MEMORY,
+  yields: told.yields ?? NO_CLIENT_MEMORY,
   isWild: told.isWild ?? false,
   isTicking: told.isTicking ?? false,
 });

@@ -48,11 +48,9 @@ function renamed(operation: Operation, told: ReadonlySet<string>): readonly stri
       return isNamed(2) ? command : command.with(2, NAMELESS);
     case 'RPUSH':
     case 'LPUSH':
-      return command.map((word, index) => (index > 1 && !told.has(word) ? NAMELESS : word));
+      return command.map((arg, index) => (index > 1 && !told.has(arg) ? NAMELESS : arg));
     case 'MSET':
-      return command.map((word, index) =>
-        index > 0 && index % 2 === 0 && !told.has(word) ? NAMELESS : word,
-      );
+      return command.map((arg, index) => (index > 0 && index % 2 === 0 && !told.has(arg) ? NAMELESS : arg));
     default:
       return command;
   }

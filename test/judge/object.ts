@@ -117,8 +117,8 @@ class Marks {
     return [...wild, ...gone];
   }
 
-  #allOf(holdings: readonly Holding[]): readonly number[] {
-    return holdings.length === 0 ? NO_MARKS : holdings.map((holding) => this.#madeOf(holding));
+  #allOf(clientMemory: readonly Holding[]): readonly number[] {
+    return clientMemory.length === 0 ? NO_MARKS : clientMemory.map((holding) => this.#madeOf(holding));
   }
 
   #positionOf(key: string): number {
@@ -248,7 +248,7 @@ function fits(expected: Expected | readonly Expected[], reply: Answer | undefine
   if (isListOf(expected)) return isListOf(reply) && areFitting(expected, reply);
   if ('least' in expected)
     return typeof reply === 'number' && expected.least <= reply && reply <= expected.most;
-  return isError(reply) && wordOf(reply.error) === wordOf(expected.error);
+  return isError(reply) && argOf(reply.error) === argOf(expected.error);
 }
 
 const areFitting = (expected: readonly Expected[], reply: readonly Answer[]): boolean =>
@@ -260,4 +260,4 @@ const isError = (reply: Answer): reply is { readonly error: string } =>
 const isListOf = <T>(value: T | readonly T[]): value is readonly T[] => Array.isArray(value);
 
 /** The code of an error; its text may change. */
-const wordOf = (error: string): string | undefined => error.split(' ', 1)[0];
+const argOf = (error: string): string | undefined => error.split(' ', 1)[0];

@@ -1,13 +1,13 @@
 /**
  * Histories that happened: clients that do one random operation after another, each of which takes effect at a random
- * moment between its ends. Some answers get lost, and what they answer takes effect then, later, or never.
+ * moment between its ends. Some replies get lost, and what they answer takes effect then, later, or never.
  *
  * The effects come from the commands of the slave itself, so the judge's reading of a command is held against theirs.
  */
 import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { stamp } from '../../src/common/time.ts';
 import { Model } from '../redis/datatypes/model.ts';
-import { answerOf } from './answer.ts';
+import { replyOf } from './answer.ts';
 import type { Answer, Operation } from './history.ts';
 
 export interface Traffic {
@@ -17,7 +17,7 @@ export interface Traffic {
   /** So many keys get half of the operations. */
   readonly hotKeys: number;
   readonly operations: number;
-  /** Of a hundred operations, so many get no answer. */
+  /** Of a hundred operations, so many get no reply. */
   readonly unknownPercent: number;
   /** What a client does, given a key and a value that nobody has written yet. */
   readonly commands: readonly ((key: string, value: string) => readonly string[])[];
@@ -83,5 +83,5 @@ function insert(late: Pending[], pending: Pending): void {
 /** What a store answers at a moment. */
 export function perform(store: Model, pending: Pick<Pending, 'command' | 'point'>): Answer {
   store.now = stamp(pending.point);
-  return answerOf(store.answer(pending.command.map((word) => Buffer.from(word, 'latin1'))));
+  return replyOf(store.answer(pending.command.map((arg) => Buffer.from(arg, 'latin1'))));
 }

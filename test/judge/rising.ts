@@ -1,5 +1,5 @@
 /**
- * Counters that nobody sets back only go up: what one answer has shown, no later one is below.
+ * Counters that nobody sets back only go up: what one reply has shown, no later one is below.
  *
  *     INCR c |--| 7
  *                    GET c |--| "6"      nothing explains it, whatever else happened

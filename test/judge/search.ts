@@ -8,7 +8,7 @@
  *
  * A configuration is: which operations have taken effect, and the state then. None is looked at twice. It is known by
  * the operations that are left behind the newest one taken, at most one for each connection, so it stays small
- * however long the history; where nobody waits for an answer none are left behind, and all ways through the history
+ * however long the history; where nobody waits for a reply none are left behind, and all ways through the history
  * so far that end in one state meet in one configuration. Six observations keep the search narrow. None loses an
  * order that exists:
  *

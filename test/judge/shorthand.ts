@@ -26,12 +26,12 @@ function operationOf(line: string, id: number): Operation {
     command: command.split(/\s+/),
     began: Number(began),
     ended: ended === '?' ? Infinity : Number(ended),
-    reply: reply === undefined ? undefined : answerOf(reply),
+    reply: reply === undefined ? undefined : replyOf(reply),
     ...(copy === undefined ? {} : { copy }),
   };
 }
 
-function answerOf(text: string): Answer {
+function replyOf(text: string): Answer {
   if (text === 'nil') return null;
   if (text.startsWith('ERR')) return { error: text };
   // What is neither a number nor in quotes nor a list is a word: OK.

@@ -30,10 +30,9 @@ export const isOnStream = (command: Command): boolean => /stream\d+$/.test(keysO
 
 export const lookAtStream = (key: string): Command => ['XRANGE', key, '-', '+'];
 
-export const itemsOf = (answer: Answer | undefined): readonly Answer[] =>
-  Array.isArray(answer) ? answer : [];
+export const itemsOf = (reply: Answer | undefined): readonly Answer[] => (Array.isArray(reply) ? reply : []);
 
-export const textOf = (answer: Answer | undefined): string => (typeof answer === 'string' ? answer : '');
+export const textOf = (reply: Answer | undefined): string => (typeof reply === 'string' ? reply : '');
 
 /** The entries that a reply shows, each of which has one field. */
 export function entriesIn([name]: Command, reply: Answer | undefined): readonly Entry[] {

@@ -11,7 +11,7 @@ import { PiazzaClient, PiazzaError } from '../../src/client/index.ts';
 import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { type Replication, traits } from '../../src/common/replication.ts';
 import { slotOf } from '../../src/common/slot.ts';
-import { answerOf } from '../judge/answer.ts';
+import { replyOf } from '../judge/answer.ts';
 import { isRead, keysOf } from '../judge/command-facts.ts';
 import type { Answer } from '../judge/history.ts';
 import { lookAtStream, StreamClient } from '../judge/stream-client.ts';
@@ -42,7 +42,7 @@ const COUNTS = { gateway: 6, cluster: 6, library: 2, copy: 3 } as const;
 /** Of the `recent` keys of a client, some are still there under a bound of a few megabytes. */
 const CACHE = { clients: 3, value: 'c'.repeat(16_384), recent: 200 } as const;
 
-/** Above what the gateway gives itself (3 s), so that its own answer comes first where there is one. */
+/** Above what the gateway gives itself (3 s), so that its own reply comes first where there is one. */
 const PATIENCE_MS = 5_000;
 
 const THINK_MIN_MS = 4;
@@ -174,7 +174,7 @@ export class Clients {
     const { history, workload, replication } = this.#plan;
     const connection = client.connection ?? ((): string => client.name);
     const copy = client.copy?.();
-    // Where every member answers strongly, its answer is judged like any other.
+    // Where every member answers strongly, its reply is judged like any other.
     const at = copy === undefined || traits[replication].isReadAnywhere ? {} : { copy };
     const heard = await history.record({ client: connection, command, ...at }, client.ask);
     if (heard.kind === 'unknown' && !isRead(command)) workload.leftOpen(command);
@@ -252,8 +252,8 @@ function libraryClient(name: string, contacts: readonly ServerSpec[]): Client {
     const client = await connecting;
     try {
       const purpose = isRead(command) ? 'read' : 'write';
-      const answer: Answer = answerOf(await client.command(command, { purpose }));
-      return { kind: 'answer', answer };
+      const reply: Answer = replyOf(await client.command(command, { purpose }));
+      return { kind: 'answer', answer: reply };
     } catch (error) {
       if (!(error instanceof PiazzaError)) throw error;
       return { kind: error.definite ? 'refused' : 'unknown', why: `${error.code} ${error.message}` };

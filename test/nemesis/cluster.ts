@@ -1,7 +1,7 @@
 /** The cluster under attack: its servers, their network and disks, and how it says that it is. */
 import { join } from 'node:path';
 
-import { decodeStatus, type Keeping, type Status } from '../../src/common/message/admin.ts';
+import { decodeStatus, type QuorumStatus, type Status } from '../../src/common/message/admin.ts';
 import { until } from '../support/processes/program.ts';
 import { shareMounts } from './boots.ts';
 import { Disk, type DiskKind } from './disk.ts';
@@ -105,7 +105,7 @@ export class Cluster implements World {
 }
 
 /** Nothing is under way, and everybody who keeps the journal is there and can be lost. */
-const isSafe = (journal: Keeping | undefined): boolean =>
+const isSafe = (journal: QuorumStatus | undefined): boolean =>
   journal?.away === 0 && journal.critical.length === 0 && journal.trouble === undefined;
 
 function summaryOf({ state, epoch, healing, slaves, journal }: Status): string {

@@ -18,7 +18,7 @@ import type { Story } from './story.ts';
 /** How many entries the log and the table of each document have: one record, one that is cut at its first change, and pages. */
 const WIDTHS = [5, 600, 12_000];
 
-const ANSWER_MS = 5_000;
+const REPLY_MS = 5_000;
 const PAUSE_MS = 20;
 const READ_EVERY = 50;
 const END_MS = 120_000;
@@ -95,12 +95,12 @@ export class Documents {
   async #write(width: number, index: number): Promise<void> {
     const { gateways } = this.#cluster;
     const client = new RespClient([...gateways.slice(index), ...gateways.slice(0, index)]);
-    const demand = async (...words: readonly string[]): Promise<unknown> => {
+    const demand = async (...args: readonly string[]): Promise<unknown> => {
       for (const end = performance.now() + 5 * END_MS; performance.now() < end; await pause(10 * PAUSE_MS)) {
-        const heard = await client.ask(words, ANSWER_MS);
+        const heard = await client.ask(args, REPLY_MS);
         if (heard.kind === 'answer') return heard.answer;
       }
-      throw new Error(`${words[0]} of ${keyOf(width)} gets no answer`);
+      throw new Error(`${args[0]} of ${keyOf(width)} gets no answer`);
     };
     const isExact = async (steps: number): Promise<boolean> =>
       (await demand('JSON.GET', keyOf(width))) === textOf(width, steps);

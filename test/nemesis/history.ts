@@ -26,7 +26,7 @@ export interface Trouble {
   readonly client: string;
   readonly command: readonly string[];
   readonly began: number;
-  /** When it was known that there would be no answer. */
+  /** When it was known that there would be no reply. */
   readonly ended: number;
   readonly heard: Exclude<Heard, { kind: 'answer' }>;
 }

@@ -41,13 +41,13 @@ function serversBelow(dir: string): readonly number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && name !== `${process.pid}`)
     .filter((name) => {
-      const words = wordsOf(name);
-      return words.some((word, at) => words[at - 1] === '--dir' && word.startsWith(`${dir}/`));
+      const args = argsOf(name);
+      return args.some((arg, at) => args[at - 1] === '--dir' && arg.startsWith(`${dir}/`));
     })
     .map(Number);
 }
 
-function wordsOf(pid: string): readonly string[] {
+function argsOf(pid: string): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split(/[\0 ]/);
   } catch {

@@ -32,8 +32,8 @@ export class NameService {
   static async open(dir: string, network: Network, ids: readonly string[]): Promise<NameService> {
     const service = new NameService(join(dir, 'zone'));
     service.change({ addresses: new Map(ids.map((id) => [id, network.addressOf(id)])) });
-    const words = ['--import', 'tsx', 'test/support/clients/name-server.ts', service.#file];
-    await new Typed(spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'pipe'] })).says('listening');
+    const args = ['--import', 'tsx', 'test/support/clients/name-server.ts', service.#file];
+    await new Typed(spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] })).says('listening');
     writeFileSync(join(dir, 'resolv.conf'), `nameserver ${DRIVER}\n`);
     await toolOutput('mount', ['--bind', join(dir, 'resolv.conf'), '/etc/resolv.conf']);
     return service;

@@ -106,8 +106,8 @@ export class Network {
       share === undefined ? [] : ['-m', 'statistic', '--mode', 'random', '--probability', `${share}`];
     const size = aboveBytes === undefined ? [] : ['-m', 'length', '!', '--length', `0:${aboveBytes}`];
     const kind = protocol === undefined ? [] : ['-p', protocol];
-    const words = ['iptables', '-w', verb, 'INPUT', ...source, ...kind, ...size, ...chance, '-j', 'DROP'];
-    const [command = '', ...args] = at === DRIVER ? words : [...this.prefixOf(at), ...words];
+    const argv = ['iptables', '-w', verb, 'INPUT', ...source, ...kind, ...size, ...chance, '-j', 'DROP'];
+    const [command = '', ...args] = at === DRIVER ? argv : [...this.prefixOf(at), ...argv];
     await toolOutput(command, args);
   }
 }

@@ -98,9 +98,9 @@ function machinesOf({ servers = '3', slaves }: Given): Counts {
   return { servers: 0, slaves: whole('servers', servers, [3, 5]) };
 }
 
-function oneOf<Word extends string>(name: string, text: string, words: readonly Word[]): Word {
-  const found = words.find((word) => word === text);
-  if (found === undefined) throw new Error(`--${name} is one of ${words.join(', ')}, not "${text}"`);
+function oneOf<Arg extends string>(name: string, text: string, args: readonly Arg[]): Arg {
+  const found = args.find((arg) => arg === text);
+  if (found === undefined) throw new Error(`--${name} is one of ${args.join(', ')}, not "${text}"`);
   return found;
 }
 

@@ -12,7 +12,7 @@ import { connect, type Socket } from 'node:net';
 import { decodeReply, ReplyScanner } from '../../src/redis/resp/scanner.ts';
 import type { Address } from '../../src/common/address.ts';
 import { faults } from '../../src/common/fault.ts';
-import { answerOf } from '../judge/answer.ts';
+import { replyOf } from '../judge/answer.ts';
 import type { Answer } from '../judge/history.ts';
 import { commandBytes } from '../support/clients/wire.ts';
 import type { Heard } from './history.ts';
@@ -29,13 +29,13 @@ const definite = new Set([
 
 export const codeOf = (text: string): string => text.split(' ', 1)[0] ?? '';
 
-/** What an answer says about its operation. */
-export function heardOf(answer: Answer): Heard {
-  if (answer === null || typeof answer !== 'object' || !('error' in answer))
-    return { kind: 'answer', answer };
+/** What a reply says about its operation. */
+export function heardOf(reply: Answer): Heard {
+  if (reply === null || typeof reply !== 'object' || !('error' in reply))
+    return { kind: 'answer', answer: reply };
   // It tells of what is there, and that nothing was done.
-  if (answer.error.startsWith('ERR value')) return { kind: 'answer', answer };
-  return { kind: definite.has(codeOf(answer.error)) ? 'refused' : 'unknown', why: answer.error };
+  if (reply.error.startsWith('ERR value')) return { kind: 'answer', answer: reply };
+  return { kind: definite.has(codeOf(reply.error)) ? 'refused' : 'unknown', why: reply.error };
 }
 
 export class RespClient {
@@ -121,7 +121,7 @@ export class RespClient {
     for (let scanned = this.#scanner.next(); scanned !== undefined; scanned = this.#scanner.next()) {
       const reply = scanned.kind === 'reply' ? decodeReply(scanned.raw) : undefined;
       if (scanned.kind === 'broken') throw new Error(`an answer that is none: ${scanned.why}`);
-      this.#open?.settle(heardOf(answerOf(reply)));
+      this.#open?.settle(heardOf(replyOf(reply)));
     }
   }
 

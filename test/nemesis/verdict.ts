@@ -24,15 +24,15 @@ const PARTITIONS = 256;
 /** A few hand-overs of half a second within the life of a key. */
 const EARLY_MS = 4_000;
 
-/** A server that was busy is not behind: its answer was only long under way. */
+/** A server that was busy is not behind: its reply was only long under way. */
 const LATE_MS = 500;
 
 /** With a wall clock that was set ahead or back by an hour nothing more can be asked of the partitions' clocks. */
 const JUMPED = { earlyMs: 2 * 3_600_000, lateMs: 2 * 3_600_000 };
 
 /** So much of a long word or answer tells which it is. */
-const WORD_MAX = 40;
-const ANSWER_MAX = 120;
+const ARG_MAX = 40;
+const REPLY_MAX = 120;
 
 export function verdictOn(
   operations: readonly Operation[],
@@ -77,7 +77,7 @@ function toldCopy({ key, failed, why, seen }: FollowerVerdict & { verdict: 'impo
 function lineOf({ id, client, command, began, ended, reply, copy }: Operation): string {
   const at = copy === undefined ? '' : ` at ${copy}`;
   const until = ended === Infinity ? '' : ended.toFixed(1);
-  const words = command.map((word) => word.slice(0, WORD_MAX)).join(' ');
-  const answer = reply === undefined ? 'unknown' : JSON.stringify(reply).slice(0, ANSWER_MAX);
-  return `${id} ${client}${at} ${words}  ${began.toFixed(1)}–${until}  ${answer}`;
+  const args = command.map((arg) => arg.slice(0, ARG_MAX)).join(' ');
+  const response = reply === undefined ? 'unknown' : JSON.stringify(reply).slice(0, REPLY_MAX);
+  return `${id} ${client}${at} ${args}  ${began.toFixed(1)}–${until}  ${response}`;
 }

@@ -9,8 +9,8 @@ const commandsOf = (workload: Workload, count: number): readonly (readonly strin
 
 describe('the workload', () => {
   it('asks for every kind of command', () => {
-    const words = new Set(commandsOf(new Workload(prng(1)), 2_000).map(([word]) => word));
-    expect([...words]).to.have.members([
+    const args = new Set(commandsOf(new Workload(prng(1)), 2_000).map(([arg]) => arg));
+    expect([...args]).to.have.members([
       'GET',
       'SET',
       'DEL',
@@ -40,11 +40,11 @@ describe('the workload', () => {
   });
 
   it('writes no value twice', () => {
-    const values = commandsOf(new Workload(prng(2)), 5_000).flatMap(([word, key, ...rest]) => {
+    const values = commandsOf(new Workload(prng(2)), 5_000).flatMap(([arg, key, ...rest]) => {
       // A lock has the name of its holder.
       if (key?.startsWith('lock') === true) return [];
-      if (word === 'SET' || word === 'APPEND' || word === 'RPUSH') return [rest[0]];
-      return word === 'MSET' ? [rest[0], rest[2]] : [];
+      if (arg === 'SET' || arg === 'APPEND' || arg === 'RPUSH') return [rest[0]];
+      return arg === 'MSET' ? [rest[0], rest[2]] : [];
     });
     expect(values.length).to.be.above(1_000);
     expect(new Set(values).size).to.equal(values.length);

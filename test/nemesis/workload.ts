@@ -67,9 +67,9 @@ const LARGE_BYTES = 8_192;
 /** Of what is asked, this share reads a key that is worn out. */
 const OLD_SHARE = 0.05;
 
-const words =
-  (word: string, ...rest: readonly string[]): Build =>
-  ([key = '']) => [word, key, ...rest];
+const args =
+  (arg: string, ...rest: readonly string[]): Build =>
+  ([key = '']) => [arg, key, ...rest];
 
 const set: Build = ([key = ''], _random, value) => ['SET', key, value()];
 
@@ -81,16 +81,16 @@ const COMMANDS: Readonly<Record<Register, Shares>> = {
     [39, set],
     [1, ([key = ''], _random, value) => ['SET', key, value().padEnd(LARGE_BYTES, '.')]],
     [8, ([key = ''], _random, value) => ['SET', key, value(), 'NX']],
-    [7, words('DEL')],
+    [7, args('DEL')],
     [3, failing],
   ],
   counter: [
-    [50, words('INCR')],
-    [8, words('DEL')],
+    [50, args('INCR')],
+    [8, args('DEL')],
   ],
   text: [
     [50, ([key = ''], _random, value) => ['APPEND', key, `${value()},`]],
-    [10, words('DEL')],
+    [10, args('DEL')],
   ],
   pair: [
     [40, ([key = '', other = ''], _random, value) => ['MSET', key, value(), other, value()]],

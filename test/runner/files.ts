@@ -34,13 +34,13 @@ export const smokeFiles: readonly string[] = [
 export const longUnitFiles: readonly string[] = [
   ...below('cli', ['commands/backup']),
   ...below('common', ['progress']),
-  ...below('coordination', ['leading/writer']),
-  ...below('gateway', ['commands/hearing', 'direct/direct']),
+  ...below('coordination', ['election/journal-writer']),
+  ...below('gateway', ['commands/notification-order', 'direct/direct']),
   ...below('judge', ['linearizability-law']),
   ...below('redis', [
-    'keyspace/gathering',
+    'keyspace/result-budget',
     'keyspace/large-values',
-    'keyspace/opened',
+    'keyspace/open-collections',
     'lua/limits',
     'lua/script',
   ]),

@@ -2,7 +2,7 @@
 import { invariant } from '../../src/common/invariant.ts';
 import type { ServerHello } from '../../src/common/message/servers.ts';
 import { clusterIn, featureVersionIn, historyIn } from '../../src/coordination/journal.ts';
-import { serverRefusalOf } from '../../src/coordination/leading/server-admission.ts';
+import { serverRefusalOf } from '../../src/coordination/election/server-admission.ts';
 import type { CoordinationProcess } from './coordination.ts';
 import type { JournalDisk } from './disk.ts';
 

@@ -1,6 +1,6 @@
 /**
- * An archiver in a world: the production follower, base reader and replay. It asks whether or not an answer is still owed, so
- * answers come late and twice, and now and then it is away.
+ * An archiver in a world: the production follower, base reader and replay. It asks whether or not a reply is still
+ * owed, so answers come late and twice, and now and then it is away.
  *
  *     complete means complete   a partition that is called so has every entry that an owner had committed when it was asked (A2)
  *     no needless gap           none is declared while a slave that answers has the next entry (A3)
@@ -8,11 +8,11 @@
  */
 import { lossEpochOf } from '../../src/common/view.ts';
 import { BaseReader } from '../../src/archive/base-reader.ts';
-import { type Cut, type Exchange, Follower } from '../../src/archive/follower.ts';
+import { type Cut, type Exchange, LogTailer } from '../../src/archive/log-tailer.ts';
 import type { Manifest } from '../../src/archive/objects.ts';
 import { Replay } from '../../src/archive/replay.ts';
 import { invariant } from '../../src/common/invariant.ts';
-import { decodeAnswer, decodeArchiveView, type Question } from '../../src/common/message/archive.ts';
+import { decodeArchiveReply, decodeArchiveView, type Question } from '../../src/common/message/archive.ts';
 import { dataSpan } from '../../src/slave/log/store-layout.ts';
 import { isAuthority, type Replica } from '../../src/slave/replication/replica.ts';
 import { keyOfRecord, valueIn } from '../../src/slave/tables/record.ts';
@@ -29,7 +29,7 @@ const contentOf = (records: readonly { key: string; stored: object }[]): string 
 
 interface Base {
   readonly reader: BaseReader;
-  readonly follower: Follower;
+  readonly tailer: LogTailer;
   readonly parts: Buffer[];
   readonly cuts: Cut[];
   usableAt?: number;
@@ -42,7 +42,7 @@ export class Archiver {
   /** What owners held, by the entry up to which they had applied. */
   readonly #contents = new Map<string, string>();
   #view: ReturnType<typeof decodeArchiveView>;
-  #follower: Follower | undefined;
+  #tailer: LogTailer | undefined;
   #awayUntil = 0;
   #partsAsked = 0;
   #partOwedUntil = 0;
@@ -54,8 +54,8 @@ export class Archiver {
 
   /** Up to when the present log can be restored. */
   get upTo(): number {
-    const hasBase = this.#bases.some(({ follower, usableAt }) => follower === this.#follower && usableAt);
-    return hasBase ? Math.min(...this.#follower.tracks.map(({ complete }) => complete)) : 0;
+    const hasBase = this.#bases.some(({ tailer, usableAt }) => tailer === this.#tailer && usableAt);
+    return hasBase ? Math.min(...this.#tailer.tracks.map(({ complete }) => complete)) : 0;
   }
 
   /** Replays each base backup to some times of its log, and to the end. */
@@ -63,7 +63,7 @@ export class Archiver {
     this.#cut();
     const { world } = this.#cluster;
     for (const base of this.#bases.filter(({ usableAt }) => usableAt !== undefined)) {
-      const end = Math.min(...base.follower.tracks.map(({ complete }) => complete));
+      const end = Math.min(...base.tailer.tracks.map(({ complete }) => complete));
       if (end < base.usableAt) continue;
       for (const at of [base.usableAt, world.between(base.usableAt, end), end]) this.#replay(base, at);
     }
@@ -78,9 +78,9 @@ export class Archiver {
     ask(this.#cluster, ['PIAZZA', 'ARCHIVE', 'VIEW'], (reply) => {
       if (!Buffer.isBuffer(reply)) return;
       this.#view = decodeArchiveView(reply.toString());
-      (this.#follower ??= new Follower(this.#view)).routes.follow(this.#view);
+      (this.#tailer ??= new LogTailer(this.#view)).routes.follow(this.#view);
     });
-    if (this.#follower === undefined) return;
+    if (this.#tailer === undefined) return;
     for (const { id } of this.#view.slaves) this.#poll(id);
     this.#readBase();
   }
@@ -93,46 +93,45 @@ export class Archiver {
     const askedAt = this.#now;
     ask(this.#cluster, ['PIAZZA', 'ARCHIVE', 'READ', slave, JSON.stringify(question)], (reply) => {
       if (!Array.isArray(reply)) return hear(undefined);
-      const answer = decodeAnswer(String(reply[0]));
-      invariant(answer !== undefined, `an answer can be read: ${String(reply[0])}`);
-      hear({ slave, question, answer, entries: reply[3], askedAt, heardAt: this.#now });
+      const decoded = decodeArchiveReply(String(reply[0]));
+      invariant(decoded !== undefined, `an answer can be read: ${String(reply[0])}`);
+      hear({ slave, question, reply: decoded, entries: reply[3], askedAt, heardAt: this.#now });
     });
   }
 
   #poll(slave: string): void {
-    const follower = this.#follower;
-    const keep = follower.tracks.map(({ epoch, seq }, partition) => ({ partition, epoch, seq }));
-    if (this.#cluster.world.chance(20))
-      this.#ask(slave, { cluster: follower.cluster, keep }, () => undefined);
-    const question = follower.questionFor(slave);
+    const tailer = this.#tailer;
+    const keep = tailer.tracks.map(({ epoch, seq }, partition) => ({ partition, epoch, seq }));
+    if (this.#cluster.world.chance(20)) this.#ask(slave, { cluster: tailer.cluster, keep }, () => undefined);
+    const question = tailer.questionFor(slave);
     if (question === undefined) return;
     const committed = this.#owners().map(({ replica: { partition, committed, configuration } }) => [
       partition,
       committed,
       lossEpochOf(configuration),
     ]);
-    const hadNext = this.#withNextEntry(follower);
+    const hadNext = this.#withNextEntry(tailer);
     this.#ask(slave, question, (exchange) => {
-      if (follower !== this.#follower) return;
-      if (exchange === undefined) return follower.onFailure(slave, question);
-      const before = [...follower.tracks];
-      follower.onAnswer(exchange);
+      if (tailer !== this.#tailer) return;
+      if (exchange === undefined) return tailer.onFailure(slave, question);
+      const before = [...tailer.tracks];
+      tailer.onReply(exchange);
       for (const [partition, seq, since] of committed) {
-        const track = follower.tracks[partition];
+        const track = tailer.tracks[partition];
         const isCalledComplete = track.complete > before[partition].complete && since === track.since;
         invariant(
           !isCalledComplete || track.seq >= seq,
           `partition ${partition} is called complete at entry ${track.seq}, and had ${seq}`,
         );
       }
-      if (follower.gap !== undefined) this.#onGap(follower, hadNext);
+      if (tailer.gap !== undefined) this.#onGap(tailer, hadNext);
     });
   }
 
-  #onGap(follower: Follower, hadNext: ReadonlySet<string>): void {
-    const partition = Number(/partition (\d+) after/.exec(follower.gap)?.[1] ?? -1);
-    const isPrompt = this.#now - (follower.tracks[partition]?.complete ?? 0) < 10_000;
-    const has = [...this.#withNextEntry(follower)].filter(
+  #onGap(tailer: LogTailer, hadNext: ReadonlySet<string>): void {
+    const partition = Number(/partition (\d+) after/.exec(tailer.gap)?.[1] ?? -1);
+    const isPrompt = this.#now - (tailer.tracks[partition]?.complete ?? 0) < 10_000;
+    const has = [...this.#withNextEntry(tailer)].filter(
       (one) => hadNext.has(one) && one.startsWith(`${partition} `),
     );
     invariant(
@@ -141,11 +140,11 @@ export class Archiver {
     );
     this.counts.gaps += 1;
     this.#cut();
-    this.#follower = new Follower(this.#view);
+    this.#tailer = new LogTailer(this.#view);
   }
 
   /** Partition, position and slave. */
-  #withNextEntry({ tracks }: Follower): ReadonlySet<string> {
+  #withNextEntry({ tracks }: LogTailer): ReadonlySet<string> {
     const known = [...this.#cluster.slaves.values()].filter(({ id }) =>
       this.#view.slaves.some((one) => one.id === id),
     );
@@ -161,18 +160,18 @@ export class Archiver {
   }
 
   #cut(): void {
-    const cut = this.#follower?.cut();
-    for (const base of this.#bases) if (base.follower === this.#follower) base.cuts.push(cut);
+    const cut = this.#tailer?.cut();
+    for (const base of this.#bases) if (base.tailer === this.#tailer) base.cuts.push(cut);
   }
 
   #readBase(): void {
-    const follower = this.#follower;
+    const tailer = this.#tailer;
     const { world } = this.#cluster;
-    if (!follower.isLocated) return;
+    if (!tailer.isLocated) return;
     this.#cut();
     let base = this.#bases.at(-1);
-    if (base?.follower !== follower || (base.usableAt !== undefined && world.chance(2))) {
-      this.#bases.push((base = { reader: new BaseReader(follower), follower, parts: [], cuts: [] }));
+    if (base?.tailer !== tailer || (base.usableAt !== undefined && world.chance(2))) {
+      this.#bases.push((base = { reader: new BaseReader(tailer), tailer, parts: [], cuts: [] }));
       this.#partOwedUntil = 0;
     }
     base.usableAt ??= base.reader.usableAt;
@@ -187,7 +186,7 @@ export class Archiver {
     this.#ask(next.slave, next.question, (exchange) => {
       if (number !== this.#partsAsked) return;
       this.#partOwedUntil = 0;
-      if (exchange === undefined || !base.reader.onAnswer(exchange)) return;
+      if (exchange === undefined || !base.reader.onReply(exchange)) return;
       base.parts.push(exchange.entries);
       if (this.#cluster.world.chance(90)) this.#readPart(base);
     });

@@ -15,9 +15,9 @@ function blocked(redis: OneRedis, place: number, command: string): Talker {
 }
 
 const say = (redis: OneRedis, ...lines: readonly string[]) => {
-  const answers = redis.clientAt(redis.members[2]).say(...lines);
+  const replies = redis.clientAt(redis.members[2]).say(...lines);
   redis.wait(50);
-  return answers;
+  return replies;
 };
 
 for (const [where, place] of Object.entries(PLACES))

@@ -26,7 +26,7 @@ function founded(replication: Replication): Cluster {
   return cluster;
 }
 
-/** Sends a pipeline of writes and reads, and adds the answers to `heard`. Returns how many are to come. */
+/** Sends a pipeline of writes and reads, and adds the replies to `heard`. Returns how many are to come. */
 function pipeline(server: Server | undefined, key: string, heard: unknown[]): number {
   const commands = [`INCR ${key}`, `GET ${key}`, `SET ${key} 0 NX`, `GET ${key}`, `INCR ${key}`];
   const connection = server?.accept((reply) => heard.push(reply));

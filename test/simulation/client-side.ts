@@ -1,15 +1,15 @@
 /**
- * Where clients are served: whom they ask, how a connection to them is made, and what an answer means to a client.
+ * Where clients are served: whom they ask, how a connection to them is made, and what a reply means to a client.
  */
 import { Failure, type Reply } from '../../src/common/reply.ts';
 import { traits } from '../../src/common/replication.ts';
 import { partitionOf } from '../../src/common/slot.ts';
 import { noView } from '../../src/redis/resp/errors.ts';
-import { answerOf } from '../judge/answer.ts';
+import { replyOf } from '../judge/answer.ts';
 import { isRead, keysOf } from '../judge/command-facts.ts';
 import type { Cluster } from './cluster.ts';
 import type { Connection } from './connection.ts';
-import { slotOfName, wordsFor } from './databases.ts';
+import { slotOfName, argsFor } from './databases.ts';
 import type { GatewayDispatcher } from './gateway-dispatcher.ts';
 import type { SlaveProcess } from './slave.ts';
 import { Transacted } from './transacted.ts';
@@ -31,17 +31,15 @@ const MOVED = /^MOVED \d+ (.+):\d+$/;
 export const isSlave = (server: Server | undefined): server is SlaveProcess =>
   server !== undefined && 'directory' in server;
 
-/** What a reply says of the command. An error that tells of state, such as WRONGTYPE, is an answer like others. */
+/** What a reply says of the command. An error that tells of state, such as WRONGTYPE, is a reply like others. */
 export function outcomeOf(reply: Reply): Outcome {
-  if (!(reply instanceof Failure)) return { reply: answerOf(reply) };
+  if (!(reply instanceof Failure)) return { reply: replyOf(reply) };
   const { text } = reply;
   if (DEFINITE.test(text)) return 'refused';
-  return text.startsWith('ERR value') || text.startsWith('WRONGTYPE')
-    ? { reply: answerOf(reply) }
-    : 'unknown';
+  return text.startsWith('ERR value') || text.startsWith('WRONGTYPE') ? { reply: replyOf(reply) } : 'unknown';
 }
 
-/** The same, of an answer that is judged as a copy's. */
+/** The same, of a reply that is judged as a copy's. */
 export const asReadAt = (copy: string | undefined, outcome: Outcome): Outcome =>
   copy !== undefined && typeof outcome === 'object' ? { ...outcome, copy } : outcome;
 
@@ -83,21 +81,21 @@ export interface Sent {
   readonly at: number;
   readonly pauses: number;
   readonly isToPaused: boolean;
-  /** Takes note of its answer. Returns as whose that is judged, if a copy may have answered for the gateway. */
+  /** Takes note of its reply. Returns as whose that is judged, if a copy may have answered for the gateway. */
   answered(reply: Reply): string | undefined;
 }
 
-/** Sends a command to a server, behind what was sent on this connection before. `words`: as what it is sent. */
+/** Sends a command to a server, behind what was sent on this connection before. `args`: as what it is sent. */
 export function send(
   cluster: Cluster,
   server: Server,
   connection: Connection,
-  { command, words = command }: { readonly command: readonly string[]; readonly words?: readonly string[] },
+  { command, args = command }: { readonly command: readonly string[]; readonly args?: readonly string[] },
 ): Sent {
-  const commands = transacted.get(connection)?.commandsFor(wordsFor(words)) ?? [wordsFor(words)];
+  const commands = transacted.get(connection)?.commandsFor(argsFor(args)) ?? [argsFor(args)];
   const { process } = server;
   connection.carry(() => {
-    for (const args of commands.map((each) => each.map((word) => Buffer.from(word))))
+    for (const args of commands.map((each) => each.map((arg) => Buffer.from(arg))))
       process.to(() => {
         if (connection.isOpen) server.take(connection, args);
       });

@@ -11,7 +11,7 @@
  *     streams    with readers and groups (`judge/stream-client.ts`)
  *     cold       written once, early; seldom read, and once more at the end: they live in tables and snapshots only
  *
- * Every value is written once, so a read tells which write it saw. Every third is long: an answer that shows it is kept
+ * Every value is written once, so a read tells which write it saw. Every third is long: a reply that shows it is kept
  * by the partition only until it has arrived.
  */
 import { fieldKeysOf, lookAtField, onFields } from '../judge/fields.ts';
@@ -70,7 +70,7 @@ export class CommandChoice {
     this.work = new Work(world.random, () => this.value());
   }
 
-  /** Of a client that waits for each answer. */
+  /** Of a client that waits for each reply. */
   next(): Command {
     const world = this.#world;
     const work = world.chance(WORK_PERCENT) ? this.work.next() : undefined;

@@ -1,13 +1,13 @@
 /**
- * A client's connection to a slave, with the slave's own order of answers: they leave as their commands came.
+ * A client's connection to a slave, with the slave's own order of replies: they leave as their commands came.
  *
- *     commands ──► in order, some time later ──► the slave ──► answers, in order ──► some time later
+ *     commands ──► in order, some time later ──► the slave ──► replies, in order ──► some time later
  *
- * Broken, whatever is under way in either direction is lost, and both ends hear of it. Each answer is shown to
+ * Broken, whatever is under way in either direction is lost, and both ends hear of it. Each reply is shown to
  * whoever judges it in the moment that the server gives it, which may be before it can leave.
  */
 import { Listing, type Reply } from '../../src/common/reply.ts';
-import type { Ticket } from '../../src/redis/resp/answer-queue.ts';
+import type { Ticket } from '../../src/redis/resp/reply-queue.ts';
 import type { Request } from '../../src/redis/resp/request.ts';
 import { decodeReply, ReplyScanner } from '../../src/redis/resp/scanner.ts';
 import { encodeCommand, encodeReply } from '../../src/redis/resp/writer.ts';
@@ -15,7 +15,7 @@ import type { DispatcherConnection } from '../../src/redis/frontend/session/disp
 import type { Frame } from './packet-loss.ts';
 import type { World } from './world.ts';
 import type { Process } from './process.ts';
-import { divertible } from '../support/fakes/divertible.ts';
+import { capturable } from '../support/fakes/capturable.ts';
 
 interface Owed {
   isKnown: boolean;
@@ -27,7 +27,7 @@ interface Owed {
 }
 
 /** `protocol`: in which version of RESP the reply was asked for. */
-export type Hearing = (reply: Reply, protocol: 2 | 3) => void;
+export type ReplyHandler = (reply: Reply, protocol: 2 | 3) => void;
 
 const nothing = (): void => undefined;
 
@@ -56,7 +56,7 @@ export class Connection implements DispatcherConnection {
   user: DispatcherConnection['user'];
   readonly isFromServer = true;
   /** How many commands were answered, or will be. */
-  nextAnswer = 0;
+  nextReply = 0;
   // In this world no client subscribes, quits or pauses others.
   readonly replyRaw = nothing;
   keptBytes = 0;
@@ -67,24 +67,24 @@ export class Connection implements DispatcherConnection {
   isSuspended = false;
   /** When it was last let go, by the world's clock. */
   resumedAt = 0;
-  /** The command that its server has in hand, and who is shown the answer to it. */
+  /** The command that its server has in hand, and who is shown the reply to it. */
   inHand: readonly Buffer[] = [];
   answered: (args: readonly Buffer[], reply: Reply, cameAt: number, isRaw?: boolean) => void = () =>
     undefined;
-  /** Is shown each answer as bytes, in their order. */
+  /** Is shown each reply as bytes, in their order. */
   written: ((bytes: Buffer) => void) | undefined;
   /** Hears what a slave tells a gateway unasked. */
   notified: (bytes: Buffer) => void = () => undefined;
   /** Its server has closed it, and the other end hears so. */
   ended: () => void = () => undefined;
-  /** A server that stands still for a moment gives its answers when that is over. */
+  /** A server that stands still for a moment gives its replies when that is over. */
   leavesAt: () => number = () => 0;
   /** Whether what is sent now gets there; what once did not holds up everything behind it. */
-  reaches: (isAnswer: boolean) => boolean = () => true;
+  reaches: (isReply: boolean) => boolean = () => true;
   /** How long lost packets hold it up. */
-  delayOf: (isAnswer: boolean, frame: Frame) => number = () => 0;
+  delayOf: (isReply: boolean, frame: Frame) => number = () => 0;
   readonly #world: World;
-  readonly #heard: Hearing;
+  readonly #heard: ReplyHandler;
   /** Commands that have come and were not taken yet, and who takes them. */
   readonly #waiting: Request[] = [];
   #server: { readonly process: Process; readonly handle: (request: Request) => void } | undefined;
@@ -93,11 +93,11 @@ export class Connection implements DispatcherConnection {
   readonly #stuck: [boolean, boolean] = [false, false];
 
   /** `id`: its server gives it to no other connection. */
-  constructor(id: number, world: World, heard: Hearing) {
+  constructor(id: number, world: World, heard: ReplyHandler) {
     this.id = id;
     this.#world = world;
     this.#heard = heard;
-    divertible(this);
+    capturable(this);
   }
 
   get isStuck(): boolean {
@@ -120,9 +120,9 @@ export class Connection implements DispatcherConnection {
     const { process, handle } = this.#server;
     while (this.#waiting.length > 0 && this.isOpen && !this.isSuspended) {
       if (process.isPaused) return process.to(() => this.#takeWaiting());
-      const { nextAnswer } = this;
+      const { nextReply } = this;
       handle(this.#waiting[0]);
-      if (this.nextAnswer > nextAnswer || !this.isSuspended) this.#waiting.shift();
+      if (this.nextReply > nextReply || !this.isSuspended) this.#waiting.shift();
     }
   }
 
@@ -159,18 +159,18 @@ export class Connection implements DispatcherConnection {
     );
   }
 
-  pushBefore(bytes: Buffer, answer: number): void {
-    const before = this.#owed[Math.min(answer, this.nextAnswer) - this.firstUnwritten - 1];
+  pushBefore(bytes: Buffer, reply: number): void {
+    const before = this.#owed[Math.min(reply, this.nextReply) - this.firstUnwritten - 1];
     if (before === undefined) this.push(bytes);
     else (before.behind ??= []).push(bytes);
   }
 
   get firstUnwritten(): number {
-    return this.nextAnswer - this.#owed.length;
+    return this.nextReply - this.#owed.length;
   }
 
   reply(reply: Reply): void {
-    this.nextAnswer += 1;
+    this.nextReply += 1;
     this.answered(this.inHand, reply, this.#world.now);
     this.#owed.push({ isKnown: true, reply, protocol: this.protocol });
     this.#flush();
@@ -180,7 +180,7 @@ export class Connection implements DispatcherConnection {
     const owed: Owed = { isKnown: false, reply: undefined, protocol: this.protocol };
     const { inHand } = this;
     const cameAt = this.#world.now;
-    this.nextAnswer += 1;
+    this.nextReply += 1;
     this.#owed.push(owed);
     const answer = (reply: Reply, raw?: Buffer): void => {
       this.answered(inHand, reply, cameAt, raw !== undefined);

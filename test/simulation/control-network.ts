@@ -11,7 +11,7 @@
  */
 import { invariant } from '../../src/common/invariant.ts';
 import type { Question } from '../../src/common/journal/voter.ts';
-import { encodeKeeping } from '../../src/common/journal/keeping-codec.ts';
+import { encodeVoterMessage } from '../../src/common/journal/voter-codec.ts';
 import { encodeControl } from '../../src/common/message/control-codec.ts';
 import { isVoterProven, isRegistrationProven } from '../../src/common/message/claims.ts';
 import type { FromSlave, ToSlave } from '../../src/common/message/control.ts';
@@ -247,23 +247,23 @@ export class ControlNetwork {
     );
   }
 
-  /** The server asks the voter in a slave's directory. The answer takes the same link. */
+  /** The server asks the voter in a slave's directory. The reply takes the same link. */
   ask(number: number, question: Question): void {
     const link = this.#links.get(number);
     if (link === undefined) return;
     this.#carry(
       link,
       'to slave',
-      () => bytesIn(encodeKeeping(question)),
+      () => bytesIn(encodeVoterMessage(question)),
       () => {
         const { life } = link.slave.process;
-        link.slave.voter.hear(question, (answer) => {
+        link.slave.voter.hear(question, (reply) => {
           if (link.slave.process.life !== life) return;
           this.#carry(
             link,
             'to server',
-            () => bytesIn(encodeKeeping(answer)),
-            () => link.server.answered(number, answer),
+            () => bytesIn(encodeVoterMessage(reply)),
+            () => link.server.answered(number, reply),
           );
         });
       },
@@ -417,7 +417,7 @@ export class ControlNetwork {
     );
   }
 
-  /** The answer to a heartbeat. */
+  /** The reply to a heartbeat. */
   heard(server: CoordinationProcess, slave: SlaveProcess): void {
     if (!this.#cuts.carriesDatagram(server.name, slave.id)) return;
     this.#world.in(1, () =>
@@ -441,7 +441,7 @@ export class ControlNetwork {
     }
   }
 
-  /** The answer to a heartbeat: it is not known here. */
+  /** The reply to a heartbeat: it is not known here. */
   registerAfresh(server: CoordinationProcess, slave: SlaveProcess): void {
     if (!this.#cuts.carriesDatagram(server.name, slave.id)) return;
     slave.process.to(() => {

@@ -1,7 +1,7 @@
 /**
- * A client that waits for each answer before it asks again.
+ * A client that waits for each reply before it asks again.
  *
- * A command is sent again only after a definite refusal; when no answer comes, the connection breaks, or the answer
+ * A command is sent again only after a definite refusal; when no reply comes, the connection breaks, or the reply
  * is `UNCERTAIN`, the outcome of a write is unknown, and stays open to the end of the history.
  *
  * One that numbers its writes (`PIAZZA ONCE`) sends them again in these cases, too, now at the gateway and now at a
@@ -45,7 +45,7 @@ const WITH_STREAMS: readonly Manner[] = ['gateway', 'direct', 'numbered'];
 
 interface PendingCommand extends Asked {
   /** What is sent. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly isNumbered: boolean;
   /** An earlier attempt may have been done. */
   isDoubtful: boolean;
@@ -97,7 +97,7 @@ export class Customer {
     const sent = maybeScripted(command, asked.id);
     const pending: PendingCommand = {
       ...asked,
-      words: isNumbered ? this.#numbered(asked, sent) : sent,
+      args: isNumbered ? this.#numbered(asked, sent) : sent,
       isNumbered,
       isDoubtful: false,
       settle: (outcome) => {
@@ -168,7 +168,7 @@ export class Customer {
     this.#again(pending);
   }
 
-  /** Undefined: the answer is as strong as the owner's. */
+  /** Undefined: the reply is as strong as the owner's. */
   #copyThatAnswered(reply: Reply): string | undefined {
     const isWeak = !traits[this.#cluster.settings.replication].isReadAnywhere;
     const server = this.#server;

@@ -12,8 +12,8 @@ const nameOf = (name: string): string => name.replace(ELSEWHERE, '');
 export const slotOfName = (name: string): Slot => slotOf(key(Buffer.from(nameOf(name))));
 
 /** What is sent for a command whose keys are written in this way. All of them are in one database. */
-export function wordsFor(command: readonly string[]): readonly string[] {
-  const database = command.map((word) => ELSEWHERE.exec(word)?.[1]).find((found) => found !== undefined);
+export function argsFor(command: readonly string[]): readonly string[] {
+  const database = command.map((arg) => ELSEWHERE.exec(arg)?.[1]).find((found) => found !== undefined);
   return database === undefined ? command : ['PIAZZA', 'IN', database, ...command.map(nameOf)];
 }
 

@@ -2,7 +2,7 @@
  * The delays that keep candidates apart (J9, R7). They make rivals rare, and so would hide a broken rule of safety. Seeds
  * therefore shorten them, also to zero, for as long as there are faults. Healing is judged with those of production.
  */
-import { ELECTION_DELAYS, type ElectionDelays } from '../../src/coordination/leading/hearing.ts';
+import { ELECTION_DELAYS, type ElectionDelays } from '../../src/coordination/election/election-timer.ts';
 import { LIMITS, type Limits } from '../../src/slave/limits.ts';
 import { World } from './world.ts';
 

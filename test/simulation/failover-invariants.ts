@@ -1,5 +1,5 @@
 /**
- * Invariants of the messages with which a member lets a partition change hands: its votes, and its answers to fences.
+ * Invariants of the messages with which a member lets a partition change hands: its votes, and its replies to fences.
  *
  *     R1       a member has one vote in each epoch, and none for a log that ends before its own
  *     R2, R3   a member neither votes nor campaigns while another owner relies on its lease

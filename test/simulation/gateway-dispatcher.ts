@@ -9,7 +9,7 @@ import type { Partition, SlaveId } from '../../src/common/ids.ts';
 import { OK } from '../../src/common/reply.ts';
 import { traits } from '../../src/common/replication.ts';
 import type { ClusterSettings, View } from '../../src/common/view.ts';
-import { type Happening, type Performers, Runner } from '../../src/common/runner.ts';
+import { type UntimedInput, type Performers, Runner } from '../../src/common/runner.ts';
 import { type Request, RequestParser } from '../../src/redis/resp/request.ts';
 import { decodeReply } from '../../src/redis/resp/scanner.ts';
 import { encodeCommand, encodeReply } from '../../src/redis/resp/writer.ts';
@@ -19,10 +19,10 @@ import { greetingOf } from '../../src/gateway/greeting.ts';
 import { GatewayCommands } from '../../src/gateway/commands/gateway-commands.ts';
 import type { GatewayHost } from '../../src/gateway/commands/gateway-host.ts';
 import { InPlace } from '../../src/gateway/direct/in-place.ts';
-import type { Routed } from '../../src/gateway/route.ts';
+import type { Routed } from '../../src/gateway/routing.ts';
 import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
-import { CHANGES_GREETING } from '../../src/gateway/listening.ts';
+import { CHANGES_GREETING } from '../../src/gateway/change-subscription.ts';
 import { largeLinkOf, type LinkName } from '../../src/gateway/state.ts';
 import {
   checkInvariants,
@@ -37,7 +37,7 @@ import {
 } from '../../src/gateway/gateway.ts';
 import { type Instant, later, LONG_AGO } from '../../src/common/time.ts';
 import { dispatcherOptionsIn } from './dispatcher-options.ts';
-import { Connection, type Hearing } from './connection.ts';
+import { Connection, type ReplyHandler } from './connection.ts';
 import { takeInPlace } from './in-place.ts';
 import { clockOf, type Process } from './process.ts';
 import type { SlaveProcess } from './slave.ts';
@@ -152,7 +152,7 @@ export class GatewayDispatcher {
     this.#commands.dispatcher.accounts.replace(users);
   }
 
-  /** Its clients' connections end, behind the answers that are on their way. */
+  /** Its clients' connections end, behind the replies that are on their way. */
   sendAway(): void {
     for (const connection of this.#connections) this.process.world.in(5, () => this.hangUp(connection));
   }
@@ -202,8 +202,8 @@ export class GatewayDispatcher {
     this.#dial(link);
   }
 
-  /** A client connects; `heard` hears its answers. */
-  accept(heard: Hearing): Connection {
+  /** A client connects; `heard` hears its replies. */
+  accept(heard: ReplyHandler): Connection {
     const connection = new Connection((this.#accepted += 1), this.process.world, heard);
     this.#connections.add(connection);
     this.#commands.dispatcher.opened(connection);
@@ -272,7 +272,10 @@ export class GatewayDispatcher {
         wake: (keys) => this.#commands.dispatcher.blocked.retrying.wake(keys),
         blockedKeys: () => this.#commands.dispatcher.blocked.retrying.keys(),
         changed: (changes, source) =>
-          this.#commands.hearing.changed(changes, { source, areFollowersRead: this.#readFrom === 'any' }),
+          this.#commands.notificationOrder.changed(changes, {
+            source,
+            areFollowersRead: this.#readFrom === 'any',
+          }),
         missed: () => this.#commands.dispatcher.subscribers.missed(),
       },
       `${this.#name}-${this.#starts}`,
@@ -312,10 +315,10 @@ export class GatewayDispatcher {
       );
       connection.notified = (bytes) =>
         this.process.to(() => link.connection === connection && this.#hear(link, bytes));
-      connection.reaches = (isAnswer) =>
-        isAnswer ? this.#cuts.reaches(slave.id, this.#name) : this.#cuts.reaches(this.#name, slave.id);
-      connection.delayOf = (isAnswer, frame) =>
-        isAnswer
+      connection.reaches = (isReply) =>
+        isReply ? this.#cuts.reaches(slave.id, this.#name) : this.#cuts.reaches(this.#name, slave.id);
+      connection.delayOf = (isReply, frame) =>
+        isReply
           ? this.#cuts.delayOf(slave.id, this.#name, frame)
           : this.#cuts.delayOf(this.#name, slave.id, frame);
       connection.ended = () =>
@@ -395,7 +398,7 @@ export class GatewayDispatcher {
     else this.#feed({ kind: 'link-closed', slave: commandLinkOf(link.slave.id, link.purpose), unsent: 0 });
   }
 
-  #feed(input: Happening<Input>): void {
+  #feed(input: UntimedInput<Input>): void {
     if (this.isUp) this.#runner.feed(input);
   }
 

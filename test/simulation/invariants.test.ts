@@ -108,7 +108,7 @@ describe('the invariants of the simulated world', () => {
       readOnly: true,
       cameAt: 0,
     };
-    expect(() => cluster.invariants.checkAnswer(copy.slave, given)).to.throw('as learner');
+    expect(() => cluster.invariants.checkReply(copy.slave, given)).to.throw('as learner');
   });
 
   it('notice tables that are not alike', () => {

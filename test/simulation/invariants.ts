@@ -110,8 +110,8 @@ export class Invariants {
   }
 
   /** A slave answers one of its clients. */
-  checkAnswer(slave: SlaveProcess, given: Given): void {
-    this.#promises.checkAnswer(slave, given);
+  checkReply(slave: SlaveProcess, given: Given): void {
+    this.#promises.checkReply(slave, given);
   }
 
   /** A slave sends this to another. */

@@ -11,9 +11,9 @@
  */
 import type { StoreId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
-import { type Answer, type Question, Voter } from '../../src/common/journal/voter.ts';
+import { type VoterReply, type Question, Voter } from '../../src/common/journal/voter.ts';
 import { BEGINNING, compare, type Position, type VoterState } from '../../src/common/journal/votes.ts';
-import type { Leadership } from '../../src/coordination/leading/leadership.ts';
+import type { Leadership } from '../../src/coordination/election/leadership.ts';
 import type { JournalDisk } from './disk.ts';
 
 /** What one directory has done, in all starts of its process. */
@@ -40,10 +40,10 @@ export class JournalInvariants {
       hear(question, (given) => {
         isAnswered = true;
         if (question.kind === 'support' || question.kind === 'journal')
-          checkAnswer(directory, history, { question, given });
+          checkReply(directory, history, { question, given });
         answer(given);
       });
-      // An answer that comes at once has written nothing, and may have led to further questions.
+      // A reply that comes at once has written nothing, and may have led to further questions.
       if (!isAnswered) checkStep(voter, before, question);
     };
   }
@@ -52,7 +52,7 @@ export class JournalInvariants {
   watchLeader(leadership: Leadership, own: Voter): void {
     const commit = leadership.commit.bind(leadership);
     leadership.commit = (changes, then) => {
-      const { term } = leadership.leading;
+      const { term } = leadership.election;
       commit(changes, () => {
         // The leader's own voter gives the change's position, unless it had already voted in a later term.
         if (mark.term === term) this.checkCommitted(mark);
@@ -62,7 +62,7 @@ export class JournalInvariants {
     };
     const surely = leadership.surely.bind(leadership);
     leadership.surely = (then) => {
-      const [{ term }, before] = [leadership.leading, this.#committed];
+      const [{ term }, before] = [leadership.election, this.#committed];
       surely(() => {
         this.checkConfirmed(term, before.term);
         then();
@@ -111,10 +111,10 @@ function readDisk({ store, disk }: JournalDisk, { stored }: VoterHistory): Voter
   return mark;
 }
 
-function checkAnswer(
+function checkReply(
   directory: JournalDisk,
   history: VoterHistory,
-  { question, given }: { readonly question: { readonly leader: string }; readonly given: Answer },
+  { question, given }: { readonly question: { readonly leader: string }; readonly given: VoterReply },
 ): void {
   const name = nameOf(directory);
   const { term, at } = readDisk(directory, history);

@@ -24,7 +24,7 @@ import { isAuthority, isFenced, isOpen, type Replica } from '../../src/slave/rep
 import { commandIn } from './databases.ts';
 import type { SlaveProcess } from './slave.ts';
 
-/** An answer in the moment that it is given. */
+/** A reply in the moment that it is given. */
 export interface Given {
   readonly args: readonly Buffer[];
   readonly reply: Reply;
@@ -87,8 +87,8 @@ export class LeaseInvariants {
     );
   }
 
-  /** An answer is given to a client. */
-  checkAnswer(slave: SlaveProcess, { args, reply, readOnly, cameAt }: Given): void {
+  /** A reply is given to a client. */
+  checkReply(slave: SlaveProcess, { args, reply, readOnly, cameAt }: Given): void {
     const partition = tellsNothing(reply) ? undefined : partitionRead(slave, args);
     if (partition === undefined) return;
     const replica = slave.state.replicas[partition];
@@ -111,7 +111,7 @@ export class LeaseInvariants {
     const [owner, ...copies] = replica.configuration.members;
     invariant(owner, 'a copy has an owner');
     this.#checkPromised(slave, replica.partition, owner);
-    // Where its answer is as strong as the owner's, nobody at all may go on without it.
+    // Where its reply is as strong as the owner's, nobody at all may go on without it.
     const replication = slave.state.view?.settings.replication;
     if (replication === undefined || !traits[replication].isReadAnywhere) return;
     for (const member of copies)

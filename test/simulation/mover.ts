@@ -16,10 +16,10 @@ export const LAG = 5;
 
 const [PAST, FUTURE] = [1_000, 4e12];
 
-/** Sends a command on a connection of its own, to any gateway. There may be no answer. */
+/** Sends a command on a connection of its own, to any gateway. There may be no reply. */
 export function ask(
   cluster: Cluster,
-  words: readonly (Buffer | string)[],
+  argv: readonly (Buffer | string)[],
   hear: (reply: Reply) => void,
 ): void {
   const { gateway } = cluster;
@@ -28,7 +28,7 @@ export function ask(
     gateway.hangUp(connection);
     hear(reply);
   });
-  const args = words.map((word) => Buffer.from(word));
+  const args = argv.map((arg) => Buffer.from(arg));
   gateway.process.to(() => gateway.take(connection, args));
 }
 
@@ -74,7 +74,7 @@ export class Mover {
       `HSETEX ${tag}hash PXAT ${PAST} FIELDS 1 ${from} v`,
       `PEXPIREAT ${tag}session${from - LAG} ${FUTURE}`,
       `HPEXPIREAT ${tag}hash ${FUTURE} FIELDS 1 ${from - LAG}`,
-    ].map((line) => ({ database: 0, words: line.split(' ') }));
+    ].map((line) => ({ database: 0, args: line.split(' ') }));
     const partition = partitionOf(slotOf(tag), this.#cluster.settings.partitions);
     const head = `PIAZZA APPLY ${MOVE_ID} ${tag} ${partition} ${from} ${from + 1}`.split(' ');
     const known = this.appliedOffset;

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import type { MoveChange } from '../../src/common/move.ts';
 import { REPLICATIONS, type Replication } from '../../src/common/replication.ts';
-import { answerOf } from '../judge/answer.ts';
+import { replyOf } from '../judge/answer.ts';
 import { k0, k1 } from '../support/fakes/gateway-world.ts';
 import { Cluster } from './cluster.ts';
 import type { FaultKind } from './fault-kinds.ts';
@@ -70,9 +70,9 @@ function trouble(cluster: Cluster): void {
   until(cluster, () => cluster.health === 'healthy');
 }
 
-function answerTo(cluster: Cluster, ...words: readonly string[]): unknown {
+function replyTo(cluster: Cluster, ...words: readonly string[]): unknown {
   const heard: unknown[] = [];
-  ask(cluster, words, (reply) => heard.push(answerOf(reply)));
+  ask(cluster, words, (reply) => heard.push(replyOf(reply)));
   until(cluster, () => heard.length > 0);
   return heard[0];
 }
@@ -87,12 +87,12 @@ function moveIn(cluster: Cluster): void {
   for (const { tag, appliedOffset, complaints } of movers) {
     expect(complaints).to.deep.equal([]);
     expect(appliedOffset).to.be.above(2 * LAG);
-    expect(answerTo(cluster, 'INCR', `${tag}count`), 'each INCR counts once').to.equal(appliedOffset + 1);
-    expect(answerTo(cluster, 'HLEN', `${tag}hash`), 'prolonged fields').to.equal(appliedOffset - LAG);
+    expect(replyTo(cluster, 'INCR', `${tag}count`), 'each INCR counts once').to.equal(appliedOffset + 1);
+    expect(replyTo(cluster, 'HLEN', `${tag}hash`), 'prolonged fields').to.equal(appliedOffset - LAG);
   }
   // No expired key is left, though nobody has read one.
   const keys = movers.reduce((sum, { appliedOffset }) => sum + 2 + appliedOffset - LAG, 0);
-  expect(answerTo(cluster, 'DBSIZE'), 'prolonged keys').to.equal(keys);
+  expect(replyTo(cluster, 'DBSIZE'), 'prolonged keys').to.equal(keys);
 }
 
 describe('a move in, with kills and with batches that are repeated or late', function () {

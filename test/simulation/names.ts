@@ -1,10 +1,10 @@
 /** DNS for the slaves: each process has the production cache, and what that keeps outlives it. */
-import { NameCache, REFRESH_MS } from '../../src/common/name-cache.ts';
+import { DnsCache, REFRESH_MS } from '../../src/common/dns-cache.ts';
 import { clockOf } from './process.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { World } from './world.ts';
 
-const NO_ANSWER = new Error('no answer');
+const NO_REPLY = new Error('no answer');
 
 export class Names {
   /** How long a lookup takes, and whether it fails then. */
@@ -12,13 +12,13 @@ export class Names {
   isSilent = false;
   readonly #world: World;
   readonly #all: readonly string[];
-  readonly #onAnswer: () => void;
-  readonly #caches = new Map<SlaveProcess, { readonly life: number; readonly cache: NameCache }>();
+  readonly #onReply: () => void;
+  readonly #caches = new Map<SlaveProcess, { readonly life: number; readonly cache: DnsCache }>();
 
-  constructor(world: World, all: readonly string[], onAnswer: () => void) {
+  constructor(world: World, all: readonly string[], onReply: () => void) {
     this.#world = world;
     this.#all = all;
-    this.#onAnswer = onAnswer;
+    this.#onReply = onReply;
   }
 
   /** Whether a dial would get an address without the end of a lookup. */
@@ -28,16 +28,16 @@ export class Names {
     return isKnown;
   }
 
-  #cacheOf(slave: SlaveProcess): NameCache {
+  #cacheOf(slave: SlaveProcess): DnsCache {
     const { process } = slave;
     const before = this.#caches.get(slave);
     if (before?.life === process.life) return before.cache;
-    const cache = new NameCache({
+    const cache = new DnsCache({
       ...clockOf(process),
       lookup: (name, done) =>
         process.in(this.#world.between(0, 5) + this.lookupMs, () => {
-          done(this.isSilent ? NO_ANSWER : [name]);
-          this.#onAnswer();
+          done(this.isSilent ? NO_REPLY : [name]);
+          this.#onReply();
         }),
       isDenial: () => false,
       onChange: () => undefined,

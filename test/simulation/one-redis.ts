@@ -1,7 +1,7 @@
 /** Three slaves with one partition in a calm world, and clients that talk to the gateways in their processes. */
 import { invariant } from '../../src/common/invariant.ts';
 import type { Replication } from '../../src/common/replication.ts';
-import { answerOf } from '../judge/answer.ts';
+import { replyOf } from '../judge/answer.ts';
 import type { Answer } from '../judge/history.ts';
 import { Cluster } from './cluster.ts';
 import type { Connection } from './connection.ts';
@@ -66,7 +66,7 @@ export class Talker {
   constructor(redis: OneRedis, gateway: GatewayDispatcher) {
     this.#redis = redis;
     this.#gateway = gateway;
-    this.connection = gateway.accept((reply) => this.heard.push(answerOf(reply)));
+    this.connection = gateway.accept((reply) => this.heard.push(replyOf(reply)));
     this.connection.written = (bytes) => void this.bytes.push(bytes.toString('latin1'));
   }
 
@@ -77,7 +77,7 @@ export class Talker {
       this.#gateway.process.to(() => this.#gateway.take(this.connection, args));
   }
 
-  /** The same, and returns all answers that were not returned before. */
+  /** The same, and returns all replies that were not returned before. */
   say(...lines: readonly string[]): readonly Answer[] {
     this.send(...lines);
     this.#redis.until(() => this.heard.length >= this.#sent);

@@ -98,7 +98,7 @@ export class PeerNetwork {
     if (link !== undefined) this.#break(link);
   }
 
-  /** Two that were cut apart do not hear each other: whoever waits for an answer gives up after a while. */
+  /** Two that were cut apart do not hear each other: whoever waits for a reply gives up after a while. */
   notice(a: SlaveProcess, b: SlaveProcess): void {
     const link = this.#links.get(pairOf(a, b));
     if (link === undefined) return;

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { invariant } from '../../src/common/invariant.ts';
 import { Failure } from '../../src/common/reply.ts';
 import { QUIET_POLICY } from '../../src/coordination/membership/grace.ts';
-import { Backlog } from '../../src/slave/log/backlog.ts';
+import { ReplicationBacklog } from '../../src/slave/log/backlog.ts';
 import type { State } from '../../src/slave/state.ts';
 import { MemoryBacklog } from '../support/fakes/backlog-files.ts';
 import { Cluster } from './cluster.ts';
@@ -69,7 +69,7 @@ class ReturnScene {
     if (config.backlogSizeBytes === BACKLOG_BYTES) return;
     Object.assign(config, { backlogSizeBytes: BACKLOG_BYTES });
     Object.assign(host, {
-      backlog: new Backlog(new MemoryBacklog(() => false), host.limits.streamBytes / 4),
+      backlog: new ReplicationBacklog(new MemoryBacklog(() => false), host.limits.streamBytes / 4),
     });
   }
 

@@ -1,5 +1,5 @@
 /**
- * A client that sends commands ahead on one connection, at the gateway or at a slave, and hears their answers in order.
+ * A client that sends commands ahead on one connection, at the gateway or at a slave, and hears their replies in order.
  *
  *     SET k a   GET k   SET k b   INCR c   …      each with its own outcome
  *     OK        "a"     TRYAGAIN  UNCERTAIN ╳     a refusal is not sent again; when it breaks, the rest is unknown

@@ -7,8 +7,8 @@
  * A link keeps its order. When it breaks, the two ends may hear of it at different times, and whoever has opened it makes a
  * new one; a cut lets what is said vanish until both notice.
  */
-import type { Answer, Question } from '../../src/common/journal/voter.ts';
-import { encodeKeeping } from '../../src/common/journal/keeping-codec.ts';
+import type { VoterReply, Question } from '../../src/common/journal/voter.ts';
+import { encodeVoterMessage } from '../../src/common/journal/voter-codec.ts';
 import { SILENCE_MS } from '../../src/common/message/servers.ts';
 import { wireOf } from '../../src/common/view.ts';
 import type { CoordinationProcess } from './coordination.ts';
@@ -51,7 +51,7 @@ interface Options {
   /** For a link. */
   readonly newNumber: () => number;
   /** The voter of a server has answered. */
-  readonly said: (server: CoordinationProcess, answer: Answer) => void;
+  readonly said: (server: CoordinationProcess, reply: VoterReply) => void;
 }
 
 export class ServerNetwork {
@@ -141,17 +141,17 @@ export class ServerNetwork {
       link,
       'back',
       () =>
-        link.from.asked(link.to.name, question, (answer) => {
+        link.from.asked(link.to.name, question, (reply) => {
           if (link.from.process.life !== link.life || !link.isOpenAtFrom) return;
           this.#carry(
             link,
             'there',
-            () => link.to.answered(number, answer),
-            () => bytesIn(encodeKeeping(answer)),
+            () => link.to.answered(number, reply),
+            () => bytesIn(encodeVoterMessage(reply)),
           );
-          this.#options.said(link.from, answer);
+          this.#options.said(link.from, reply);
         }),
-      () => bytesIn(encodeKeeping(question)),
+      () => bytesIn(encodeVoterMessage(question)),
     );
     return true;
   }

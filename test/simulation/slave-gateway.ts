@@ -5,7 +5,7 @@
 import type { SlaveId } from '../../src/common/ids.ts';
 import type { Instant } from '../../src/common/time.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
-import type { Routed } from '../../src/gateway/route.ts';
+import type { Routed } from '../../src/gateway/routing.ts';
 import { commandOf } from '../../src/redis/commands/registry.ts';
 import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts';
 import type { Connection } from './connection.ts';

@@ -1,7 +1,7 @@
 /** What the world sees of a slave's machine: each of its steps, and what it wants done. */
 import type { SlaveId } from '../../src/common/ids.ts';
 import type { FromSlave } from '../../src/common/message/control.ts';
-import type { Happening as Untimed } from '../../src/common/runner.ts';
+import type { UntimedInput as Untimed } from '../../src/common/runner.ts';
 import type { Change } from '../../src/common/store/ordered-store.ts';
 import type { View } from '../../src/common/view.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
@@ -54,7 +54,7 @@ export interface SlaveStepsDeps {
   drained(): void;
   /** No partition waits for it, and its process ends. */
   steppedDown(): void;
-  /** A client is given an answer. */
+  /** A client is given a reply. */
   answered(given: Given): void;
   /** A commit is durable. */
   stored(changes: readonly Change[]): void;

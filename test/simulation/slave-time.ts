@@ -7,7 +7,7 @@ export function slowClock(clock: MachineClock): () => number {
   return () => clock.monotonic() + (looks += 1);
 }
 
-/** A process is taken off its processor for so long, once: in the middle of a command, or before an answer leaves. */
+/** A process is taken off its processor for so long, once: in the middle of a command, or before a reply leaves. */
 export interface Stall {
   readonly within: 'command' | 'answer';
   readonly ms: number;
@@ -18,5 +18,5 @@ export interface Stall {
 /** The watchdog takes so long to notice that the main loop is late. */
 export const NOTICED_MS = 150;
 
-/** After so many windows without an answer to a heartbeat a slave reports that, as in production. */
+/** After so many windows without a reply to a heartbeat a slave reports that, as in production. */
 export const UNANSWERED_WINDOWS = 3;

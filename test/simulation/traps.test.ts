@@ -6,7 +6,7 @@ import type { Effect } from '../../src/slave/state.ts';
 import { Traps, type Word } from './traps.ts';
 
 const PONG: Effect = { kind: 'send', to: slaveId('b'), messages: [{ kind: 'pong', echo: 1, items: [] }] };
-const ANSWER: Effect = { kind: 'answer', answers: [] };
+const REPLY: Effect = { kind: 'answer', replies: [] };
 
 function armed(word: Word): { traps: Traps; sprung: number[] } {
   const traps = new Traps();
@@ -18,10 +18,10 @@ function armed(word: Word): { traps: Traps; sprung: number[] } {
 describe('a trap', () => {
   it('springs once, behind its word', () => {
     const { traps, sprung } = armed('pong');
-    traps.slaveSaid('a', [ANSWER], 1);
+    traps.slaveSaid('a', [REPLY], 1);
     traps.slaveSaid('b', [PONG], 2);
     expect(sprung).to.deep.equal([]);
-    traps.slaveSaid('a', [ANSWER, PONG], 3);
+    traps.slaveSaid('a', [REPLY, PONG], 3);
     traps.slaveSaid('a', [PONG], 4);
     expect(sprung).to.deep.equal([1]);
   });
@@ -35,10 +35,10 @@ describe('a trap', () => {
 
   it('is harmless when its time is over, or peace was made', () => {
     const late = armed('answer');
-    late.traps.slaveSaid('a', [ANSWER], 101);
+    late.traps.slaveSaid('a', [REPLY], 101);
     const peaceful = armed('answer');
     peaceful.traps.disarm();
-    peaceful.traps.slaveSaid('a', [ANSWER], 1);
+    peaceful.traps.slaveSaid('a', [REPLY], 1);
     expect([...late.sprung, ...peaceful.sprung]).to.deep.equal([]);
   });
 });

@@ -8,13 +8,13 @@
  * knows the names of words, not what they mean.
  */
 import { invariant } from '../../src/common/invariant.ts';
-import type { Answer } from '../../src/common/journal/voter.ts';
+import type { VoterReply } from '../../src/common/journal/voter.ts';
 import type { FromSlave, ToSlave } from '../../src/common/message/control.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import type { Effect } from '../../src/slave/state.ts';
 import type { Place } from './weather.ts';
 
-export type Word = FromSlave['kind'] | PeerMessage['kind'] | ToSlave['kind'] | Answer['kind'] | 'answer';
+export type Word = FromSlave['kind'] | PeerMessage['kind'] | ToSlave['kind'] | VoterReply['kind'] | 'answer';
 
 export const SLAVE_WORDS = [
   // What is persisted comes more often than what is said all day.

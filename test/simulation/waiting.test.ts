@@ -1,7 +1,7 @@
 /** Clients in a world wait for elements, wherever their connection is. */
 import { expect } from 'chai';
 
-import { answerOf } from '../judge/answer.ts';
+import { replyOf } from '../judge/answer.ts';
 import type { Answer } from '../judge/history.ts';
 import { ownerInSomeView, type Server } from './client-side.ts';
 import { Cluster } from './cluster.ts';
@@ -28,7 +28,7 @@ function founded(): Cluster {
 function asked(server: Server | undefined, command: string): readonly Answer[] {
   const heard: Answer[] = [];
   const args = command.split(' ').map((word) => Buffer.from(word));
-  const connection = server?.accept((reply) => heard.push(answerOf(reply)));
+  const connection = server?.accept((reply) => heard.push(replyOf(reply)));
   if (connection !== undefined) server?.take(connection, args);
   return heard;
 }

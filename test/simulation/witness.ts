@@ -48,9 +48,9 @@ export class Witness {
     if (reply instanceof Simple && reply.text.startsWith('PARTS ')) this.#coverage.answersInParts += 1;
   }
 
-  #fenced(answers: readonly { readonly promised: readonly { readonly slave: SlaveId }[] }[]): void {
-    this.#coverage.fencesAnswered += answers.length;
-    for (const { promised } of answers) {
+  #fenced(replies: readonly { readonly promised: readonly { readonly slave: SlaveId }[] }[]): void {
+    this.#coverage.fencesAnswered += replies.length;
+    for (const { promised } of replies) {
       if (promised.some(({ slave }) => this.#slaves.get(slave)?.isUp !== true))
         this.#coverage.fencesThatWaited += 1;
     }

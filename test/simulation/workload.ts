@@ -90,10 +90,12 @@ export class Workload {
     this.#isOver = true;
   }
 
-  /** Notes a complaint if an answer was forgotten before it arrived (E10), or the text of a script that was sent (L10). */
+  /**
+   * Notes a complaint if a reply was forgotten before it arrived (E10), or the text of a script that was sent (L10).
+   */
   hear({ command }: Pick<Asked, 'command'>, reply: Reply): void {
     if (!(reply instanceof Failure)) return;
-    // A read that came as a transaction has taken nothing away, so its answer is kept only if it is short (E7).
+    // A read that came as a transaction has taken nothing away, so its reply is kept only if it is short (E7).
     if (reply.text === LOST.text && isRead(command)) return;
     const forgotten =
       reply.text === LOST.text ? 'answer' : reply.text.startsWith('NOSCRIPT ') ? 'script' : '';

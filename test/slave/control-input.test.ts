@@ -156,7 +156,7 @@ describe('a fence of many partitions', () => {
     expect(bench.told).to.deep.equal([]);
     bench.persist();
     expect(
-      bench.toldOf('fenced').map(({ answers }) => answers.map((answer) => answer.partition)),
+      bench.toldOf('fenced').map(({ answers }) => answers.map((reply) => reply.partition)),
     ).to.deep.equal([[0, 1]]);
   });
 
@@ -207,7 +207,7 @@ describe('an owner that is to be handed over', () => {
     const { a, b, underWay } = quiescing();
     expect(fencedAs(a)).to.deep.equal([]);
     exchange([a, b]);
-    expect(a.answers.get(underWay)).to.equal('OK');
+    expect(a.replies.get(underWay)).to.equal('OK');
     expect([mayRead(a), a.state.nextTick], 'its last replies still have leases').to.deep.equal([true, a.now]);
     a.tick();
     a.persist();
@@ -229,11 +229,11 @@ describe('an owner that is to be handed over', () => {
     const { a, b } = quiescing();
     const tickets = a.ask(`SET ${K2} two`, `GETDEL ${K3}`);
     a.persist();
-    expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal([undefined, undefined]);
+    expect(tickets.map((ticket) => a.replies.get(ticket))).to.deep.equal([undefined, undefined]);
     expect(a.replica.log.end.seq).to.equal(1);
     exchange([a, b]);
     a.tick();
-    expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal(['TRYAGAIN', 'TRYAGAIN']);
+    expect(tickets.map((ticket) => a.replies.get(ticket))).to.deep.equal(['TRYAGAIN', 'TRYAGAIN']);
     expect(a.replica.log.end.seq).to.equal(1);
   });
 
@@ -256,14 +256,14 @@ describe('an owner that is to be handed over', () => {
     a.tick();
     a.persist();
     expect(fencedAs(a)).to.deep.equal([4]);
-    expect([underWay, behind].map((ticket) => a.answers.get(ticket))).to.deep.equal([undefined, 'TRYAGAIN']);
+    expect([underWay, behind].map((ticket) => a.replies.get(ticket))).to.deep.equal([undefined, 'TRYAGAIN']);
   });
 
   it('is fenced at once by a fence that comes meanwhile, and answers that alone', () => {
     const { a, b } = quiescing();
     const [behind = 0] = a.ask(`SET ${K2} two`);
     a.fence(5);
-    expect(a.answers.get(behind)).to.equal('TRYAGAIN');
+    expect(a.replies.get(behind)).to.equal('TRYAGAIN');
     expect(a.replica.fence).to.equal(5);
     exchange([a, b]);
     a.wait(QUIESCE_MS);

@@ -18,7 +18,7 @@ import {
 import { hide, scrub, spoil } from '../support/fakes/table-damage.ts';
 import { fillTable, grow, grown, pair, valueAt } from './migration/growing.ts';
 
-const codeOf = (answer: string | undefined): string | undefined => answer?.split(' ')[0];
+const codeOf = (reply: string | undefined): string | undefined => reply?.split(' ')[0];
 
 const effectsOf = ({ effects }: SlaveBench, kind: string): number =>
   effects.filter((effect) => effect.kind === kind).length;
@@ -162,7 +162,7 @@ describe('a damaged slave with another member', () => {
   const run = (text: string): string | undefined => {
     const [ticket = 0] = a.ask(text);
     exchange([a, b]);
-    return codeOf(a.answers.get(ticket));
+    return codeOf(a.replies.get(ticket));
   };
 
   it('lets clients wait for the next owner, until it hears that there is none', () => {
@@ -194,8 +194,8 @@ describe('a damaged slave with another member', () => {
       b.tick();
       return run(`SET ${K3} ${'x'.repeat(1_000)}`);
     };
-    const answers = Array.from({ length: 6 }, write);
-    expect([answers[0], answers[5]]).to.deep.equal(['OK', undefined]);
+    const replies = Array.from({ length: 6 }, write);
+    expect([replies[0], replies[5]]).to.deep.equal(['OK', undefined]);
     const { end } = b.replica.log;
     a.wait(1_000);
     a.tick();

@@ -164,7 +164,7 @@ describe('a grow that is taken back', () => {
     const [ticket = 0] = a.ask(`SET ${K2} two`);
     drop(a);
     a.persist();
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
   });
 });
 

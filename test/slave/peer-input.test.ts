@@ -169,7 +169,7 @@ describe('a ping about nothing', () => {
     const [a] = quiet();
     const ping = { kind: 'ping', sentAt: 7, items: [] } as const;
     const effects = a.feed({ kind: 'peer', from: slaveId('b'), messages: [ping] });
-    const answer = { kind: 'send', to: 'b', messages: [{ kind: 'pong', echo: 7, items: [] }] };
-    expect(effects).to.deep.include(answer);
+    const reply = { kind: 'send', to: 'b', messages: [{ kind: 'pong', echo: 7, items: [] }] };
+    expect(effects).to.deep.include(reply);
   });
 });

@@ -51,9 +51,9 @@ describe('a slave', () => {
     const [first = 0] = a.ask(`SET ${K1} x`);
     const [second = 0] = a.ask(`SET ${K2} y`);
     a.disk.completeNext();
-    expect([first, second].map((ticket) => a.answers.get(ticket))).to.deep.equal(['OK', undefined]);
+    expect([first, second].map((ticket) => a.replies.get(ticket))).to.deep.equal(['OK', undefined]);
     a.disk.completeNext();
-    expect(a.answers.get(second)).to.equal('OK');
+    expect(a.replies.get(second)).to.equal('OK');
   });
 
   it('hands over nothing where nothing is to be written', () => {

@@ -43,8 +43,8 @@ export interface Writes {
   readonly clients: number;
 }
 
-/** A write that takes longer after the last was sent has no answer. */
-const ANSWER_MS_MAX = 10_000;
+/** A write that takes longer after the last was sent has no reply. */
+const REPLY_MS_MAX = 10_000;
 const KEYS = 500;
 
 /** What every write writes. */
@@ -71,7 +71,7 @@ async function writesAt(
 ): Promise<Writes> {
   const latencies: number[] = [];
   const failures = new Map<string, number>();
-  const fail = (word: string, count = 1): unknown => failures.set(word, (failures.get(word) ?? 0) + count);
+  const fail = (arg: string, count = 1): unknown => failures.set(arg, (failures.get(arg) ?? 0) + count);
   let sent = 0;
   let open = 0;
   const used = process.cpuUsage();
@@ -82,13 +82,13 @@ async function writesAt(
     write(`key:${sent % KEYS}`)
       .then(
         () => latencies.push(performance.now() - dueAt),
-        (error: unknown) => fail(wordOf(error)),
+        (error: unknown) => fail(argOf(error)),
       )
       .finally(() => (open -= 1));
   });
   await pause(seconds * 1_000);
   stop();
-  for (const end = performance.now() + ANSWER_MS_MAX; open > 0 && performance.now() < end;) await pause(10);
+  for (const end = performance.now() + REPLY_MS_MAX; open > 0 && performance.now() < end;) await pause(10);
   if (open > 0) fail('unanswered', open);
   const { user, system } = process.cpuUsage(used);
   const clients = (user + system) / 10 / (performance.now() - began);
@@ -97,7 +97,7 @@ async function writesAt(
 }
 
 /** `CLUSTERDOWN` of a server's error; the whole text of another. */
-function wordOf(error: unknown): string {
+function argOf(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
   return /^[A-Z]+(?= )/.exec(text)?.[0] ?? text;
 }
@@ -107,7 +107,7 @@ export const failedOf = ({ failures }: Writes): number =>
 
 /** `12 CLUSTERDOWN, 3 UNCERTAIN`, or `0`. */
 export const failureWords = ({ failures }: Writes): string =>
-  [...failures].map(([word, count]) => `${count} ${word}`).join(', ') || '0';
+  [...failures].map(([arg, count]) => `${count} ${arg}`).join(', ') || '0';
 
 /** What a cluster did to itself. */
 export interface Harm {
@@ -217,7 +217,7 @@ export class DefaultCluster {
     return events;
   }
 
-  async #tell(...words: readonly [string, ...string[]]): Promise<string> {
-    return String(await this.#observer.call('PIAZZA', ...words));
+  async #tell(...args: readonly [string, ...string[]]): Promise<string> {
+    return String(await this.#observer.call('PIAZZA', ...args));
   }
 }

@@ -1,4 +1,4 @@
-/** Commands that need no data, one a line: a session of a client, whose answers follow from the lines before. */
+/** Commands that need no data, one a line: a session of a client, whose replies follow from the lines before. */
 export const CONNECTION_LINES = `
 PING
 PING hello

@@ -16,8 +16,8 @@ const phrases = fc.oneof(
   fc.string({ unit: 'grapheme', maxLength: 200 }).filter((text) => text.length <= 1_024),
   fc.constantFrom('', 'ü'.repeat(1_024), '__proto__'),
 );
-const kind = <Kind extends string>(word: Kind): { readonly kind: fc.Arbitrary<Kind> } => ({
-  kind: fc.constant(word),
+const kind = <Kind extends string>(arg: Kind): { readonly kind: fc.Arbitrary<Kind> } => ({
+  kind: fc.constant(arg),
 });
 const lists = <T>(item: fc.Arbitrary<T>): fc.Arbitrary<readonly T[]> => fc.array(item, { maxLength: 4 });
 const zones = fc.option(slaves, { nil: undefined });
@@ -47,7 +47,7 @@ const settings = fc.record({
   promiseMs: ms,
   requestTimeoutMs: ms,
 });
-const answers = fc.record({
+const replies = fc.record({
   partition: partitions,
   end: fc.record({ epoch: epochs, seq: counts }),
   adopted: configurations,
@@ -78,7 +78,7 @@ const registrations: fc.Arbitrary<FromSlave> = fc.record({
 
 export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   registrations,
-  fc.record({ ...kind('fenced'), epoch: epochs, answers: lists(answers) }),
+  fc.record({ ...kind('fenced'), epoch: epochs, answers: lists(replies) }),
   fc.record({ ...kind('outdated'), partition: partitions, epoch: epochs }),
   fc.record({ ...kind('users-heard'), version: safe }),
   fc.record({ ...kind('functions'), number: safe, by: phrases, change: phrases }),

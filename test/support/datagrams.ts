@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import { isName, slaveId, storeId } from '../../src/common/ids.ts';
 import { U48_MAX } from '../../src/common/wire/fields.ts';
-import type { Heartbeat, HeartbeatAnswer } from '../../src/common/wire/datagram.ts';
+import type { Heartbeat, HeartbeatReply } from '../../src/common/wire/datagram.ts';
 
 const printable = fc.integer({ min: 0x21, max: 0x7e }).map((code) => String.fromCharCode(code));
 const text = fc.string({ unit: printable, minLength: 1, maxLength: 64 });
@@ -32,7 +32,7 @@ export const heartbeats: fc.Arbitrary<Heartbeat> = fc.record({
   unheard: fc.array(slave, { maxLength: 14 }),
 });
 
-export const answers: fc.Arbitrary<HeartbeatAnswer> = fc.record({
+export const replies: fc.Arbitrary<HeartbeatReply> = fc.record({
   clusterId: text,
   sequence: count,
   verdict: fc.constantFrom('heard' as const, 'register-afresh' as const),

@@ -24,8 +24,8 @@ export function manualStep(
   const [, line, printed = ''] =
     steps.find(([, command]) => command?.includes(text)) ?? steps.find(([step]) => step.includes(text)) ?? [];
   if (line === undefined) throw new Error(`docs/${section} has no command with "${text}"`);
-  const [, ...words] = line.split(' ');
-  const unused = Object.keys(actual).find((word) => !words.includes(word));
+  const [, ...args] = line.split(' ');
+  const unused = Object.keys(actual).find((arg) => !args.includes(arg));
   if (unused !== undefined) throw new Error(`"${line}" in docs/${section} lacks "${unused}"`);
   const pattern = printed
     .trim()
@@ -33,5 +33,5 @@ export function manualStep(
     .replaceAll(/(\s*…\s*)+/g, '[^]*')
     .replaceAll(/\d+/g, '\\d+')
     .replaceAll(/\s+/g, '\\s+');
-  return { line, args: words.flatMap((word) => actual[word] ?? word), output: new RegExp(pattern) };
+  return { line, args: args.flatMap((arg) => actual[arg] ?? arg), output: new RegExp(pattern) };
 }

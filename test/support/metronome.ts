@@ -4,7 +4,7 @@ const TURN_MS = 1;
 
 /**
  * Calls back once for each time, from now on, with the instant at which it was due: after a stall of this process it catches up.
- * The answer ends it.
+ * The reply ends it.
  */
 export function atRate(perSecond: number, due: (dueAt: number) => void): () => void {
   let next = performance.now();

@@ -19,8 +19,8 @@ export const offered = async (): Promise<readonly string[]> =>
     ...new Set([
       ...exported(),
       ...serverOptions(),
-      ...(await clientWords()),
-      ...(await archiveWords()),
+      ...(await clientArgs()),
+      ...(await archiveArgs()),
       ...(await metrics()),
     ]),
   ].sort();
@@ -89,11 +89,11 @@ async function metrics(): Promise<readonly string[]> {
 const optionsIn = (help: string): readonly string[] =>
   help.match(/(?<=^ +(?:-\w, )?)--[a-z-]+|(?<=^ +)-\w(?=,)/gm) ?? [];
 
-async function archiveWords(): Promise<readonly string[]> {
-  const helpOf = async (...words: readonly string[]): Promise<string> => {
+async function archiveArgs(): Promise<readonly string[]> {
+  const helpOf = async (...args: readonly string[]): Promise<string> => {
     let help = '';
     const out = async (text: string): Promise<void> => void (help += text);
-    await runCommandLine([...words, '--help'], { version: '', terminal: { columns: () => 100 }, out });
+    await runCommandLine([...args, '--help'], { version: '', terminal: { columns: () => 100 }, out });
     return help;
   };
   const lines: string[] = [];
@@ -103,9 +103,9 @@ async function archiveWords(): Promise<readonly string[]> {
 }
 
 /** The commands of `piazza-client`, and the options that each has besides those of all, as its help shows them. */
-async function clientWords(): Promise<readonly string[]> {
-  const helpOf = async (...words: readonly string[]): Promise<string> =>
-    (await told(stringWorld(mapCluster()), ...words, '--help')).out;
+async function clientArgs(): Promise<readonly string[]> {
+  const helpOf = async (...args: readonly string[]): Promise<string> =>
+    (await told(stringWorld(mapCluster()), ...args, '--help')).out;
   const ofAll = optionsIn(await helpOf());
   const lines = ofAll.map((option) => `piazza-client ${option}`);
   for (const name of commandNames) {

@@ -26,7 +26,7 @@ const effects: fc.Arbitrary<Effect> = fc.oneof(
   fc.record({ kind: fc.constant('delete' as const), key: bytes(20).map(key) }),
 );
 
-/** Of one gateway, with a few answers. */
+/** Of one gateway, with a few replies. */
 const dedupEntries: fc.Arbitrary<DedupTable> = fc
   .array(fc.constantFrom<Reply>(OK, 7, undefined, Buffer.from('x')), { maxLength: 3 })
   .map((replies) => {

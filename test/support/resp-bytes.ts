@@ -33,7 +33,7 @@ export function heardFrom(chunks: readonly Buffer[], limits?: RequestLimits): re
   return heard;
 }
 
-/** What the scanner says, a line for each answer: its bytes, or `broken …`. */
+/** What the scanner says, a line for each reply: its bytes, or `broken …`. */
 export function scannedFrom(chunks: readonly Buffer[]): readonly string[] {
   const scanner = new ReplyScanner();
   const heard: string[] = [];

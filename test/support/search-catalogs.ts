@@ -1,18 +1,18 @@
 /** Search indexes as they travel between stores. */
 import type { Reply } from '../../src/common/reply.ts';
 import { type CatalogItem, itemOf } from '../../src/redis/dumps/indexes/catalog-item.ts';
-import { infoOf } from '../../src/redis/search/definition/info.ts';
-import { parseDefinition } from '../../src/redis/search/definition/parser.ts';
-import { commandOf } from '../../src/redis/search/definition/words.ts';
+import { infoOf } from '../../src/redis/search/schema/info.ts';
+import { parseSchema } from '../../src/redis/search/schema/parser.ts';
+import { commandOf } from '../../src/redis/search/schema/create-command.ts';
 
 export const itemsOf = (...lines: readonly string[]): CatalogItem[] =>
   lines.flatMap((line) => itemOf(commandOf(line.split(' '))) ?? []);
 
 /** The reply to FT.INFO for a new index. */
 export const infoAfter = (creation: string): Reply =>
-  infoOf(parseDefinition(commandOf(creation.split(' '))), {
+  infoOf(parseSchema(commandOf(creation.split(' '))), {
     documents: 0,
-    rows: 0,
+    docCount: 0,
     terms: 0,
     records: 0,
     bytes: 0,

@@ -18,7 +18,7 @@ export class Talk {
   /** Random commands, mostly reads of a few keys. */
   bytes(): Buffer {
     const commands = Array.from({ length: COMMANDS }, () => this.#command());
-    return Buffer.concat([...commands, ...LAST.map((words) => encodeCommand(words))]);
+    return Buffer.concat([...commands, ...LAST.map((args) => encodeCommand(args))]);
   }
 
   /** Random lengths: some pieces hold a few bytes, some many commands. */

@@ -29,10 +29,10 @@ export function viewWith(
 }
 
 /** `a` is up, `a?` suspect and `a!` down. */
-const instanceOf = (word: string, port: number): Instance => ({
-  host: word.replace(/[?!]$/, ''),
+const instanceOf = (arg: string, port: number): Instance => ({
+  host: arg.replace(/[?!]$/, ''),
   port,
-  health: word.endsWith('!') ? 'down' : word.endsWith('?') ? 'suspect' : 'up',
+  health: arg.endsWith('!') ? 'down' : arg.endsWith('?') ? 'suspect' : 'up',
 });
 
 /** `members`: the master, then its replicas. */

@@ -6,8 +6,8 @@
  *   ----
  *   s1 late (1 silent window)
  *
- * Above the rule, one command; below it, what the machine answered. A blank line ends an exchange, so an
- * answer holds none. Run with UPDATE=1 to rewrite the answers, then read the diff as if a colleague had sent it.
+ * Above the rule, one command; below it, what the machine answered. A blank line ends an exchange, so a
+ * reply holds none. Run with UPDATE=1 to rewrite the replies, then read the diff as if a colleague had sent it.
  *
  *   describe('heartbeat tally', () => {
  *     for (const path of transcriptsIn('coordination')) {
@@ -45,7 +45,7 @@ export function replay(path: string, answer: (command: string) => string): void 
   else expect(heard).to.equal(told);
 }
 
-/** The same conversation with the answers of today. */
+/** The same conversation with the replies of today. */
 export function retell(told: string, answer: (command: string) => string): string {
   const exchanges = told
     .trimEnd()

@@ -16,8 +16,8 @@ const widths: Readonly<Record<string, number>> = {
   zscan: 2,
 };
 
-/** The answer of this command with its rows sorted; as it is if it has none. */
-export function sortedAnswer(name: string, wire: string): string {
+/** The reply of this command with its rows sorted; as it is if it has none. */
+export function sortedReply(name: string, wire: string): string {
   const width = widths[name];
   const elements = width === undefined ? undefined : elementsIn(decodeReply(Buffer.from(wire, 'latin1')));
   if (width === undefined || elements === undefined) return wire;

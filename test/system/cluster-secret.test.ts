@@ -61,14 +61,14 @@ describe('a link with a secret', () => {
 
   it('opens for whoever has saved the secret in another way', async () => {
     const before = heard.length;
-    const words = [`\ufeff${NEW}\r`, `  ${NEW}`, `\n${NEW}`];
-    for (const word of words) (await dial(secretOf('saved', word))).send(Buffer.from(NEW));
-    await until('all are heard', () => heard.length === before + words.length);
+    const args = [`\ufeff${NEW}\r`, `  ${NEW}`, `\n${NEW}`];
+    for (const arg of args) (await dial(secretOf('saved', arg))).send(Buffer.from(NEW));
+    await until('all are heard', () => heard.length === before + args.length);
     heard.length = before;
   });
 
   it('opens for whoever knows any of the secrets', async () => {
-    for (const word of [OLD, NEW]) (await dial(secretOf(word, word))).send(Buffer.from(word));
+    for (const arg of [OLD, NEW]) (await dial(secretOf(arg, arg))).send(Buffer.from(arg));
     await until('both are heard', () => heard.length === 2);
     expect(heard).to.have.members([OLD, NEW]);
   });

@@ -44,8 +44,8 @@ describe('without its coordination server a cluster', function () {
     const counters = Array.from({ length: 60 }, async (_, number) => {
       let count = 0;
       while (!isOver) {
-        const answer = await client.command(['INCR', `counter:${number}`]);
-        expect(answer, `of counter ${number}`).to.equal((count += 1));
+        const reply = await client.command(['INCR', `counter:${number}`]);
+        expect(reply, `of counter ${number}`).to.equal((count += 1));
       }
       return count;
     });

@@ -65,8 +65,8 @@ describe('functions in a cluster', function () {
 
   it('can be changed at all slaves at once, as cluster clients do it', async () => {
     const slaves = ['s1', 's2', 's3'].map((id) => at(cluster.location(id).port));
-    const atAll = (...words: readonly string[]): Promise<unknown[]> =>
-      Promise.all(slaves.map((slave) => slave.call('FUNCTION', ...words).catch(String)));
+    const atAll = (...args: readonly string[]): Promise<unknown[]> =>
+      Promise.all(slaves.map((slave) => slave.call('FUNCTION', ...args).catch(String)));
     expect(await atAll('DELETE', 'shop')).to.deep.equal(['OK', 'OK', 'OK']);
     expect(await atAll('LIST')).to.deep.equal([[], [], []]);
     expect(await atAll('LOAD', LIBRARY)).to.deep.equal(['shop', 'shop', 'shop']);

@@ -52,7 +52,7 @@ describe('a cluster of four slaves of which two are dead', function () {
     const { errors } = await load.readEach();
     expect(errors.length).to.be.above(0);
     for (const error of errors) expect(error).to.match(/^CLUSTERDOWN .*is lost/);
-    expect(await answerOf(cluster, 'DBSIZE')).to.match(/^CLUSTERDOWN /);
+    expect(await replyOf(cluster, 'DBSIZE')).to.match(/^CLUSTERDOWN /);
     expect(load.ledger.violations, load.summary).to.deep.equal([]);
 
     await cluster.startAll();
@@ -61,7 +61,7 @@ describe('a cluster of four slaves of which two are dead', function () {
   });
 });
 
-/** Workers that take jobs of 2 and 60 KiB with GETDEL: what the answer does not bring is gone. */
+/** Workers that take jobs of 2 and 60 KiB with GETDEL: what the reply does not bring is gone. */
 class Jobs {
   taken = 0;
   readonly #gateway: Redis;
@@ -98,7 +98,7 @@ class Jobs {
   }
 }
 
-async function answerOf({ ports }: ClusterProcesses, command: string): Promise<string> {
+async function replyOf({ ports }: ClusterProcesses, command: string): Promise<string> {
   const gateway = new Redis({ host: HOST, port: ports.port });
   try {
     return await gateway

@@ -12,7 +12,7 @@ import { pause, until } from '../support/processes/program.ts';
 /** How long it is asked, again and again, after it woke. */
 const WATCH_MS = 2_000;
 
-/** An answer, or the error in its place. */
+/** A reply, or the error in its place. */
 const outcomeOf = (asked: Promise<unknown>): Promise<string> =>
   asked.then(String, (error: unknown) => (error instanceof Error ? error.message : String(error)));
 
@@ -54,17 +54,17 @@ describe('an owner that slept', function () {
       asked.push(outcomeOf(direct.get('{k}colour')));
 
       cluster.resume(owner.id);
-      const answers = await Promise.all(asked);
+      const replies = await Promise.all(asked);
       const later: string[] = [];
       for (const end = performance.now() + WATCH_MS; performance.now() < end; await pause(1)) {
         const client = direct.status === 'ready' ? direct : connect(owner.port);
         later.push(await outcomeOf(client.get('{k}colour')));
       }
-      expect(answers, cluster.story).not.to.include('old');
+      expect(replies, cluster.story).not.to.include('old');
       expect(later, cluster.story).not.to.include('old');
       const late = await gateway.get('{k}late');
       // Where every slave takes every command, the sleeper may pass the write on to the new owner when it wakes.
-      if (answers.includes('OK'))
+      if (replies.includes('OK'))
         expect([traits[replication].isServedAnywhere, late], cluster.story).to.deep.equal([true, 'taken']);
       else if (!traits[replication].isServedAnywhere) expect(late).to.equal(null);
       expect(await gateway.get('{k}colour')).to.equal('new');

@@ -112,8 +112,8 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     await makeSecret();
     // All machines of a room have the same disk.
     for (const machine of MACHINES) type(machine, README.machine.replace(/--dir \S+/, `$&/${machine}`));
-    const client = (host: string, words: string): Promise<{ out: string }> =>
-      at().run('three', `piazza-client -h ${host} -p 6379 --password-file ${PASSWORD} ${words}`);
+    const client = (host: string, args: string): Promise<{ out: string }> =>
+      at().run('three', `piazza-client -h ${host} -p 6379 --password-file ${PASSWORD} ${args}`);
     await until('healthy', async () => (await client(ADDRESSES.one, 'status')).out.startsWith('healthy'), {
       now: story,
     });
@@ -147,7 +147,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
       for (const [index, line] of LINES.entries())
         type(['one', 'two', 'three'][index] ?? '', `${line} --tls-cert ${cert} --tls-key ${key}`);
       const password = `$(cat ${PASSWORD})`;
-      const ask = async (words: string): Promise<string> => (await at().run('three', `sh -c '${words}'`)).out;
+      const ask = async (args: string): Promise<string> => (await at().run('three', `sh -c '${args}'`)).out;
       const client = `piazza-client --connect 10.0.0.1:7000 --tls-ca ${ca} --password-file ${PASSWORD}`;
       await until('healthy', async () => (await ask(`${client} status`)).startsWith('healthy'), {
         now: story,

@@ -39,9 +39,9 @@ describe('writes that wait', function () {
 
   const ownBytes = (id: string): number => memoryOf(cluster.slave(id).pid).own;
 
-  /** Clients that send all they have at once; how many answers of theirs were OK, and how many something else. */
+  /** Clients that send all they have at once; how many replies of theirs were OK, and how many something else. */
   function write({ port }: SlaveLocation): { readonly ok: number; readonly others: string } {
-    const answers = { ok: 0, others: '' };
+    const replies = { ok: 0, others: '' };
     const bytes = encodeCommand(['SET', 'key', Buffer.alloc(VALUE_BYTES, 'v')]);
     for (let client = 0; client < CLIENTS; client += 1) {
       const socket = connect({ host: HOST, port }).on('error', () => undefined);
@@ -56,11 +56,11 @@ describe('writes that wait', function () {
           .toString('latin1')
           .split('\r\n')
           .filter((line) => line !== '');
-        answers.ok += lines.filter((line) => line === '+OK').length;
-        answers.others += lines.filter((line) => line !== '+OK').join('\n');
+        replies.ok += lines.filter((line) => line === '+OK').length;
+        replies.others += lines.filter((line) => line !== '+OK').join('\n');
       });
     }
-    return answers;
+    return replies;
   }
 
   it('for a copy that says nothing hold a bounded part of it', async () => {
@@ -68,17 +68,17 @@ describe('writes that wait', function () {
     const copy = owner.id === 's1' ? 's2' : 's1';
     const before = ownBytes(owner.id);
     cluster.pause(copy);
-    const answers = write(owner);
+    const replies = write(owner);
     let most = 0;
     for (let looks = 0; looks < 20; looks += 1) {
       await pause(100);
       most = Math.max(most, ownBytes(owner.id) - before);
     }
-    expect(answers, 'nothing is said before the copy holds it').to.deep.equal({ ok: 0, others: '' });
+    expect(replies, 'nothing is said before the copy holds it').to.deep.equal({ ok: 0, others: '' });
     expect(most).to.be.lessThan(GROWTH_MAX);
     cluster.resume(copy);
-    await until('they are answered', () => answers.ok > 20 * CLIENTS || answers.others !== '');
-    expect(answers.others).to.equal('');
+    await until('they are answered', () => replies.ok > 20 * CLIENTS || replies.others !== '');
+    expect(replies.others).to.equal('');
   });
 
   (canTrace() ? it : it.skip)('for a slow disk, too', async () => {

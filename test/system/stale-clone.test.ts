@@ -84,7 +84,7 @@ describe('an old copy of the directory of a running piazza-server', () => {
     const [original, ...others] = servers as readonly [PiazzaServer, PiazzaServer, PiazzaServer]; // Three have started.
     const clone = new PiazzaServer(original.host.replace(/\d+$/, (last) => `${Number(last) + 3}`));
     servers = [...servers, clone];
-    clone.args = original.args.map((word) => (word.includes(',') ? `${word},${clone.host}` : word));
+    clone.args = original.args.map((arg) => (arg.includes(',') ? `${arg},${clone.host}` : arg));
     original.program.signal('SIGSTOP');
     cpSync(original.dir, clone.dir, { recursive: true });
     original.program.signal('SIGCONT');

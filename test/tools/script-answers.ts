@@ -1,10 +1,10 @@
 /**
- * Asks a real Valkey 9.1 for the answers to many short scripts, with which those of `src/redis/lua` are compared.
+ * Asks a real Valkey 9.1 for the replies to many short scripts, with which those of `src/redis/lua` are compared.
  *
- *   npm run facts -- answers       runs every script in the file, and writes the answers beside them
+ *   npm run facts -- answers       runs every script in the file, and writes the replies beside them
  *
- * To add a script, write it into the file with any answer. It must not leave anything behind, and its answer must not depend
- * on the order of a table's fields.
+ * To add a script, write it into the file with any reply. It must not leave anything behind, and its reply must not
+ * depend on the order of a table's fields.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 
@@ -25,7 +25,7 @@ const asRedisNames = (text: string, reply: string): string =>
     .replace(/^-ERR This Valkey command/, '-ERR This Redis command');
 
 /** What Valkey answers, each script on an empty server. */
-export async function answersOf(texts: readonly string[]): Promise<readonly string[]> {
+export async function repliesOf(texts: readonly string[]): Promise<readonly string[]> {
   const redis = await startValkey();
   const connection = new RedisConnection(await connected(redis.port));
   try {
@@ -41,8 +41,8 @@ export async function answersOf(texts: readonly string[]): Promise<readonly stri
 
 if (process.argv[1] === import.meta.filename) {
   const texts = Object.keys(JSON.parse(readFileSync(ANSWERS_FILE, 'utf8')));
-  const answers = await answersOf(texts);
-  const table = Object.fromEntries(texts.map((text, at) => [text, answers[at]]));
+  const replies = await repliesOf(texts);
+  const table = Object.fromEntries(texts.map((text, at) => [text, replies[at]]));
   writeFileSync(ANSWERS_FILE, `${JSON.stringify(table, undefined, 2)}\n`);
   process.stdout.write(`${ANSWERS_FILE}\n`);
 }

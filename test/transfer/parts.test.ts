@@ -17,13 +17,13 @@ describe('a JSON document in a move', () => {
     expect(Array.from(commandsOf(record, true), ([name]) => name)).to.deep.equal(['RESTORE']);
     const found = { key: key(ABOUT.key), value: { payload: payloadOf(record), expiresAtMs: undefined } };
     for (const dialect of ['piazza', 'redis'] as const)
-      expect(Object.keys(replacementOf(0, found, dialect))).to.deep.equal(['words']);
+      expect(Object.keys(replacementOf(0, found, dialect))).to.deep.equal(['args']);
   });
 
   it('is copied whole after the source has rounded its numbers', () => {
     const spec = commandOf(Buffer.from('json.set'));
     const isCopied = (line: string): boolean | undefined =>
-      spec && isInexact({ spec, args: line.split(' ').map((word) => Buffer.from(word)) });
+      spec && isInexact({ spec, args: line.split(' ').map((arg) => Buffer.from(arg)) });
     expect(isCopied('json.del a $[?(@=~"x")]')).to.equal(true);
     expect(['json.set a $ [0.1] FPHA FP16', 'json.set fpha $ [0.1]'].map(isCopied)).to.deep.equal([
       true,

@@ -4,7 +4,7 @@ import { integer, optional, record, type Shape, text } from '../../common/wire/s
 import { Catalog } from '../catalog.ts';
 import { ArchiveError, LostArchiveError } from '../error.ts';
 import type { Head } from '../objects.ts';
-import type { Segment } from '../segment-tree.ts';
+import type { ArchiveSegment } from '../segment-tree.ts';
 import type { Bucket } from './bucket.ts';
 import { type ArchiveKey, FORMAT, LATER_VERSION, type Opened, unseal } from './envelope.ts';
 import { ABOUT, baseIn, FOLDERS, logFrom, partIn, segmentIn } from './names.ts';
@@ -91,8 +91,8 @@ export class Archive {
   }
 
   /** The newest readable segment that ends at `from` or later. */
-  async newestSegment(from: number): Promise<Segment | undefined> {
-    let newest: Segment | undefined;
+  async newestSegment(from: number): Promise<ArchiveSegment | undefined> {
+    let newest: ArchiveSegment | undefined;
     for await (const { name, coldClass } of this.bucket.list(FOLDERS.log, logFrom(from)))
       if (coldClass === undefined) newest = segmentIn(name) ?? newest;
     return newest;

@@ -2,7 +2,7 @@
  * `piazza-archive run`: finds where to resume, and runs all tasks until it is stopped. The *spool* is the local
  * directory in which log segments wait for upload.
  *
- *     recorder ─► spool ─► upload ─► bucket ◄─ base backups and retention (`upkeep.ts`) ─► a report to the cluster
+ *     recorder ─► spool ─► upload ─► bucket ◄─ base backups and retention (`maintenance.ts`) ─► a report to the cluster
  */
 import type { Log } from '../../common/io/log.ts';
 import type { ArchiveView } from '../../common/message/archive.ts';
@@ -12,16 +12,16 @@ import { textsOf } from '../../transfer/cluster/dumped-libraries.ts';
 import { usersOf } from '../../transfer/cluster/dumped-users.ts';
 import { ArchiveError } from '../error.ts';
 import { CLOCK_ERROR_MS_MAX, segmentShape, type Settings } from '../objects.ts';
-import type { Segment } from '../segment-tree.ts';
-import { troubleLineOf } from '../troubles.ts';
+import type { ArchiveSegment } from '../segment-tree.ts';
+import { troubleLineOf } from '../problems.ts';
 import type { Archive } from './archive.ts';
 import { isIntact, unseal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
 import { isPassing, type Loops } from './loops.ts';
 import { segmentName } from './names.ts';
 import { Recorder, type Resumed } from './recorder.ts';
-import type { Owner, Spool } from './spool.ts';
-import { type Schedule, Upkeep } from './upkeep.ts';
+import type { Owner, UploadSpool } from './spool.ts';
+import { type Schedule, Maintenance } from './maintenance.ts';
 
 const UPLOAD_LOOK_MS = 50;
 const REPORT_MS = 1_000;
@@ -55,7 +55,7 @@ const SETTINGS = 'reading users and functions';
 export interface ArchiverDeps extends Schedule {
   readonly gateways: Gateways;
   readonly archive: Archive;
-  readonly spool: Spool;
+  readonly spool: UploadSpool;
   readonly spoolBytesMax: number;
   readonly loops: Loops;
   readonly log: Log;
@@ -68,7 +68,7 @@ export class Archiver {
   #isAhead = false;
   /** Whether segments that an earlier run left in the spool are still to be uploaded. */
   #isBehind = false;
-  #uploaded: Segment | undefined;
+  #uploaded: ArchiveSegment | undefined;
   #settings: Settings | undefined;
   /** Which of 'users' and 'functions' the archiver is not allowed to read. Each is warned about only once. */
   readonly #refused = new Set<string>();
@@ -97,20 +97,20 @@ export class Archiver {
       view,
       resumed,
     );
-    const upkeep = new Upkeep({
+    const maintenance = new Maintenance({
       ...this.#deps,
       recorder,
       uploaded: () => this.#uploaded,
       settings: () => this.#settings,
     });
     // Start uploading first, since the recorder waits for a majority of the slaves, which may be lost for good.
-    loops.start('uploading the log', () => this.#upload(view.cluster, () => upkeep.doubt()));
+    loops.start('uploading the log', () => this.#upload(view.cluster, () => maintenance.doubt()));
     await recorder.start();
     this.#recorder = recorder;
     loops.start(SETTINGS, () => this.#readSettings(recorder));
-    loops.start('looking through the archive', () => upkeep.step());
+    loops.start('looking through the archive', () => maintenance.step());
     loops.start("reading the bucket's settings", () => this.#checkBucket());
-    loops.start('reporting to the cluster', () => this.#report(view.cluster, upkeep));
+    loops.start('reporting to the cluster', () => this.#report(view.cluster, maintenance));
     const from = resumed === undefined ? '' : `, from ${new Date(resumed.segment.complete).toISOString()} on`;
     const how = archive.key === undefined ? 'unencrypted' : 'encrypted';
     log.info(`archiving the cluster ${view.cluster} to ${archive.bucket.place}, ${how}${from}`);
@@ -182,7 +182,7 @@ export class Archiver {
   }
 
   /** The bucket's newest segment, if it is newer than `spooled`. */
-  async #lastUploaded(cluster: string, spooled: Segment | undefined): Promise<Resumed | undefined> {
+  async #lastUploaded(cluster: string, spooled: ArchiveSegment | undefined): Promise<Resumed | undefined> {
     const { archive, gateways, log } = this.#deps;
     const segment =
       spooled === undefined
@@ -228,9 +228,9 @@ export class Archiver {
     return 0;
   }
 
-  async #report(cluster: string, upkeep: Upkeep): Promise<number> {
+  async #report(cluster: string, maintenance: Maintenance): Promise<number> {
     const { gateways, log } = this.#deps;
-    const { upTo, gap } = upkeep.report();
+    const { upTo, gap } = maintenance.report();
     const { aheadMs } = gateways;
     const isAhead = aheadMs > CLOCK_ERROR_MS_MAX;
     if (isAhead && !this.#isAhead)
@@ -238,7 +238,7 @@ export class Archiver {
         `the clocks went back by ${durationText(aheadMs)}: for twice as long, times in the archive are ahead`,
       );
     this.#isAhead = isAhead;
-    const trouble = troubleLineOf([...upkeep.troubles, ...this.#troubles]);
+    const trouble = troubleLineOf([...maintenance.troubles, ...this.#troubles]);
     await gateways.say(
       'report',
       'REPORT',

@@ -7,7 +7,7 @@ import type { Log } from '../../common/io/log.ts';
 import { bytesText, counted, durationText } from '../../common/text/amounts.ts';
 import { BaseReader } from '../base-reader.ts';
 import type { Base } from '../catalog.ts';
-import type { Follower } from '../follower.ts';
+import type { LogTailer } from '../log-tailer.ts';
 import type { Head, Manifest, Settings } from '../objects.ts';
 import type { Archive } from './archive.ts';
 import { seal } from './envelope.ts';
@@ -39,7 +39,7 @@ export class BaseBackup {
    */
   readonly orphans: string[] = [];
   readonly #deps: BaseDeps;
-  readonly #follower: Follower;
+  readonly #tailer: LogTailer;
   readonly #reader: BaseReader;
   readonly #settings: Settings;
   readonly #id = newId();
@@ -50,20 +50,20 @@ export class BaseBackup {
   #bytes = 0;
   #shownAt: number;
 
-  /** The archiver must already know its position in every partition's log (`recorder.follower.isLocated`). */
+  /** The archiver must already know its position in every partition's log (`recorder.tailer.isLocated`). */
   constructor(deps: BaseDeps, settings: Settings) {
     const { recorder, gateways } = deps;
     recorder.cut();
     this.#deps = deps;
-    this.#follower = recorder.follower;
-    this.#reader = new BaseReader(recorder.follower);
+    this.#tailer = recorder.tailer;
+    this.#reader = new BaseReader(recorder.tailer);
     this.#settings = settings;
     this.#first = recorder.nextId;
     this.#begunAt = this.#shownAt = gateways.now();
   }
 
   get #isGivenUp(): boolean {
-    return this.#deps.loops.signal.aborted || this.#deps.recorder.follower !== this.#follower;
+    return this.#deps.loops.signal.aborted || this.#deps.recorder.tailer !== this.#tailer;
   }
 
   /**
@@ -98,10 +98,10 @@ export class BaseBackup {
     const { gateways, loops } = this.#deps;
     const next = this.#reader.next();
     const exchange = next && (await gateways.ask(READING, next.slave, next.question));
-    if (exchange === undefined || !this.#reader.onAnswer(exchange)) return loops.sleep(WAIT_MS);
+    if (exchange === undefined || !this.#reader.onReply(exchange)) return loops.sleep(WAIT_MS);
     this.#payload.push(exchange.entries);
     this.#heldBytes += exchange.entries.length;
-    const restMs = exchange.answer.part?.restMs ?? 0;
+    const restMs = exchange.reply.part?.restMs ?? 0;
     if (restMs > 0) await loops.sleep(restMs);
   }
 

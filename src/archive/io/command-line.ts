@@ -5,7 +5,7 @@ import yargs, { type Argv } from 'yargs';
 
 import { valued } from '../../cli/options.ts';
 import { Misuse, statusOf } from '../../cli/run-errors.ts';
-import { plainText, plainWord, shielded } from '../../cli/shield.ts';
+import { plainText, plainArg, shielded } from '../../cli/value-escaping.ts';
 import { exit, type ExitStatus, type World } from '../../cli/world.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
@@ -13,14 +13,7 @@ import { ArchiveError } from '../error.ts';
 import { dump, type DumpOptions } from './dump.ts';
 import { extract } from './extract.ts';
 import { changes, list, verify } from './inspecting.ts';
-import {
-  archiveAt,
-  BUCKET_OPTIONS,
-  type BucketWords,
-  CONNECTION_OPTIONS,
-  PLACE,
-  SCRATCH,
-} from './options.ts';
+import { archiveAt, BUCKET_OPTIONS, type BucketArgs, CONNECTION_OPTIONS, PLACE, SCRATCH } from './options.ts';
 import type { Reader } from './restoring.ts';
 import { forget, run } from './running.ts';
 import { timeIn, timeText } from './times.ts';
@@ -76,14 +69,10 @@ export async function runCommandLine(argv: readonly string[], world: World): Pro
     if (wrong.length > 0) status = exit.refused;
   };
   try {
-    const words = argv.length === 1 && argv[0] === '-h' ? ['--help'] : shielded(argv);
-    await withCommands(parserOf(world), world, verdict).parseAsync(
-      [...words],
-      {},
-      (_error, _argv, output) => {
-        printed = output;
-      },
-    );
+    const args = argv.length === 1 && argv[0] === '-h' ? ['--help'] : shielded(argv);
+    await withCommands(parserOf(world), world, verdict).parseAsync([...args], {}, (_error, _argv, output) => {
+      printed = output;
+    });
   } catch (error) {
     return explain(error, world);
   }
@@ -105,9 +94,9 @@ const parserOf = (world: World): Argv =>
       'parse-numbers': false,
       'parse-positional-numbers': false,
     })
-    .check((words) => {
-      const twice = Object.keys(words).find(
-        (name) => !['_', 'connect'].includes(name) && Array.isArray(words[name]),
+    .check((args) => {
+      const twice = Object.keys(args).find(
+        (name) => !['_', 'connect'].includes(name) && Array.isArray(args[name]),
       );
       return twice === undefined || `--${twice} can be given only once`;
     })
@@ -127,27 +116,27 @@ const parserOf = (world: World): Argv =>
     });
 
 function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
-  const readerOf = (words: BucketWords & { readonly from: string; readonly json: boolean }): Reader => ({
-    archive: archiveAt(words.from, words, world),
+  const readerOf = (args: BucketArgs & { readonly from: string; readonly json: boolean }): Reader => ({
+    archive: archiveAt(args.from, args, world),
     world,
     signal: world.signal,
-    json: words.json,
+    json: args.json,
   });
   const timeOf = (option: string, text: string | undefined): number | undefined =>
     text === undefined ? undefined : timeIn(option, text);
   return parser
-    .command('run', 'Archive every write of a cluster, until stopped', RUN_OPTIONS, (words) =>
-      run(words, world),
+    .command('run', 'Archive every write of a cluster, until stopped', RUN_OPTIONS, (args) =>
+      run(args, world),
     )
-    .command('list', 'Show which times can be restored', READ_OPTIONS, async (words) =>
-      verdict(await list(readerOf(words))),
+    .command('list', 'Show which times can be restored', READ_OPTIONS, async (args) =>
+      verdict(await list(readerOf(args))),
     )
     .command(
       'changes',
       'Show how many keys were written and deleted in each second; a dump at a listed time excludes those changes',
       { ...READ_OPTIONS, ...CHANGES_OPTIONS },
-      async (words) =>
-        verdict(await changes(readerOf(words), timeOf('since', words.since), timeOf('until', words.until))),
+      async (args) =>
+        verdict(await changes(readerOf(args), timeOf('since', args.since), timeOf('until', args.until))),
     )
     .command(
       'dump <file>',
@@ -156,16 +145,16 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
         args
           .positional('file', { type: 'string', demandOption: true })
           .options({ ...READ_OPTIONS, ...DUMP_OPTIONS }),
-      async (words) => {
+      async (args) => {
         const options = {
-          path: plainWord(words.file),
-          at: timeOf('at', words.at),
-          dir: words.dir,
-          family: words.for,
+          path: plainArg(args.file),
+          at: timeOf('at', args.at),
+          dir: args.dir,
+          family: args.for,
         };
-        if (resolve(options.path) === resolve(words['key-file'] ?? ''))
+        if (resolve(options.path) === resolve(args['key-file'] ?? ''))
           throw new UsageError(`${options.path} is the key file: choose another name for the dump`);
-        verdict(await dumpAndReport(readerOf(words), options));
+        verdict(await dumpAndReport(readerOf(args), options));
       },
     )
     .command(
@@ -176,21 +165,21 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
           .positional('directory', { type: 'string', demandOption: true })
           .positional('file', { type: 'string', demandOption: true })
           .options({ for: DUMP_OPTIONS.for, dir: SCRATCH }),
-      (words) =>
-        extractAndReport(world, plainWord(words.directory), {
-          path: plainWord(words.file),
-          dir: words.dir,
-          family: words.for,
+      (args) =>
+        extractAndReport(world, plainArg(args.directory), {
+          path: plainArg(args.file),
+          dir: args.dir,
+          family: args.for,
         }),
     )
     .command(
       'verify',
       "Replay the whole archive, and compare it with the cluster's digests",
       { ...READ_OPTIONS, ...VERIFY_OPTIONS },
-      async (words) => verdict(await verify(readerOf(words), words.dir, timeOf('at', words.at))),
+      async (args) => verdict(await verify(readerOf(args), args.dir, timeOf('at', args.at))),
     )
-    .command('forget', 'Tell a cluster that it has no archiver any more', CONNECTION_OPTIONS, (words) =>
-      forget(words, world),
+    .command('forget', 'Tell a cluster that it has no archiver any more', CONNECTION_OPTIONS, (args) =>
+      forget(args, world),
     );
 }
 

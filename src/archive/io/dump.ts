@@ -2,7 +2,7 @@
  * `piazza-archive dump`: replays the archive up to a time into a scratch store, and writes that store as a Redis dump.
  */
 import { BrokenStore } from '../../common/store/sealed.ts';
-import type { Family } from '../../redis/rdb/opening.ts';
+import type { Family } from '../../redis/rdb/header.ts';
 import type { Sink } from '../../transfer/context.ts';
 import type { Made } from '../../transfer/files/backup-output.ts';
 import { ArchiveError } from '../error.ts';

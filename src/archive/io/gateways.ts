@@ -3,12 +3,12 @@
  * other tasks. When a call fails, the task moves on to the next address.
  */
 import { AnswerError, PiazzaError, RefusedError, UnreachableError } from '../../client/errors.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { admin } from '../../common/message/admin.ts';
 import {
   type ArchiveView,
-  decodeAnswer,
+  decodeArchiveReply,
   decodeArchiveView,
   type Question,
 } from '../../common/message/archive.ts';
@@ -16,7 +16,7 @@ import type { Reply } from '../../common/reply.ts';
 import type { Cluster, Context } from '../../transfer/context.ts';
 import { ArchiveClock, type Reading } from '../clock.ts';
 import { ArchiveError } from '../error.ts';
-import type { Exchange } from '../follower.ts';
+import type { Exchange } from '../log-tailer.ts';
 
 const ARCHIVE = [admin.word, admin.archive] as const;
 
@@ -117,8 +117,8 @@ export class Gateways {
     await cluster?.close();
   }
 
-  say(task: string, ...words: Words): Promise<Reply> {
-    return this.use(task, (context) => said(context, words));
+  say(task: string, ...args: Args): Promise<Reply> {
+    return this.use(task, (context) => said(context, args));
   }
 
   async view(task: string): Promise<ArchiveView> {
@@ -142,12 +142,12 @@ export class Gateways {
       const askedAt = this.#clock.timeAt(asked);
       const reply = await said(context, ['READ', slave, JSON.stringify(question)]);
       const [json, bytes, name, first] = Array.isArray(reply) ? (reply as readonly Reply[]) : []; // isArray loses the type.
-      const answer = Buffer.isBuffer(json) ? decodeAnswer(json.toString()) : undefined;
-      if (answer === undefined || typeof bytes !== 'number' || !Buffer.isBuffer(name)) throw strange();
-      this.#clock.hear(slave, answer.wall, asked, this.#reading());
+      const decoded = Buffer.isBuffer(json) ? decodeArchiveReply(json.toString()) : undefined;
+      if (decoded === undefined || typeof bytes !== 'number' || !Buffer.isBuffer(name)) throw strange();
+      this.#clock.hear(slave, decoded.wall, asked, this.#reading());
       const heardAt = this.now();
       const entries = await gathered(first, bytes, (from) => said(context, ['MORE', slave, name, `${from}`]));
-      return { slave, question, answer, entries, askedAt: Math.min(askedAt, heardAt), heardAt };
+      return { slave, question, reply: decoded, entries, askedAt: Math.min(askedAt, heardAt), heardAt };
     });
   }
 
@@ -164,8 +164,8 @@ export class Gateways {
   }
 }
 
-const said = ({ cluster, call }: Context, words: Words): Promise<Reply> =>
-  cluster.command([...ARCHIVE, ...words], { ...call, purpose: 'read' });
+const said = ({ cluster, call }: Context, args: Args): Promise<Reply> =>
+  cluster.command([...ARCHIVE, ...args], { ...call, purpose: 'read' });
 
 const strange = (): AnswerError =>
   new AnswerError(`${ARCHIVE.join(' ')} was answered with something unexpected`);

@@ -1,10 +1,10 @@
 /** `piazza-archive list`, `changes` and `verify`. Each resolves with the lines that say what is wrong. */
 import { counted, durationText } from '../../common/text/amounts.ts';
 import type { Catalog, Interval, Usable } from '../catalog.ts';
-import { Changes, type Row, segmentsWithin } from '../changes.ts';
+import { ChangeCounts, type Row, segmentsWithin } from '../change-counts.ts';
 import { ArchiveError } from '../error.ts';
 import { segmentShape } from '../objects.ts';
-import { comparisonText, verdictText } from '../verify-words.ts';
+import { comparisonText, verdictText } from '../verify-text.ts';
 import { baseName, segmentName } from './names.ts';
 import {
   basesFor,
@@ -66,7 +66,7 @@ export async function changes(
   const wanted = segmentsWithin(segments, { from, to: until });
   if (wanted.length === 0)
     throw new ArchiveError('the archive has no log of that time: list says what it has');
-  const found = new Changes();
+  const found = new ChangeCounts();
   const names = wanted.map(([segment]) => segmentName(segment));
   await readEach(reader, { title: 'log', names, shape: segmentShape }, ({ head, payload }, index) =>
     found.take(head, payload, wanted[index]?.[1] ?? { from, to: until }),

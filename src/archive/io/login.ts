@@ -21,7 +21,7 @@ export class Login {
     this.#readAgain = readAgain;
   }
 
-  static async read(words: Global, world: World): Promise<Login> {
+  static async read(args: Global, world: World): Promise<Login> {
     const texts = new Map<string, string>();
     const readText: World['readText'] = async (path, encoding) => {
       const before = texts.get(path);
@@ -33,8 +33,8 @@ export class Login {
       texts.set(path, text);
       return text;
     };
-    const settings = await withServer(await settingsOf(words, { ...world, readText }), world);
-    return new Login(settings, () => settingsOf(words, { ...world, readText, complain: () => undefined }));
+    const settings = await withServer(await settingsOf(args, { ...world, readText }), world);
+    return new Login(settings, () => settingsOf(args, { ...world, readText, complain: () => undefined }));
   }
 
   /** Reads the credentials again. If the new ones are unusable, the old ones stay. TLS is never turned off. */

@@ -13,7 +13,7 @@
 import { randomInt } from 'node:crypto';
 
 import type { Base, Parts } from '../catalog.ts';
-import type { Segment } from '../segment-tree.ts';
+import type { ArchiveSegment } from '../segment-tree.ts';
 
 export const ABOUT = 'archive.json';
 
@@ -45,7 +45,7 @@ export function logFrom(time: number): string {
   return `${FOLDERS.log}${text.slice(0, HOUR_LENGTH)}/${text.slice(HOUR_LENGTH)}`;
 }
 
-export const segmentName = ({ cutAt, complete, id, parent }: Segment): string =>
+export const segmentName = ({ cutAt, complete, id, parent }: ArchiveSegment): string =>
   `${logFrom(cutAt)}-${cutAt - complete}-${idText(id)}-${idText(parent)}`;
 
 export const partName = ({ begunAt, id }: Omit<Parts, 'numbers'>, number: number): string =>
@@ -55,7 +55,7 @@ export const baseName = ({ usableAt, id, first, parts }: Base): string =>
   `${FOLDERS.base}${textOf(usableAt)}-${idText(id)}-${idText(first)}-${parts}`;
 
 /** Like `partIn` and `baseIn`, returns undefined for a name of another kind. */
-export function segmentIn(name: string): Segment | undefined {
+export function segmentIn(name: string): ArchiveSegment | undefined {
   const [, time, lag, id, parent] = SEGMENT.exec(name) ?? [];
   const cutAt = timeIn(time);
   return cutAt >= 0

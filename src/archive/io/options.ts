@@ -14,7 +14,7 @@ import type { Bucket } from './bucket.ts';
 import { Directory } from './directory.ts';
 import { type ArchiveKey, keyOf } from './envelope.ts';
 import { S3Bucket } from './s3/bucket.ts';
-import { ADDRESSING_STYLES, type S3Options } from './s3/calls.ts';
+import { ADDRESSING_STYLES, type S3Options } from './s3/client.ts';
 import { type Env, profileOf, variableIn } from './s3/profile.ts';
 
 const KEY_LENGTH_MIN = 32;
@@ -48,22 +48,22 @@ export const SCRATCH = {
   defaultDescription: 'TMPDIR',
 } as const;
 
-export type BucketWords = { readonly [Name in keyof typeof BUCKET_OPTIONS]?: string | undefined };
+export type BucketArgs = { readonly [Name in keyof typeof BUCKET_OPTIONS]?: string | undefined };
 
 interface BucketDeps extends Pick<World, 'sleep' | 'complain'> {
   readonly env: Env;
   readonly signal: AbortSignal;
 }
 
-export function archiveAt(place: string, words: BucketWords, world: BucketDeps): Archive {
-  const file = words['key-file'] ?? variableIn(world.env, 'PIAZZA_KEY_FILE');
-  return new Archive(bucketAt(place, words, world), file === undefined ? undefined : keyIn(file));
+export function archiveAt(place: string, args: BucketArgs, world: BucketDeps): Archive {
+  const file = args['key-file'] ?? variableIn(world.env, 'PIAZZA_KEY_FILE');
+  return new Archive(bucketAt(place, args, world), file === undefined ? undefined : keyIn(file));
 }
 
-function bucketAt(place: string, words: BucketWords, { env, signal, sleep, complain }: BucketDeps): Bucket {
+function bucketAt(place: string, args: BucketArgs, { env, signal, sleep, complain }: BucketDeps): Bucket {
   if (place === '') throw new UsageError('the place of the archive is empty');
   if (!/^(\w+:\/|s3:)/i.test(place)) {
-    if (words.endpoint !== undefined)
+    if (args.endpoint !== undefined)
       throw new UsageError('--endpoint needs an archive at s3://BUCKET/PREFIX');
     return new Directory(place);
   }
@@ -74,16 +74,16 @@ function bucketAt(place: string, words: BucketWords, { env, signal, sleep, compl
       `an archive is at s3://BUCKET/PREFIX or in a directory, not at ${JSON.stringify(place)}`,
     );
   const prefix = folders.map((folder) => `${folder}/`).join('');
-  return new S3Bucket({ bucket, prefix, ...serverOf(words, env), env, signal, sleep, complain });
+  return new S3Bucket({ bucket, prefix, ...serverOf(args, env), env, signal, sleep, complain });
 }
 
 type S3Server = Pick<S3Options, 'region' | 'endpoint' | 'addressingStyle' | 'ca'>;
 
 /** As in the AWS tools, an option overrides an environment variable, which overrides the profile. */
-function serverOf(words: BucketWords, env: Env): S3Server {
+function serverOf(args: BucketArgs, env: Env): S3Server {
   const profile = profileOf(env);
-  const setting = (option: keyof BucketWords, name: string, ...variables: readonly string[]) =>
-    words[option] ?? variableIn(env, ...variables) ?? profile.get(name);
+  const setting = (option: keyof BucketArgs, name: string, ...variables: readonly string[]) =>
+    args[option] ?? variableIn(env, ...variables) ?? profile.get(name);
   const region = setting('region', 'region', 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? 'us-east-1';
   if (!/^[\w-]+$/.test(region)) throw new UsageError(`${JSON.stringify(region)} is not a region`);
   const style = setting('addressing-style', 'addressing_style') ?? 'auto';

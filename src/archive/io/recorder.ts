@@ -1,6 +1,6 @@
 /**
  * Tails the cluster's logs, cuts them into segments, and writes these to the spool: a local directory of pending
- * uploads. The `Follower` collects the fetched entries. Sealing encodes a segment, and encrypts it if there is a key.
+ * uploads. The `LogTailer` collects the fetched entries. Sealing encodes a segment, and encrypts it if there is a key.
  *
  *     a task for each slave ─► the follower ─► a segment, each second or 8 MiB ─► sealed ─► the spool
  *
@@ -14,7 +14,7 @@ import type { Log } from '../../common/io/log.ts';
 import { aliveIn, type ArchiveView } from '../../common/message/archive.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { ArchiveError } from '../error.ts';
-import { Follower, positionsOf } from '../follower.ts';
+import { LogTailer, positionsOf } from '../log-tailer.ts';
 import {
   CLOCK_ERROR_MS_MAX,
   type Head,
@@ -23,12 +23,12 @@ import {
   spanning,
   type Track,
 } from '../objects.ts';
-import { NO_PARENT, type Segment } from '../segment-tree.ts';
+import { NO_PARENT, type ArchiveSegment } from '../segment-tree.ts';
 import { type ArchiveKey, seal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
 import type { Loops } from './loops.ts';
 import { newId, segmentName } from './names.ts';
-import type { Spool } from './spool.ts';
+import type { UploadSpool } from './spool.ts';
 
 const POLL_MS = 200;
 const LOOK_MS = 50;
@@ -68,7 +68,7 @@ const VIEW = 'asking for the view';
 
 export interface RecorderDeps {
   readonly gateways: Gateways;
-  readonly spool: Spool;
+  readonly spool: UploadSpool;
   readonly spoolBytesMax: number;
   readonly key: ArchiveKey | undefined;
   readonly loops: Loops;
@@ -79,12 +79,12 @@ export interface RecorderDeps {
 
 /** The last segment of an earlier run, from which recording resumes. */
 export interface Resumed {
-  readonly segment: Segment;
+  readonly segment: ArchiveSegment;
   readonly tracks: readonly Track[];
 }
 
 interface Unwritten {
-  readonly segment: Segment;
+  readonly segment: ArchiveSegment;
   readonly head: SegmentHead;
   readonly payload: readonly Buffer[];
 }
@@ -94,7 +94,7 @@ export const completeOf = (tracks: readonly Track[]): number =>
 
 export class Recorder {
   /** Replaced by a new follower after a gap, that is, when no slave has the next log entries any more. */
-  follower: Follower;
+  tailer: LogTailer;
   /** The end time of the current follower's first segment, once it is cut. */
   firstCutAt: number | undefined;
   /** The id of the next segment. */
@@ -104,7 +104,7 @@ export class Recorder {
   readonly #deps: RecorderDeps;
   #isHurried = false;
   #view: ArchiveView;
-  #last: Segment | undefined;
+  #last: ArchiveSegment | undefined;
   #lastCutMs = 0;
   /** The archive's time minus the monotonic one, at the last cut. */
   #offsetMs: number | undefined;
@@ -122,7 +122,7 @@ export class Recorder {
   constructor(deps: RecorderDeps, view: ArchiveView, resumed: Resumed | undefined) {
     this.#deps = deps;
     this.#view = view;
-    this.follower = new Follower(view, resumed?.tracks);
+    this.tailer = new LogTailer(view, resumed?.tracks);
     this.#last = resumed?.segment;
     this.#parent = resumed?.segment.id ?? NO_PARENT;
     this.#stored = resumed?.tracks ?? [];
@@ -163,10 +163,10 @@ export class Recorder {
 
   /** Ends a segment now. */
   cut(): void {
-    const { frames, payload, tracks, misdated: found } = this.follower.cut();
+    const { frames, payload, tracks, misdated: found } = this.tailer.cut();
     const complete = completeOf(tracks);
     const latest = tracks.reduce((most, { time }) => Math.max(most, time), 0);
-    const cutAt = Math.max(complete, latest, this.follower.locatedAt, (this.#last?.cutAt ?? 0) + 1);
+    const cutAt = Math.max(complete, latest, this.tailer.locatedAt, (this.#last?.cutAt ?? 0) + 1);
     const segment = { cutAt, complete, id: this.nextId, parent: this.#parent };
     const covered = { from: this.#last?.complete ?? complete, to: cutAt };
     const misdated = this.#isClockUnsteady() ? spanning(found, covered) : found;
@@ -200,16 +200,16 @@ export class Recorder {
    * median, and can never be set back.
    */
   async #hearClocks(): Promise<void> {
-    const answers = await Promise.allSettled(aliveIn(this.#view).map((slave) => this.#tellStored(slave)));
-    const failures = answers.filter((answer) => answer.status === 'rejected');
-    if (2 * failures.length < answers.length) return;
+    const replies = await Promise.allSettled(aliveIn(this.#view).map((slave) => this.#tellStored(slave)));
+    const failures = replies.filter((reply) => reply.status === 'rejected');
+    if (2 * failures.length < replies.length) return;
     throw failures[0]?.reason ?? new ArchiveError('no slave is alive', 'transient');
   }
 
   async #refreshView(): Promise<number> {
     const { gateways } = this.#deps;
     for (const slave of aliveIn(this.#view)) if (!this.#polled.has(slave)) this.#startPolling(slave);
-    if (gateways.now() - completeOf(this.follower.tracks) > STALLED_MS) await gateways.turn(VIEW);
+    if (gateways.now() - completeOf(this.tailer.tracks) > STALLED_MS) await gateways.turn(VIEW);
     await this.#askForView();
     return aliveIn(this.#view).every((slave) => this.#polled.has(slave)) ? VIEW_MS : 0;
   }
@@ -219,7 +219,7 @@ export class Recorder {
     if (view.cluster !== this.#view.cluster)
       throw new ArchiveError(`a server of --connect belongs to another cluster (${view.cluster})`, 'final');
     this.#view = view;
-    this.follower.routes.follow(view);
+    this.tailer.routes.follow(view);
   }
 
   #startPolling(slave: string): void {
@@ -248,17 +248,17 @@ export class Recorder {
 
   /** Fetches log entries from a slave. Resolves with whether it has more. */
   async #poll(slave: string): Promise<boolean> {
-    const { follower } = this;
-    const question = this.#unwritten.length < UNWRITTEN_MAX ? follower.questionFor(slave) : undefined;
+    const { tailer } = this;
+    const question = this.#unwritten.length < UNWRITTEN_MAX ? tailer.questionFor(slave) : undefined;
     if (question === undefined) return false;
     try {
-      const hasMore = follower.onAnswer(await this.#deps.gateways.ask(taskOf(slave), slave, question));
-      if (follower !== this.follower) return false;
-      if (follower.gap !== undefined) this.#beginAnew(follower.gap);
-      else if (follower.bytes >= SEGMENT_BYTES * Math.min(GROWTH_MAX, this.#waiting)) this.cut();
+      const hasMore = tailer.onReply(await this.#deps.gateways.ask(taskOf(slave), slave, question));
+      if (tailer !== this.tailer) return false;
+      if (tailer.gap !== undefined) this.#beginAnew(tailer.gap);
+      else if (tailer.bytes >= SEGMENT_BYTES * Math.min(GROWTH_MAX, this.#waiting)) this.cut();
       return hasMore;
     } catch (error) {
-      follower.onFailure(slave, question);
+      tailer.onFailure(slave, question);
       throw error;
     }
   }
@@ -266,18 +266,18 @@ export class Recorder {
   #beginAnew(why: string): void {
     this.#deps.log.warn(`the archive has a gap: ${why}. It goes on from a new base backup`);
     this.cut();
-    this.follower = new Follower(this.#view);
+    this.tailer = new LogTailer(this.#view);
     this.firstCutAt = undefined;
     this.#parent = NO_PARENT;
   }
 
   #isCutDue(): boolean {
-    const { follower } = this;
-    if (!follower.isLocated) return false;
+    const { tailer } = this;
+    if (!tailer.isLocated) return false;
     if (this.firstCutAt === undefined || this.#last === undefined) return true;
     const { complete } = this.#last;
-    if (follower.bytes === 0 && completeOf(follower.tracks) <= complete) return false;
-    const isIdle = follower.bytes === 0 && complete >= this.wantedUpTo;
+    if (tailer.bytes === 0 && completeOf(tailer.tracks) <= complete) return false;
+    const isIdle = tailer.bytes === 0 && complete >= this.wantedUpTo;
     const longestMs = Math.max(IDLE_SEGMENT_MS, 2 * this.#deps.uploadMs());
     const everyMs = isIdle ? longestMs : Math.min(longestMs, SEGMENT_MS * this.#waiting + this.#lagMs);
     return this.#deps.gateways.monotonicMs() - this.#lastCutMs >= everyMs;

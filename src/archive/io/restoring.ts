@@ -5,7 +5,7 @@
 import { AbortedError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
 import type { World } from '../../transfer/context.ts';
-import { barText, Progress } from '../../transfer/progress.ts';
+import { barText, ProgressBar } from '../../transfer/progress.ts';
 import type { Catalog, Usable } from '../catalog.ts';
 import { ArchiveError } from '../error.ts';
 import { type Head, manifestShape, partShape, segmentShape } from '../objects.ts';
@@ -92,16 +92,16 @@ export function basesFor(
 }
 
 /** Shows the progress of long work: as a bar on a terminal, and otherwise in lines. */
-export class Meter {
+export class ProgressMeter {
   readonly #reader: Onlooker;
   readonly #name: string;
-  readonly #bar: Progress;
+  readonly #bar: ProgressBar;
   #saidMs: number;
 
   constructor(reader: Onlooker, name: string) {
     this.#reader = reader;
     this.#name = name;
-    this.#bar = new Progress(name, reader.world);
+    this.#bar = new ProgressBar(name, reader.world);
     this.#saidMs = reader.world.monotonicMs();
   }
 
@@ -130,7 +130,7 @@ export async function readEach<Its extends Head>(
   }: { readonly title: string; readonly names: readonly string[]; readonly shape: Shape<Its> },
   take: (opened: Opened<Its>, index: number) => void,
 ): Promise<void> {
-  const meter = new Meter(reader, title);
+  const meter = new ProgressMeter(reader, title);
   try {
     for await (const [index, opened] of reader.archive.readAll(names, shape)) {
       meter.show(index / names.length, `${index} of ${names.length} objects`);

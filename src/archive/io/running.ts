@@ -9,11 +9,11 @@ import { Archiver } from './archiver.ts';
 import { Gateways } from './gateways.ts';
 import { Login } from './login.ts';
 import { isPassing, Loops } from './loops.ts';
-import { archiveAt, type BucketWords, spoolBytesIn } from './options.ts';
-import { Spool } from './spool.ts';
+import { archiveAt, type BucketArgs, spoolBytesIn } from './options.ts';
+import { UploadSpool } from './spool.ts';
 import { durationIn } from './times.ts';
 
-export interface RunWords extends Global, BucketWords {
+export interface RunArgs extends Global, BucketArgs {
   readonly to: string;
   readonly dir: string;
   readonly keep: string;
@@ -22,8 +22,8 @@ export interface RunWords extends Global, BucketWords {
   readonly 'log-format': 'text' | 'json';
 }
 
-async function gatewaysOf(words: Global, world: World, signal: AbortSignal): Promise<Gateways> {
-  const login = await Login.read(words, world);
+async function gatewaysOf(args: Global, world: World, signal: AbortSignal): Promise<Gateways> {
+  const login = await Login.read(args, world);
   const { settings } = login;
   return new Gateways({
     world,
@@ -38,21 +38,21 @@ async function gatewaysOf(words: Global, world: World, signal: AbortSignal): Pro
 }
 
 /** Runs the archiver until the process is told to stop. */
-export async function run(words: RunWords, world: World): Promise<void> {
-  const log = createLog({ format: words['log-format'], level: 'info' });
+export async function run(args: RunArgs, world: World): Promise<void> {
+  const log = createLog({ format: args['log-format'], level: 'info' });
   const loops = new Loops(world, log);
   const { signal } = loops;
   // Each slave has a task that listens to this signal.
   setMaxListeners(0, signal);
-  const spool = new Spool(words.dir);
+  const spool = new UploadSpool(args.dir);
   const schedule = {
-    keepMs: durationIn('keep', words.keep),
-    baseEveryMs: durationIn('base-every', words['base-every']),
+    keepMs: durationIn('keep', args.keep),
+    baseEveryMs: durationIn('base-every', args['base-every']),
   };
-  const spoolBytesMax = spoolBytesIn(words['spool-max']);
+  const spoolBytesMax = spoolBytesIn(args['spool-max']);
   const logging = { ...world, complain: (line: string) => log.warn(line) };
-  const archive = archiveAt(words.to, words, { ...logging, signal });
-  const gateways = await gatewaysOf(words, logging, signal);
+  const archive = archiveAt(args.to, args, { ...logging, signal });
+  const gateways = await gatewaysOf(args, logging, signal);
   const archiver = new Archiver({ gateways, archive, spool, spoolBytesMax, loops, log, ...schedule });
   const stop = (): void => void archiver.stop();
   const isAborted = (): boolean => world.signal.aborted;
@@ -73,8 +73,8 @@ export async function run(words: RunWords, world: World): Promise<void> {
   }
 }
 
-export async function forget(words: Global, world: World): Promise<void> {
-  const gateways = await gatewaysOf(words, world, world.signal);
+export async function forget(args: Global, world: World): Promise<void> {
+  const gateways = await gatewaysOf(args, world, world.signal);
   try {
     await gateways.atAny((task) => gateways.say(task, 'FORGET'));
     world.complain('the cluster expects no archiver any more; the archive itself stays');

@@ -12,7 +12,7 @@ import { optional, record, text } from '../../common/wire/shape.ts';
 import { FOLDER_MODE, textIfThere, UNFINISHED } from '../../transfer/spool/files.ts';
 import { lockDirectory } from '../../transfer/spool/lock.ts';
 import { ArchiveError } from '../error.ts';
-import type { Segment } from '../segment-tree.ts';
+import type { ArchiveSegment } from '../segment-tree.ts';
 import { writeDurably } from './directory.ts';
 import { segmentIn, segmentName } from './names.ts';
 
@@ -30,16 +30,16 @@ const words = text(Number.MAX_SAFE_INTEGER);
 const decodeOwner = decoderOf(record<Owner>({ cluster: words, archive: words, key: optional(words) }));
 
 interface Waiting {
-  readonly segment: Segment;
+  readonly segment: ArchiveSegment;
   readonly bytes: number;
 }
 
-export class Spool {
+export class UploadSpool {
   /** The segments that wait for upload, oldest first. */
   readonly waiting: Waiting[] = [];
   readonly dir: string;
   #bytes = 0;
-  #uploaded: Segment | undefined;
+  #uploaded: ArchiveSegment | undefined;
   #release: (() => Promise<void>) | undefined;
 
   constructor(dir: string) {
@@ -72,14 +72,14 @@ export class Spool {
     return this.#work(() => writeDurably(join(this.dir, OWNER), Buffer.from(JSON.stringify(owner))));
   }
 
-  async add(segment: Segment, bytes: Buffer): Promise<void> {
+  async add(segment: ArchiveSegment, bytes: Buffer): Promise<void> {
     await this.#work(() => writeDurably(this.#pathOf(segment), bytes));
     this.waiting.push({ segment, bytes: bytes.length });
     this.#bytes += bytes.length;
   }
 
   /** Undefined if the segment's file was removed. */
-  read(segment: Segment): Promise<Buffer | undefined> {
+  read(segment: ArchiveSegment): Promise<Buffer | undefined> {
     return this.#work(() =>
       readFile(this.#pathOf(segment)).catch((error: unknown) => {
         if (codeOf(error) !== 'ENOENT') throw error;
@@ -111,7 +111,7 @@ export class Spool {
     this.#bytes += bytes;
   }
 
-  #pathOf(segment: Segment): string {
+  #pathOf(segment: ArchiveSegment): string {
     return join(this.dir, segmentName(segment).replaceAll('/', '_'));
   }
 

@@ -2,7 +2,7 @@
 import { partition } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { stamp } from '../../common/time.ts';
-import type { Family } from '../../redis/rdb/opening.ts';
+import type { Family } from '../../redis/rdb/header.ts';
 import { USERS_FIELD } from '../../redis/dumps/users-field.ts';
 import { placeIn } from '../../slave/serving/backup/snapshots.ts';
 import { StoredDatabases } from '../../slave/serving/backup/stored-databases.ts';
@@ -11,11 +11,11 @@ import { aboutOf } from '../../transfer/backup.ts';
 import type { Sink } from '../../transfer/context.ts';
 import { BackupOutput, type Made } from '../../transfer/files/backup-output.ts';
 import { pagesOf } from '../../transfer/snapshot/snapshot-pages.ts';
-import { pageOf, type SnapshotWords } from '../../transfer/snapshot/snapshot-words.ts';
+import { pageOf, type SnapshotCommands } from '../../transfer/snapshot/snapshot-commands.ts';
 import { ArchiveError } from '../error.ts';
 import type { Settings } from '../objects.ts';
 import type { Replay, Scratch } from '../replay.ts';
-import { Meter, type Onlooker } from './restoring.ts';
+import { ProgressMeter, type Onlooker } from './restoring.ts';
 import { backupPageOf } from '../../slave/serving/backup/backup-page.ts';
 
 export type ScratchTable = Pick<Replay['tables'][number], 'id' | 'aheadMs' | 'stamp' | 'count'>;
@@ -37,14 +37,14 @@ export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables
     complain: (line: string) => onlooker.world.complain(line),
   };
   const output = new BackupOutput(sink, (writer) => writer.begin(about, libraries), deps, family);
-  const meter = new Meter(onlooker, 'dump');
+  const meter = new ProgressMeter(onlooker, 'dump');
   const records = tables.reduce((sum, { count }) => sum + count, 0);
   try {
     for (const [index, table] of tables.entries()) {
       // Each table holds one partition. Reading it as "partition 0 of 1" covers all slots, so its actual slot range
       // need not be known.
-      const words = pagesIn(store, table, index);
-      for await (const page of pagesOf({ words, index: 0, partitions: 1, name: Buffer.alloc(0) })) {
+      const commands = pagesIn(store, table, index);
+      for await (const page of pagesOf({ commands, index: 0, partitions: 1, name: Buffer.alloc(0) })) {
         await ('catalog' in page ? output.addCatalog(page.catalog) : output.add(page));
         await output.keep();
         meter.show(output.keys / Math.max(1, records), `${output.keys} keys`);
@@ -57,7 +57,7 @@ export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables
   }
 }
 
-function pagesIn(store: Scratch, table: ScratchTable, index: number): Pick<SnapshotWords, 'read'> {
+function pagesIn(store: Scratch, table: ScratchTable, index: number): Pick<SnapshotCommands, 'read'> {
   const { id, aheadMs } = table;
   const part = { store, id, databases: new StoredDatabases(store, id), check: undefined };
   // Judge expiry by the last log entry's timestamp, since the archive's clock may be ahead of the partition's. Keys
@@ -65,8 +65,8 @@ function pagesIn(store: Scratch, table: ScratchTable, index: number): Pick<Snaps
   const time = { now: stamp(table.stamp), aheadMs };
   return {
     read(_index, _name, from, database) {
-      const words = from.map((word) => Buffer.from(word));
-      const place = placeIn(words, partition(0), 1);
+      const args = from.map((arg) => Buffer.from(arg));
+      const place = placeIn(args, partition(0), 1);
       const reply = place === undefined ? badPlace : backupPageOf({ ...part, database, time }, place);
       const page = pageOf(reply);
       if (page !== undefined) return Promise.resolve(page);

@@ -1,8 +1,8 @@
 /** backup FILE: writes every key to a Redis dump. */
-import type { Family } from '../../redis/rdb/opening.ts';
+import type { Family } from '../../redis/rdb/header.ts';
 import { backUp, type BackupOptions } from '../../transfer/backup.ts';
 import { UsageError } from '../../client/errors.ts';
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
 
@@ -57,7 +57,7 @@ export const backup: Command = (parser, run) =>
     }) =>
       run(ofAllDatabases(global), (context) => {
         if (salvage && isExact) throw new UsageError('--salvage cannot be combined with --exact');
-        return backUpAndReport(context, plainWord(file), {
+        return backUpAndReport(context, plainArg(file), {
           isExact,
           hasUsers: noUsers !== true,
           family: familyOf(family),
@@ -86,15 +86,15 @@ async function backUpAndReport(context: Context, path: string, options: BackupOp
   return lacks.length === 0 ? exit.done : exit.refused;
 }
 
-function familyOf(word: string | readonly string[] | undefined): Family | undefined {
-  const text = word === undefined ? undefined : plainWord(String(word));
+function familyOf(arg: string | readonly string[] | undefined): Family | undefined {
+  const text = arg === undefined ? undefined : plainArg(String(arg));
   if (text === undefined || text === 'redis' || text === 'valkey') return text;
   throw new UsageError('--for must be redis or valkey');
 }
 
-function rateOf(word: string | readonly string[] | undefined): number {
-  if (word === undefined) return 0;
-  const text = plainWord(String(word));
+function rateOf(arg: string | readonly string[] | undefined): number {
+  if (arg === undefined) return 0;
+  const text = plainArg(String(arg));
   const rate = /^\d{1,12}$/.test(text) ? Number(text) : 0;
   if (rate < RATE_MIN)
     throw new UsageError(`--rate must be a whole number from ${RATE_MIN} (bytes per second)`);

@@ -1,5 +1,5 @@
 /** delete KEY: deletes a key. The status is 1 if it did not exist. */
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
 
@@ -10,7 +10,7 @@ export const remove: Command = (parser, run) =>
     (args) => args.positional('key', { type: 'string', demandOption: true, describe: 'the key' }),
     ({ key, ...global }) =>
       run(global, async (context) => {
-        const name = plainWord(key);
+        const name = plainArg(key);
         const deleted = await context.cluster.delete(name, { ...context.call, database: context.database });
         if (context.json) await printJson(context, { key: name, deleted });
         else if (deleted) await context.world.out('deleted\n');

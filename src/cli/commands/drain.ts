@@ -6,7 +6,7 @@
  */
 import { PiazzaError } from '../../client/errors.ts';
 import { DrainText } from '../format/drain-text.ts';
-import { Progress } from '../../transfer/progress.ts';
+import { ProgressBar } from '../../transfer/progress.ts';
 import { SLAVE_NAME, slaveNamed } from '../slave-names.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
@@ -33,7 +33,7 @@ export const drain: Command = (parser, run) =>
 class Drain {
   readonly #context: Context;
   readonly #slave: string;
-  readonly #progress: Progress;
+  readonly #progress: ProgressBar;
   readonly #text: DrainText;
   #wasDraining = false;
   #isAway = false;
@@ -42,7 +42,7 @@ class Drain {
   constructor(context: Context, slave: string) {
     this.#context = context;
     this.#slave = slave;
-    this.#progress = new Progress('drain', context.world);
+    this.#progress = new ProgressBar('drain', context.world);
     this.#text = new DrainText(slave);
   }
 

@@ -5,7 +5,7 @@
  * events matter most. Each poll fetches the last shown event again, to detect that the event log was reset.
  */
 import type { ClusterEvent } from '../../common/message/admin.ts';
-import { wordedEvents } from '../../status/text/machine-words.ts';
+import { wordedEvents } from '../../status/text/wording.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { ifAllowed } from '../diagnostician.ts';
 import { eventText } from '../format/event-text.ts';
@@ -27,7 +27,7 @@ export const events: Command = (parser, run) =>
     ({ follow, since, ...global }) =>
       run(global, async (context) => {
         const from = sinceOf(since);
-        if (follow === true) return new Follower(context, from).run();
+        if (follow === true) return new EventTailer(context, from).run();
         await print(context, await context.cluster.events({ ...context.call, since: from }));
         return exit.done;
       }),
@@ -49,7 +49,7 @@ async function print(context: Context, told: readonly ClusterEvent[]): Promise<v
   await world.out(`${lines.join('\n')}\n`);
 }
 
-class Follower {
+class EventTailer {
   readonly #context: Context;
   #since: number;
   #last: ClusterEvent | undefined;

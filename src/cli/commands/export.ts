@@ -1,6 +1,6 @@
 /** export FILE: writes every key as a line of NDJSON. */
 import { exportKeys } from '../../transfer/export.ts';
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, ofAllDatabases, printJson } from './command.ts';
 
@@ -12,7 +12,7 @@ export const exportFile: Command = (parser, run) =>
     ({ file, ...global }) =>
       run(ofAllDatabases(global), async (context) => {
         const { world } = context;
-        const path = plainWord(file);
+        const path = plainArg(file);
         const keys = await exportKeys(context, path);
         // With `-`, standard output carries only the data.
         if (context.json && path !== '-') await printJson(context, { keys });

@@ -4,7 +4,7 @@ import type { Status } from '../../common/message/admin.ts';
 import { REPLICATIONS, traits } from '../../common/replication.ts';
 import { slotsOf } from '../../common/slot.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
 
@@ -27,9 +27,9 @@ export const forfeit: Command = (parser, run) =>
           type: 'boolean',
           describe: 'confirm that their data may be lost for good',
         }),
-    ({ partition: words, 'yes-lose-data': mayLose, ...global }) =>
+    ({ partition: args, 'yes-lose-data': mayLose, ...global }) =>
       run(global, async (context) => {
-        const partitions = partitionsOf(words.map(plainWord));
+        const partitions = partitionsOf(args.map(plainArg));
         if (mayLose !== true) {
           await explain(context, partitions);
           return exit.usage;
@@ -41,11 +41,10 @@ export const forfeit: Command = (parser, run) =>
       }),
   );
 
-function partitionsOf(words: readonly string[]): readonly number[] {
-  const numbers = words.map((word) => {
-    const number = /^\d{1,5}$/.test(word) ? Number(word) : SLOTS;
-    if (number >= SLOTS)
-      throw new UsageError(`a partition is a number from 0 to ${SLOTS - 1}, not "${word}"`);
+function partitionsOf(args: readonly string[]): readonly number[] {
+  const numbers = args.map((arg) => {
+    const number = /^\d{1,5}$/.test(arg) ? Number(arg) : SLOTS;
+    if (number >= SLOTS) throw new UsageError(`a partition is a number from 0 to ${SLOTS - 1}, not "${arg}"`);
     return number;
   });
   return [...new Set(numbers)];

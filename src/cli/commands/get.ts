@@ -1,6 +1,6 @@
 /** get KEY: prints the value's bytes as they are. A newline is added only on a terminal. */
 import { isUtf8 } from '../../common/io/plain-text.ts';
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
 
@@ -12,7 +12,7 @@ export const get: Command = (parser, run) =>
     ({ key, ...global }) =>
       run(global, async (context) => {
         const { world, cluster, call, database } = context;
-        const name = plainWord(key);
+        const name = plainArg(key);
         const value = await cluster.get(name, { ...call, database });
         if (value === undefined) {
           world.complain(`"${name}" does not exist`);

@@ -1,7 +1,7 @@
 /** import FILE: stores every line of an NDJSON file. */
 import { watchingEviction } from '../../transfer/cluster/eviction.ts';
 import { importKeys } from '../../transfer/import.ts';
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, ofAllDatabases, reportOf } from './command.ts';
 
@@ -12,7 +12,7 @@ export const importFile: Command = (parser, run) =>
     (args) => args.positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' }),
     ({ file, ...global }) =>
       run(ofAllDatabases(global), async (context) => {
-        const source = await context.world.openSource(plainWord(file));
+        const source = await context.world.openSource(plainArg(file));
         const { isDone } = await watchingEviction(context, () =>
           importKeys(context, source, reportOf(context)),
         );

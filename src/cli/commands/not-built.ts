@@ -6,7 +6,7 @@ export const notBuilt: Command = (parser, run) =>
   parser.command(
     'bench',
     false,
-    // Accept any options: the answer is the same.
+    // Accept any options: the reply is the same.
     (args) => args.strict(false),
     (global) =>
       run({ ...global, isOffline: true }, ({ world }) => {

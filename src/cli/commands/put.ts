@@ -1,6 +1,6 @@
 /** put KEY VALUE [--ttl SECONDS]: stores a value and says whether it inserted or updated. */
 import { UsageError } from '../../client/errors.ts';
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
 
@@ -15,9 +15,9 @@ export const put: Command = (parser, run) =>
         .option('ttl', { type: 'string', requiresArg: true, describe: 'seconds until the key expires' }),
     ({ key, value, ttl, ...global }) =>
       run(global, async (context) => {
-        const name = plainWord(key);
+        const name = plainArg(key);
         const ttlSeconds = ttl === undefined ? undefined : secondsOf(ttl);
-        const result = await context.cluster.put(name, plainWord(value), {
+        const result = await context.cluster.put(name, plainArg(value), {
           ...context.call,
           database: context.database,
           ttlSeconds,
@@ -29,7 +29,7 @@ export const put: Command = (parser, run) =>
   );
 
 function secondsOf(text: unknown): number {
-  const plain = typeof text === 'string' ? plainWord(text) : '';
+  const plain = typeof text === 'string' ? plainArg(text) : '';
   const seconds = /^\d{1,12}(\.\d{1,3})?$/.test(plain) ? Number(plain) : 0;
   if (seconds <= 0) throw new UsageError('--ttl must be a number of seconds, 0.001 or more, given once');
   return seconds;

@@ -2,7 +2,7 @@
 import { watchingEviction } from '../../transfer/cluster/eviction.ts';
 import { Restore } from '../../transfer/restore.ts';
 import { UsageError } from '../../client/errors.ts';
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, ofAllDatabases, reportOf } from './command.ts';
 import { SKIP_INDEX_OPTION } from './moving/options.ts';
@@ -46,17 +46,17 @@ export const restore: Command = (parser, run) =>
         // The parser makes a list of an option that is given twice.
         if (Array.isArray(merge)) throw new UsageError('--merge can be given only once');
         if (Array.isArray(match)) throw new UsageError('--match can be given only once');
-        const path = plainWord(file);
+        const path = plainArg(file);
         const source = await context.world.keepSource(path);
         try {
           const work = new Restore(context, path === '-' ? 'standard input' : path, source);
-          const pattern = match === undefined ? undefined : plainWord(match);
+          const pattern = match === undefined ? undefined : plainArg(match);
           const options = {
             merge,
             isPartly: partly === true,
             isStringsOnly: stringsOnly === true,
             match: pattern,
-            skippedIndexes: global['skip-index']?.map(plainWord) ?? [],
+            skippedIndexes: global['skip-index']?.map(plainArg) ?? [],
             users,
           };
           if (check) return (await work.check(options, reportOf(context))) ? exit.done : exit.refused;

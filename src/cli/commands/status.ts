@@ -9,7 +9,7 @@ import { statusLine, statusText } from '../../status/text/status-text.ts';
 import { PiazzaError } from '../../client/errors.ts';
 import { Diagnostician } from '../diagnostician.ts';
 import { healingText } from '../format/healing-text.ts';
-import { Pace } from '../../transfer/pace.ts';
+import { RateEstimator } from '../../transfer/rate-estimator.ts';
 import { painter } from '../format/paint.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import { Screen } from '../format/screen.ts';
@@ -34,12 +34,12 @@ export const status: Command = (parser, run) =>
 
 async function printOnce(context: Context): Promise<ExitStatus> {
   const { world, cluster, call } = context;
-  const answer = await cluster.status(call);
-  if (context.json) await printJson(context, answer);
+  const reply = await cluster.status(call);
+  if (context.json) await printJson(context, reply);
   else {
     const paint = painter(world.terminal.color && world.terminal.out);
-    const diagnosis = await new Diagnostician(context).diagnose(answer);
-    await world.out(statusText(answer, diagnosis, paint, healingText(answer)));
+    const diagnosis = await new Diagnostician(context).diagnose(reply);
+    await world.out(statusText(reply, diagnosis, paint, healingText(reply)));
   }
   return exit.done;
 }
@@ -66,7 +66,7 @@ interface Show {
 /** Fetches the status and formats it with `text`. If that fails, returns the error message instead. */
 async function textOf(
   context: Context,
-  text: (answer: Status, call: Context['call']) => string | Promise<string>,
+  text: (reply: Status, call: Context['call']) => string | Promise<string>,
 ): Promise<string> {
   try {
     const call = { ...context.call, timeoutMs: Math.min(LOOK_MS_MAX, context.call.timeoutMs) };
@@ -81,15 +81,15 @@ function onScreen(context: Context): Show {
   const { world, call } = context;
   const screen = new Screen(world);
   const paint = painter(world.terminal.color);
-  const pace = new Pace();
+  const rate = new RateEstimator();
   const diagnostician = new Diagnostician(context);
   let last = '';
   return {
     look: async () => {
-      const page = await textOf(context, async (answer, look) => {
-        pace.add(world.monotonicMs(), answer.healing.partitions);
-        const diagnosis = await diagnostician.diagnose(answer, { call: look });
-        return statusText(answer, diagnosis, paint, healingText(answer, pace));
+      const page = await textOf(context, async (reply, look) => {
+        rate.add(world.monotonicMs(), reply.healing.partitions);
+        const diagnosis = await diagnostician.diagnose(reply, { call: look });
+        return statusText(reply, diagnosis, paint, healingText(reply, rate));
       });
       if (call.signal.aborted) return;
       last = page;
@@ -107,8 +107,8 @@ function intoPipe(context: Context): Show {
   let last: string | undefined;
   return {
     look: async () => {
-      const line = await textOf(context, (answer) =>
-        json ? `${JSON.stringify(answer)}\n` : `${statusLine(answer)}\n`,
+      const line = await textOf(context, (reply) =>
+        json ? `${JSON.stringify(reply)}\n` : `${statusLine(reply)}\n`,
       );
       // Compares without the times, which change with every refresh.
       const told = line.replaceAll(/"(uptimeMs|sinceMs)":\d+(\.\d+)?/g, '');

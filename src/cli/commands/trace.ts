@@ -2,7 +2,7 @@
 import { rounded, tracedIn } from '../../common/message/trace.ts';
 import { AnswerError } from '../../client/errors.ts';
 import { replyText } from '../format/reply-text.ts';
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { traceText } from '../format/trace-text.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
@@ -21,13 +21,13 @@ export const trace: Command = (parser, run) =>
     ({ command, ...global }) =>
       run(global, async (context) => {
         const { world, cluster, call, database } = context;
-        const words = command.map((word) => plainWord(word));
+        const args = command.map((arg) => plainArg(arg));
         // Connect first, so that the time to connect is not counted in the trace.
         await cluster.command(['PING'], call);
         const began = world.monotonicMs();
-        const answer = await cluster.command(['PIAZZA', 'TRACE', ...words], { ...call, database });
+        const tracedReply = await cluster.command(['PIAZZA', 'TRACE', ...args], { ...call, database });
         const tookMs = rounded(world.monotonicMs() - began);
-        const traced = tracedIn(answer);
+        const traced = tracedIn(tracedReply);
         if (traced === undefined) throw new AnswerError('PIAZZA TRACE was answered without a trace');
         const [reply, theirs] = traced;
         const spans = [{ by: 'client', tookMs, marks: [] }, ...theirs];

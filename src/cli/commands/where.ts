@@ -1,5 +1,5 @@
 /** where KEY: its slot, its partition, its owner and its copies. */
-import { plainWord } from '../shield.ts';
+import { plainArg } from '../value-escaping.ts';
 import { columns } from '../../status/text/table.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
@@ -11,7 +11,7 @@ export const where: Command = (parser, run) =>
     (args) => args.positional('key', { type: 'string', demandOption: true, describe: 'the key' }),
     ({ key, ...global }) =>
       run(global, async (context) => {
-        const place = await context.cluster.where(plainWord(key), context.call);
+        const place = await context.cluster.where(plainArg(key), context.call);
         if (context.json) {
           await printJson(context, place);
           return exit.done;

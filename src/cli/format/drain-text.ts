@@ -5,14 +5,14 @@
  */
 import { counted, durationText } from '../../common/text/amounts.ts';
 import type { SlaveStatus } from '../../common/message/admin.ts';
-import { Pace } from '../../transfer/pace.ts';
+import { RateEstimator } from '../../transfer/rate-estimator.ts';
 import { barText } from '../../transfer/progress.ts';
 
 const partitionsOn = ({ own, previous }: SlaveStatus): number => own.partitions + previous.partitions;
 
 export class DrainText {
   readonly #slave: string;
-  readonly #pace = new Pace();
+  readonly #rate = new RateEstimator();
   #had = 0;
   #left = 0;
   #keys = 0;
@@ -25,7 +25,7 @@ export class DrainText {
     this.#left = partitionsOn(status);
     this.#keys = status.own.keys + status.previous.keys;
     this.#had = Math.max(this.#had, this.#left);
-    this.#pace.add(nowMs, this.#left);
+    this.#rate.add(nowMs, this.#left);
   }
 
   bar(): string {
@@ -46,7 +46,7 @@ export class DrainText {
   }
 
   #parts(): readonly string[] {
-    const { perSecond, leftMs } = this.#pace;
+    const { perSecond, leftMs } = this.#rate;
     return [
       `${this.#left} of ${counted(this.#had, 'partition', 'partitions')} left`,
       `${counted(this.#keys, 'key', 'keys')} left`,

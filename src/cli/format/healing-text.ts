@@ -3,17 +3,17 @@
  *
  *     [#############.................]   45%  115 of 256 partitions settled  12.3 MiB copied  4.1 MiB/s  about 20 s
  *
- * The remaining time can only be estimated from several samples, which `pace` holds.
+ * The remaining time can only be estimated from several samples, which `rate` holds.
  */
 import { lacksSlaves } from '../../status/diagnosis/availability.ts';
 import { isLed } from '../../status/diagnosis/machines.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
 import type { Status } from '../../common/message/admin.ts';
-import type { Pace } from '../../transfer/pace.ts';
+import type { RateEstimator } from '../../transfer/rate-estimator.ts';
 import { barText } from '../../transfer/progress.ts';
 
 /** Returns undefined if there is no progress to show. */
-export function healingText(status: Status, pace?: Pace): string | undefined {
+export function healingText(status: Status, rate?: RateEstimator): string | undefined {
   if (!isHealing(status)) return undefined;
   const { healing, partitions } = status;
   const settled = Math.max(0, partitions - healing.partitions);
@@ -24,7 +24,7 @@ export function healingText(status: Status, pace?: Pace): string | undefined {
       : [barText(settled / partitions), `${settled} of ${partitions} partitions settled`]),
     ...(copiedBytes === undefined ? [] : [`${bytesText(copiedBytes)} copied`]),
     ...(bytesPerSecond === undefined ? [] : [`${bytesText(bytesPerSecond)}/s`]),
-    ...(pace?.leftMs === undefined ? [] : [`about ${durationText(pace.leftMs)}`]),
+    ...(rate?.leftMs === undefined ? [] : [`about ${durationText(rate.leftMs)}`]),
   ];
   return parts.join('  ') || undefined;
 }

@@ -20,7 +20,7 @@ import { clusterOf } from '../log-in.ts';
 import { replyOf } from '../../client/io/own-connection.ts';
 import { isUtf8 } from '../../common/io/plain-text.ts';
 import { runRedisCommand } from './redis-command.ts';
-import { isForPrompt, redisWords } from './redis-words.ts';
+import { isForPrompt, redisCommands } from './command-traits.ts';
 import { explain } from '../run-errors.ts';
 import { type Global, type Settings, settingsOf } from '../settings.ts';
 import { type Cluster, exit, type ExitStatus, type World } from '../world.ts';
@@ -31,7 +31,7 @@ type RunCommand = (
   otherwise: (global: Global) => Promise<ExitStatus>,
 ) => Promise<ExitStatus>;
 
-const OWN_WORDS: readonly string[] = ['help', 'select', 'quit', 'exit'];
+const OWN_COMMANDS: readonly string[] = ['help', 'select', 'quit', 'exit'];
 
 const HELP = `put KEY VALUE [--ttl SECONDS]   get KEY        delete KEY     where KEY
 status [--watch]                ring           keyrange       keyrange-read
@@ -129,12 +129,12 @@ class Prompt {
     }
     const [first] = split.args;
     if (first === undefined) return true;
-    const word = first.toString('latin1');
-    if (['quit', 'exit'].includes(word.toLowerCase())) return false;
-    const own = commandNames.includes(word) || word.startsWith('-');
+    const arg = first.toString('latin1');
+    if (['quit', 'exit'].includes(arg.toLowerCase())) return false;
+    const own = commandNames.includes(arg) || arg.startsWith('-');
     const status = await this.#guarded(() => {
-      if (word.toLowerCase() === 'help') return this.#help();
-      if (word.toLowerCase() === 'select') return this.#select(split.args, signal);
+      if (arg.toLowerCase() === 'help') return this.#help();
+      if (arg.toLowerCase() === 'select') return this.#select(split.args, signal);
       return own ? this.#runOwn(split.args, signal) : this.#runRaw(split.args, signal);
     });
     if (status !== exit.done) this.#status = status;
@@ -178,18 +178,18 @@ class Prompt {
     };
     const here: World = { ...world, signal, terminal, env, connect: () => Promise.resolve(shared) };
     const options = ['--timeout', String(timeoutMs), ...(json ? ['--json'] : [])];
-    const words = args.map((arg) => arg.toString('utf8'));
+    const texts = args.map((arg) => arg.toString('utf8'));
     // `--timeout` may be given only once, so one in the line replaces the prompt's.
-    const before = words.some((word) => word.startsWith('--timeout')) ? options.slice(2) : options;
-    return runCommand([...before, ...words], here, () => Promise.resolve(exit.done));
+    const before = texts.some((arg) => arg.startsWith('--timeout')) ? options.slice(2) : options;
+    return runCommand([...before, ...texts], here, () => Promise.resolve(exit.done));
   }
 
   async #runRaw(args: readonly Buffer[], signal: AbortSignal): Promise<ExitStatus> {
     const { world, cluster, settings } = this.#parts;
-    const words = args.map((arg) => arg.toString('latin1'));
-    if (!isForPrompt(words)) {
+    const texts = args.map((arg) => arg.toString('latin1'));
+    if (!isForPrompt(texts)) {
       world.complain(
-        `${words[0] ?? ''} needs a connection of its own, which this prompt does not have: use redis-cli instead`,
+        `${texts[0] ?? ''} needs a connection of its own, which this prompt does not have: use redis-cli instead`,
       );
       return exit.refused;
     }
@@ -262,8 +262,8 @@ function withoutClose(cluster: Cluster, connected: (is: boolean) => void): Clust
 export function complete(typed: string): readonly [readonly string[], string] {
   if (/\s/.test(typed)) return [[], typed];
   const lower = typed !== typed.toUpperCase() || typed === '';
-  const own = [...commandNames, ...OWN_WORDS].filter((name) => name.startsWith(typed));
-  const redis = redisWords
+  const own = [...commandNames, ...OWN_COMMANDS].filter((name) => name.startsWith(typed));
+  const redis = redisCommands
     .filter((name) => typed !== '' && name.startsWith(typed.toUpperCase()))
     .map((name) => (lower ? name.toLowerCase() : name))
     // KEYRANGE_READ is the same as our own keyrange-read.

@@ -18,7 +18,7 @@ import { ClientConnection, type Entry } from '../../redis/resp/io/client-connect
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Address } from '../../common/address.ts';
-import type { Words } from '../words.ts';
+import type { Args } from '../args.ts';
 
 /** The limit on unanswered commands. Reaching it means that the server hangs, or the caller does not await replies. */
 const EXCHANGES_MAX = 10_000;
@@ -36,7 +36,7 @@ export interface Exchange {
 }
 
 interface Pending {
-  readonly words: Words;
+  readonly args: Args;
   exchange: Exchange | undefined;
 }
 
@@ -73,13 +73,13 @@ export class Connection {
   }
 
   /** Sends or queues a command. Returns a function that cancels the exchange. */
-  ask(words: Words, exchange: Exchange): () => void {
+  ask(args: Args, exchange: Exchange): () => void {
     const refusal = this.#refusal();
     if (refusal !== undefined) {
       exchange.broken(refusal);
       return () => undefined;
     }
-    const pending: Pending = { words, exchange };
+    const pending: Pending = { args, exchange };
     this.#pending.push(pending);
     this.#awaited += 1;
     if (this.#stage === 'open') this.#write(pending);
@@ -90,7 +90,7 @@ export class Connection {
     };
   }
 
-  /** Takes no new exchanges, and closes when nobody waits for an answer any more. */
+  /** Takes no new exchanges, and closes when nobody waits for a reply any more. */
   retire(): void {
     this.#retired = true;
     if (this.#awaited === 0) this.close('retired');
@@ -132,9 +132,9 @@ export class Connection {
     }
   }
 
-  #write({ words, exchange }: Pending): void {
+  #write({ args, exchange }: Pending): void {
     exchange?.sent();
-    this.#wire.send(encodeCommand(words));
+    this.#wire.send(encodeCommand(args));
   }
 
   #onReplies(replies: readonly Buffer[]): void {

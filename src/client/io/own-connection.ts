@@ -6,7 +6,7 @@ import { invariant } from '../../common/invariant.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { AbortedError, UnreachableError } from '../errors.ts';
 import { errorOf } from '../outcome-error.ts';
-import type { Words } from '../words.ts';
+import type { Args } from '../args.ts';
 import type { Dial } from './replies.ts';
 
 export interface ConnectionTarget {
@@ -20,7 +20,7 @@ export interface ConnectionTarget {
 export interface Connector {
   readonly signal: AbortSignal;
   /** Sends one command over a connection of its own (`replies.ts`). */
-  repliesTo(words: Words, dial: Dial): AsyncIterable<Reply>;
+  repliesTo(args: Args, dial: Dial): AsyncIterable<Reply>;
 }
 
 /**
@@ -29,7 +29,7 @@ export interface Connector {
  * @throws RefusedError for an error reply; UnreachableError if none answers, or when the connection ends.
  */
 export async function* repliesOf(
-  words: Words,
+  args: Args,
   target: ConnectionTarget,
   world: Connector,
 ): AsyncGenerator<Reply, void> {
@@ -41,7 +41,7 @@ export async function* repliesOf(
     invariant(address, 'the settings have been checked');
     let hasAnswered = false;
     try {
-      for await (const reply of world.repliesTo(words, { ...address, ...entry })) {
+      for await (const reply of world.repliesTo(args, { ...address, ...entry })) {
         hasAnswered = true;
         yield unlessRefused(reply);
       }
@@ -58,7 +58,7 @@ function unlessRefused(reply: Reply): Reply {
 }
 
 /** Like `repliesOf`, for a command with a single reply. */
-export async function replyOf(words: Words, target: ConnectionTarget, world: Connector): Promise<Reply> {
-  for await (const reply of repliesOf(words, target, world)) return reply;
+export async function replyOf(args: Args, target: ConnectionTarget, world: Connector): Promise<Reply> {
+  for await (const reply of repliesOf(args, target, world)) return reply;
   throw new AbortedError(true);
 }

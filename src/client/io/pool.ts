@@ -14,7 +14,7 @@ import { Connection } from './connection.ts';
  */
 const CONNECTIONS_MAX = 256;
 
-export class Pool {
+export class ConnectionPool {
   /** The connections by address, oldest first. */
   readonly #connections = new Map<string, Connection>();
   /** Retired connections that still have unanswered commands. Every command has a deadline, so each will close. */

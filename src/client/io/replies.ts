@@ -9,7 +9,7 @@ import { ClientConnection, type Entry } from '../../redis/resp/io/client-connect
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import { UnreachableError } from '../errors.ts';
-import type { Words } from '../words.ts';
+import type { Args } from '../args.ts';
 
 /** The connection is closed if more bytes than this are unread, as a server would do. */
 const UNREAD_BYTES_MAX = 64 * 1024 * 1024;
@@ -34,7 +34,7 @@ export class ConnectionError extends UnreachableError {
 }
 
 /** Ends when the signal aborts, and otherwise with a `ConnectionError`. */
-export async function* repliesTo(words: Words, dial: Dial): AsyncGenerator<Reply, void> {
+export async function* repliesTo(args: Args, dial: Dial): AsyncGenerator<Reply, void> {
   const { signal, timeoutMs } = dial;
   const unread = new Deque<Buffer>();
   const news: { bytes: number; end?: string; wake?: () => void } = { bytes: 0 };
@@ -42,7 +42,7 @@ export async function* repliesTo(words: Words, dial: Dial): AsyncGenerator<Reply
   const connection = new ClientConnection(
     { ...dial, keepAliveMs: KEEP_ALIVE_MS },
     {
-      opened: () => connection.send(encodeCommand(words)),
+      opened: () => connection.send(encodeCommand(args)),
       replies: (replies) => {
         clearTimeout(late);
         if (news.bytes > UNREAD_BYTES_MAX) return connection.close('its replies are not read fast enough');

@@ -93,17 +93,19 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'complaint',
-    holds: ({ windowMs, heartbeatMs }) => windowMs >= HEARTBEATS_PER_WINDOW_MIN * heartbeatMs,
-    otherwise: ({ windowMs, heartbeatMs }) =>
-      `--failure-timeout ${windowMs} is too short for three heartbeats, so lost datagrams would look like failures: ` +
+    holds: ({ windowMs: failureTimeoutMs, heartbeatMs }) =>
+      failureTimeoutMs >= HEARTBEATS_PER_WINDOW_MIN * heartbeatMs,
+    otherwise: ({ windowMs: failureTimeoutMs, heartbeatMs }) =>
+      `--failure-timeout ${failureTimeoutMs} is too short for three heartbeats, so lost datagrams would look like failures: ` +
       `with --heartbeat ${heartbeatMs}, choose ${HEARTBEATS_PER_WINDOW_MIN * heartbeatMs} or more`,
   },
   {
     kind: 'complaint',
-    holds: ({ windowMs, promiseMs }) => promiseMs < LEASE_RENEWALS * windowMs,
-    otherwise: ({ windowMs, promiseMs }) =>
-      `--lease ${promiseMs} is too long: leases are renewed every third of it, and a slave without one for the failure timeout counts as cut off: ` +
-      `with --failure-timeout ${windowMs}, choose less than ${LEASE_RENEWALS * windowMs}`,
+    holds: ({ windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
+      leaseMs < LEASE_RENEWALS * failureTimeoutMs,
+    otherwise: ({ windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
+      `--lease ${leaseMs} is too long: leases are renewed every third of it, and a slave without one for the failure timeout counts as cut off: ` +
+      `with --failure-timeout ${failureTimeoutMs}, choose less than ${LEASE_RENEWALS * failureTimeoutMs}`,
   },
   {
     kind: 'complaint',
@@ -144,9 +146,10 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'warning',
-    holds: ({ requestTimeoutMs, windowMs, promiseMs }) => requestTimeoutMs > windowMs + promiseMs,
-    otherwise: ({ requestTimeoutMs, windowMs, promiseMs }) =>
-      `--request-timeout ${requestTimeoutMs} is shorter than a failover can take (--failure-timeout ${windowMs} plus --lease ${promiseMs}): ` +
+    holds: ({ requestTimeoutMs, windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
+      requestTimeoutMs > failureTimeoutMs + leaseMs,
+    otherwise: ({ requestTimeoutMs, windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
+      `--request-timeout ${requestTimeoutMs} is shorter than a failover can take (--failure-timeout ${failureTimeoutMs} plus --lease ${leaseMs}): ` +
       'requests during a failover get errors',
   },
   {

@@ -13,7 +13,7 @@ import { invariant, unreachable } from '../invariant.ts';
 import { contradictionIn, fieldsIn } from '../util/json-fields.ts';
 import { type Address, parseAddress, PORT_MAX } from '../address.ts';
 import { messageOf } from '../util/thrown.ts';
-import { type Exists, isFromPlatform, meant } from './meant.ts';
+import { type Exists, isFromPlatform, meant } from './normalization.ts';
 import { nearest } from './nearest.ts';
 import { coordinationFindings, type Findings, slaveFindings } from './relations.ts';
 import {

@@ -8,7 +8,7 @@
  * `?` or a class is slower: each character of the text costs one step per 32 places.
  */
 import { noteProgress } from '../progress.ts';
-import { afterOne, endOfClass } from './glob-places.ts';
+import { afterOne, endOfClass } from './glob-elements.ts';
 
 /** Matches one character: either a literal character code, or a predicate on the code. */
 type Place = number | ((code: number) => boolean);

@@ -6,7 +6,7 @@
  */
 import { noteProgress } from '../progress.ts';
 import { CompiledGlob } from './compiled-glob.ts';
-import { afterOne } from './glob-places.ts';
+import { afterOne } from './glob-elements.ts';
 
 /** The step limit for uncompiled matching. Beyond it, compiling a short pattern is cheaper. */
 const STEPS_MAX = 1_024;

@@ -37,7 +37,7 @@ export interface Cut {
   readonly offence: string | undefined;
 }
 
-export class FrameCutter {
+export class FrameSplitter {
   readonly #header = Buffer.alloc(HEADER_BYTES);
   #headerFill = 0;
   #body: Buffer | undefined;

@@ -1,10 +1,10 @@
-/** This thread's DNS cache (a `NameCache` backed by the system's resolver), and helpers that make sockets use it. */
+/** This thread's DNS cache (a `DnsCache` backed by the system's resolver), and helpers that make sockets use it. */
 import { lookup } from 'node:dns';
 import { isIP, type LookupFunction, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
 import { isLoopback } from '../address.ts';
-import { type Found, NameCache } from '../name-cache.ts';
+import { type Found, DnsCache } from '../dns-cache.ts';
 import { codeOf } from '../util/thrown.ts';
 import { machineClock } from './clock.ts';
 
@@ -18,7 +18,7 @@ export const nameChanges = new Set<() => void>();
 const systemLookup = (name: string, done: (found: Found) => void): void =>
   lookup(name, { all: true }, (error, found) => done(error ?? found.map(({ address }) => address)));
 
-export const names = new NameCache({
+export const names = new DnsCache({
   ...machineClock,
   lookup: systemLookup,
   isDenial: (error) => codeOf(error) === 'ENOTFOUND',

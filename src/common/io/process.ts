@@ -90,10 +90,10 @@ export interface ProgramOptions {
 export const say = (line: string): void => writeAll(1, `${line}\n`);
 
 export function runProgram(options: ProgramOptions): void {
-  new Life(options).begin();
+  new Lifecycle(options).begin();
 }
 
-class Life {
+class Lifecycle {
   readonly #name: string;
   readonly #log: Log;
   readonly #start: ProgramOptions['start'];
@@ -253,7 +253,7 @@ function parentPipe(text: string): Socket | undefined {
 
 /**
  * Overwrites passwords in the process's arguments, which every user of the machine can read. Call this after
- * `wrong-words.ts` has read them. `process.argv` stays as it is.
+ * `invalid-utf8.ts` has read them. `process.argv` stays as it is.
  */
 export function hideSecretArguments(): void {
   const words = [process.argv0, ...process.execArgv, ...process.argv.slice(1)];

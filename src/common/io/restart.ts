@@ -32,7 +32,7 @@ export interface Inheritance {
 
 type Execute = (
   path: string,
-  words: readonly (string | undefined)[],
+  args: readonly (string | undefined)[],
   env: readonly (string | undefined)[],
 ) => number;
 
@@ -50,11 +50,11 @@ export function restartInPlace({ env, input, descriptors = [] }: Inheritance): s
   if (input !== undefined && !putOnInput(find, input)) return `system error ${koffi.errno()}`;
   keepOnly(find, [0, 1, 2, ...descriptors]);
   const variables = Object.entries({ ...process.env, ...env, [VARIABLE]: [...recent, now].join() });
-  const words = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  const args = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   const execute = library.func('int execve(const char *, const char **, const char **)') as Execute; // As above.
   return startPrompt(() => {
     // Each list ends with a null pointer.
-    execute(process.execPath, [...words, undefined], [...variables.map((pair) => pair.join('=')), undefined]);
+    execute(process.execPath, [...args, undefined], [...variables.map((pair) => pair.join('=')), undefined]);
     return `system error ${koffi.errno()}`;
   });
 }

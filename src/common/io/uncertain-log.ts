@@ -6,12 +6,12 @@
  */
 import { uncertainCauses, type Uncertainty, type UncertainReason } from '../fault.ts';
 import type { Log } from './log.ts';
-import { SeldomLine } from './seldom-line.ts';
+import { RateLimitedLog } from './rate-limited-log.ts';
 
 export class UncertainLog {
   /** The count of each cause since the process started. */
   readonly counts = new Map<UncertainReason, number>();
-  readonly #lines = new Map<UncertainReason, SeldomLine>();
+  readonly #lines = new Map<UncertainReason, RateLimitedLog>();
   readonly #log: Pick<Log, 'info'>;
 
   constructor(log: Pick<Log, 'info'>) {
@@ -26,10 +26,10 @@ export class UncertainLog {
     this.#lineOf(cause).warn(`UNCERTAIN ${cause}, ${where}: ${why}`);
   }
 
-  #lineOf(cause: UncertainReason): SeldomLine {
+  #lineOf(cause: UncertainReason): RateLimitedLog {
     const known = this.#lines.get(cause);
     if (known !== undefined) return known;
-    const line = new SeldomLine({ warn: (text) => this.#log.info(text) });
+    const line = new RateLimitedLog({ warn: (text) => this.#log.info(text) });
     this.#lines.set(cause, line);
     return line;
   }

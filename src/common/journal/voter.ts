@@ -55,7 +55,7 @@ export type Question =
       readonly lists: readonly List[];
     };
 
-export type Answer =
+export type VoterReply =
   | {
       readonly kind: 'supported';
       readonly term: number;
@@ -136,7 +136,7 @@ export class Voter {
   }
 
   /** Handles a request. `answer` is called at most once, and only after the reported state is on disk. */
-  hear(question: Question, answer: (answer: Answer) => void): void {
+  hear(question: Question, answer: (reply: VoterReply) => void): void {
     switch (question.kind) {
       case 'support':
         return this.#support(question, answer);
@@ -172,14 +172,14 @@ export class Voter {
     return JOURNAL_RANGES.flatMap(([from, to]) => this.#disk.range(from, to, EVERYTHING));
   }
 
-  #support({ term, leader }: Question & { kind: 'support' }, answer: (answer: Answer) => void): void {
+  #support({ term, leader }: Question & { kind: 'support' }, answer: (reply: VoterReply) => void): void {
     const { term: known, leader: supported } = this.#record;
     const isGiven = term > known || (term === known && leader === supported);
     if (isGiven) this.#write([], { term, leader });
     this.#whenDurable(() => answer({ kind: 'supported', term, isGiven, mark: this.#durable }));
   }
 
-  #take(part: JournalPart, answer: (answer: Answer) => void): void {
+  #take(part: JournalPart, answer: (reply: VoterReply) => void): void {
     const { term, leader, after, at, lists, isWhole, changes } = part;
     const { isWhole: hasJournal, at: known, term: supported } = this.#record;
     const fits = isWhole || (hasJournal && compare(known, after) === 0);

@@ -135,7 +135,7 @@ export interface Coordination {
 }
 
 /** The state of the voters: the replicas of the coordination servers' metadata log (journal). */
-export interface Keeping {
+export interface QuorumStatus {
   /** The coordination server that leads, if there are several. */
   readonly leader?: string | undefined;
   /** The reachable voters: slaves and coordination servers. */
@@ -230,7 +230,7 @@ export interface Status {
   readonly lossyLinks?: readonly (readonly string[])[];
   readonly coordination?: Coordination;
   /** The state of the metadata log's voters. Omitted by earlier versions. */
-  readonly journal?: Keeping;
+  readonly journal?: QuorumStatus;
   /** The cluster's feature version (`common/feature-version.ts`). Left out by servers of earlier versions. */
   readonly level?: number;
   /** While an upgrade is not finished: the servers that it waits for. */
@@ -479,7 +479,7 @@ const status = record<Status>({
   lossyLinks: optional(all(all(phrase))),
   coordination: optional(record<Coordination>({ pid: count, uptimeMs: count, version: optional(phrase) })),
   journal: optional(
-    record<Keeping>({
+    record<QuorumStatus>({
       leader: optional(phrase),
       keepers: all(phrase),
       away: count,

@@ -1,8 +1,8 @@
 /**
  * The messages between `piazza-archive` and the servers, as JSON. A gateway accepts all of these commands.
  *
- * READ sends a `Question` to one slave. The log entries in its answer come in pieces: the reply has their total size, a
- * `name` for this answer, and the first piece. MORE fetches the piece at byte offset `from`.
+ * READ sends a `Question` to one slave. The log entries in its reply come in pieces: the reply has their total size, a
+ * `name` for this reply, and the first piece. MORE fetches the piece at byte offset `from`.
  *
  *     PIAZZA ARCHIVE VIEW                  → ArchiveView
  *     PIAZZA ARCHIVE READ slave Question   → [Answer, bytes of its entries, name, their first piece]
@@ -64,13 +64,13 @@ export interface LogHead {
   readonly checksum?: Checksum | undefined;
 }
 
-export interface LogAnswer {
+export interface LogReply {
   readonly partition: number;
   /** Whether the position is in this slave's log. */
   readonly isFound: boolean;
-  /** Whether the slave has committed entries beyond those in the answer. */
+  /** Whether the slave has committed entries beyond those in the reply. */
   readonly hasMore: boolean;
-  /** The size of this partition's entries. They follow those of the previous `LogAnswer`. */
+  /** The size of this partition's entries. They follow those of the previous `LogReply`. */
   readonly bytes: number;
   /** The partition's clock. */
   readonly clock: number;
@@ -80,19 +80,19 @@ export interface LogAnswer {
 /**
  * A part of a partition's records. The records are sent as one log entry, with the position at which they were read.
  */
-export interface PartAnswer {
+export interface PartReply {
   /** The cursor for the next part. Omitted in the last part. */
   readonly next?: string | undefined;
   /** How long the archiver should wait before it asks for another part. */
   readonly restMs: number;
 }
 
-export interface Answer {
+export interface ArchiveReply {
   /** The slave's wall clock. */
   readonly wall: number;
-  readonly log?: readonly LogAnswer[] | undefined;
+  readonly log?: readonly LogReply[] | undefined;
   /** Omitted if this slave cannot supply the part now. */
-  readonly part?: PartAnswer | undefined;
+  readonly part?: PartReply | undefined;
 }
 
 /** A time range to which the cluster cannot be restored. All times are in milliseconds since 1970. */
@@ -154,7 +154,7 @@ const head = record<LogHead>({
   aheadMs: whole,
   checksum: optional(checksumShape),
 });
-const logAnswer = record<LogAnswer>({
+const logReply = record<LogReply>({
   partition,
   isFound: flag,
   hasMore: flag,
@@ -200,10 +200,10 @@ export const decodeQuestion = decoderOf(
   }),
 );
 
-export const decodeAnswer = decoderOf(
-  record<Answer>({
+export const decodeArchiveReply = decoderOf(
+  record<ArchiveReply>({
     wall: time,
-    log: optional(list(logAnswer, SLOTS)),
-    part: optional(record<PartAnswer>({ next: cursor, restMs: whole })),
+    log: optional(list(logReply, SLOTS)),
+    part: optional(record<PartReply>({ next: cursor, restMs: whole })),
   }),
 );

@@ -44,7 +44,7 @@ export interface More {
   readonly more: number;
 }
 
-export type Answer =
+export type ConsoleReply =
   | string
   | Cut
   | number
@@ -54,7 +54,7 @@ export type Answer =
   | { readonly error: string }
   | { readonly nil: true }
   | More
-  | readonly Answer[];
+  | readonly ConsoleReply[];
 
 /** A server that clients connect to. */
 export interface ConsoleServer {

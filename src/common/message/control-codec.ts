@@ -35,7 +35,7 @@ import {
   text,
   union,
 } from '../wire/shape.ts';
-import { isSound, MEMBERS_MAX } from '../wire/sound.ts';
+import { isSound, MEMBERS_MAX } from '../wire/configuration-check.ts';
 import type { Boot, ClusterSettings, Configuration, Member, SlaveRecord, WireView } from '../view.ts';
 import { epochHistory, move } from './value-shapes.ts';
 import { writeTimes } from './trace.ts';
@@ -46,7 +46,7 @@ import { type UsageReport, usageReport } from './usage.ts';
 import type {
   AdoptedConfiguration,
   DamageReport,
-  FenceAnswer,
+  FenceReply,
   HeldPartition,
   FromSlave,
   VoterClaim,
@@ -72,7 +72,7 @@ export const CONTROL_TEXT_MAX = 1_024;
 const REPLY_MAX = 16 * 1024 * 1024;
 
 /** The longest text from a client. */
-const WORD_MAX = 32 * 1024 * 1024;
+const ARG_MAX = 32 * 1024 * 1024;
 
 /** The most sections of INFO, and the most lines in each. */
 const INFO_MAX = 100;
@@ -175,11 +175,11 @@ const view = record<WireView>({
   configurations: perPartition(configuration),
 });
 
-const fenceAnswer = record<FenceAnswer>({
+const fenceReply = record<FenceReply>({
   partition,
   end: logEnd,
   adopted: configuration,
-  promised: perSlave(record<FenceAnswer['promised'][number]>({ slave, ms })),
+  promised: perSlave(record<FenceReply['promised'][number]>({ slave, ms })),
   promisedAllMs: ms,
   hasCaughtUp: optional(flag),
 });
@@ -207,7 +207,7 @@ const declaredUsers = union<DeclaredUsers>({
   set: { name, words: lines },
 });
 /** Command arguments from clients, as latin1 strings (one character per byte). */
-const words = list(text(WORD_MAX), USERS_BYTES_MAX);
+const args = list(text(ARG_MAX), USERS_BYTES_MAX);
 const serverPorts = {
   port,
   peerPort: port,
@@ -246,8 +246,8 @@ const fromServer = union<FromServer>({
       record<WrittenUsers>({ id: count, users: optional(declaredUsers), savedAt: optional(count) }),
     ),
   },
-  published: { words },
-  errand: { number: count, by: phrase, words },
+  published: { words: args },
+  errand: { number: count, by: phrase, words: args },
 });
 
 const fromSlave = union<FromSlave>({
@@ -278,7 +278,7 @@ const fromSlave = union<FromSlave>({
     keeper: optional(voter),
     proof: optional(phrase),
   },
-  fenced: { epoch, answers: perPartition(fenceAnswer) },
+  fenced: { epoch, answers: perPartition(fenceReply) },
   outdated: { partition, epoch },
   serving: { items: perPartition(record({ partition, epoch })) },
   grown: { partition, configuration },
@@ -321,7 +321,7 @@ const fromSlave = union<FromSlave>({
   'users-heard': { version: count },
   'login-refused': { who: phrase },
   'cross-slot': { command: phrase, client: phrase },
-  functions: { number: count, by: phrase, change: text(WORD_MAX) },
+  functions: { number: count, by: phrase, change: text(ARG_MAX) },
   maxmemory: { number: count, by: phrase, change: phrase },
   'hand-over': {},
   'step-down': {},
@@ -394,7 +394,7 @@ const toSlave = union<ToSlave>({
   buried: {},
   busy: { slaves: perSlave(slave), suspects: optional(perSlave(record({ slave, command: count }))) },
   quarantine: { slave, command: count },
-  'functions-done': { number: count, refusal: optional(text(WORD_MAX)) },
+  'functions-done': { number: count, refusal: optional(text(ARG_MAX)) },
 });
 
 /** Encodes one frame. A reason that is too long is shortened, since only people read it. */

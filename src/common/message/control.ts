@@ -153,7 +153,7 @@ export interface Opening {
   readonly stamp: number;
 }
 
-export interface FenceAnswer {
+export interface FenceReply {
   readonly partition: Partition;
   /** The durable end of the slave's log. */
   readonly end: LogEnd;
@@ -232,7 +232,7 @@ export interface PartitionDigests {
 
 export type FromSlave =
   | Registration
-  | { readonly kind: 'fenced'; readonly epoch: Epoch; readonly answers: readonly FenceAnswer[] }
+  | { readonly kind: 'fenced'; readonly epoch: Epoch; readonly answers: readonly FenceReply[] }
   /** A fence or a grow came too late: this slave has recorded a higher epoch. */
   | { readonly kind: 'outdated'; readonly partition: Partition; readonly epoch: Epoch }
   | {
@@ -252,7 +252,7 @@ export type FromSlave =
     }
   /**
    * Asks whether the slave is still the owner of these partitions. `askedAt` is by its own clock, and is returned in
-   * the answer (P7).
+   * the reply (P7).
    */
   | { readonly kind: 'confirm'; readonly askedAt: Instant; readonly partitions: readonly Partition[] }
   /** The named member cannot catch up from the log. It must be removed, and then rebuilt by a full sync. */
@@ -260,7 +260,7 @@ export type FromSlave =
   | SlaveReport
   | HealthReport
   | ({ readonly kind: 'usage' } & UsageReport)
-  /** The answer to `veto`: whether the slave now votes against all writes. */
+  /** The reply to `veto`: whether the slave now votes against all writes. */
   | { readonly kind: 'vetoing'; readonly isOn: boolean }
   /** A client has tried to log in with a wrong password. Sent once a second at most. */
   | { readonly kind: 'login-refused'; readonly who: string }
@@ -271,7 +271,7 @@ export type FromSlave =
   | ({ readonly kind: 'cross-slot' } & CrossSlot)
   /** The slave has applied this version of the users and functions. */
   | { readonly kind: 'users-heard'; readonly version: number }
-  /** The answer to `store-format`: the format is durable. */
+  /** The reply to `store-format`: the format is durable. */
   | { readonly kind: 'format-stored' }
   /** The slave's last process has died of the command with this fingerprint (B4). */
   | { readonly kind: 'fatal-command'; readonly command: number }
@@ -344,7 +344,7 @@ export type ToSlave =
     }
   | { readonly kind: 'drop-grow'; readonly partition: Partition; readonly epoch: Epoch }
   | { readonly kind: 'wish'; readonly partitions: readonly MembersRequest[] }
-  /** The answer to `confirm`: the partitions that the slave still owns, among those it asked about. */
+  /** The reply to `confirm`: the partitions that the slave still owns, among those it asked about. */
   | { readonly kind: 'confirmed'; readonly askedAt: Instant; readonly partitions: readonly Partition[] }
   /** An admin command for two-phase commit: makes the slave start or stop voting against all writes. */
   | { readonly kind: 'veto'; readonly isOn: boolean }
@@ -382,7 +382,7 @@ export type ToSlave =
    * The named slave crashed while running the command with this fingerprint. No other slave may run the command (B4).
    */
   | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
-  /** The answer to `functions`. Without a refusal, the change is in force at every server. */
+  /** The reply to `functions`. Without a refusal, the change is in force at every server. */
   | { readonly kind: 'functions-done'; readonly number: number; readonly refusal?: string | undefined }
   /** The slave's digest differs from the majority's at the same log position, so its data is corrupt (K7). */
   | { readonly kind: 'diverged'; readonly partition: Partition }

@@ -24,7 +24,7 @@ export interface HealthReport {
   readonly links: readonly LinkDelay[];
   /** The longest stall of the slave's event loop since the last report. */
   readonly lagMs?: number | undefined;
-  /** The slave gets no answers to its heartbeats. */
+  /** The slave gets no replies to its heartbeats. */
   readonly isUnanswered?: boolean | undefined;
 }
 

@@ -172,7 +172,7 @@ export type ToServer =
   /** The partitions without a living full replica. */
   | { readonly kind: 'lost'; readonly partitions: readonly Partition[] }
   /**
-   * The answer to `errand`. `reply` is encoded for the client, with one character per byte; undefined if there is no
+   * The reply to `errand`. `reply` is encoded for the client, with one character per byte; undefined if there is no
    * such command.
    */
   | { readonly kind: 'done'; readonly number: number; readonly reply?: string | undefined };

@@ -63,9 +63,9 @@ const span = record<Span>({
 
 export const decodeSpans = decoderOf(list(span, SPANS_MAX));
 
-/** The command's own reply, and its spans. Undefined if the answer has no trace. */
-export function tracedIn(answer: Reply): readonly [reply: Reply, spans: readonly Span[]] | undefined {
-  const [reply, json] = Array.isArray(answer) ? (answer as readonly Reply[]) : [];
+/** The command's own reply, and its spans. Undefined if the reply has no trace. */
+export function tracedIn(tracedReply: Reply): readonly [reply: Reply, spans: readonly Span[]] | undefined {
+  const [reply, json] = Array.isArray(tracedReply) ? (tracedReply as readonly Reply[]) : [];
   const spans = Buffer.isBuffer(json) ? decodeSpans(json.toString()) : undefined;
   return spans && [reply, spans];
 }

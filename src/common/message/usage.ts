@@ -3,7 +3,7 @@ import type { Histogram } from '../histogram.ts';
 import { histogram } from './value-shapes.ts';
 import type { Space } from '../disk-space.ts';
 import { DATABASES_MAX } from '../ids.ts';
-import { NAME_TROUBLES, type NameTrouble } from '../name-cache.ts';
+import { NAME_TROUBLES, type NameTrouble } from '../dns-cache.ts';
 import { flag, integer, list, number, oneOf, optional, record, text } from '../wire/shape.ts';
 
 /** The keys of a database that have a time to live. */

@@ -18,12 +18,9 @@ const IN_URL = /^((?:(?!:\/\/).){0,1024}:\/\/(?:[^:/@]*:)?).*@/s;
 /** A rule of `--user` that adds or removes a password. */
 const RULE = /(^|\s)([<>])\S+/g;
 
-export const withoutSecrets = (words: readonly string[]): readonly string[] =>
-  words.map((word, place) =>
-    ALONE.test(words[place - 1] ?? '') || (word !== '' && RENAMING.test(words[place - 2] ?? ''))
+export const withoutSecrets = (args: readonly string[]): readonly string[] =>
+  args.map((arg, place) =>
+    ALONE.test(args[place - 1] ?? '') || (arg !== '' && RENAMING.test(args[place - 2] ?? ''))
       ? HIDDEN
-      : word
-          .replace(WITH_VALUE, `$1${HIDDEN}`)
-          .replace(IN_URL, `$1${HIDDEN}@`)
-          .replace(RULE, `$1$2${HIDDEN}`),
+      : arg.replace(WITH_VALUE, `$1${HIDDEN}`).replace(IN_URL, `$1${HIDDEN}@`).replace(RULE, `$1$2${HIDDEN}`),
   );

@@ -4,7 +4,7 @@
  *
  *     phrase`${named(slave)} is well again`   ──►   [{ text: '10.0.0.1-6379', isName: true }, { text: ' is well again' }]
  *
- * The display names of hosts are filled in later, by `status/text/machine-words.ts`.
+ * The display names of hosts are filled in later, by `status/text/wording.ts`.
  */
 export interface PhrasePart {
   /** The wording for a ring. */

@@ -1,5 +1,5 @@
 /**
- * Heartbeats, which slaves send by UDP, and the answers of the coordination server.
+ * Heartbeats, which slaves send by UDP, and the replies of the coordination server.
  *
  *     heartbeat   u32 magic "PZZA" │ u8 version 3 │ u8 kind 1 │ u8 commit hung │ text cluster │ text slave │ 16 store
  *                 text boot nonce │ u48 sequence │ u48 loop counter │ u32 loop lag │ unheard: u8 count, then text each
@@ -38,7 +38,7 @@ export interface Heartbeat {
   readonly suspect?: number;
 }
 
-export interface HeartbeatAnswer {
+export interface HeartbeatReply {
   readonly clusterId: string;
   /** The sequence number of the heartbeat that is answered. */
   readonly sequence: number;
@@ -94,7 +94,7 @@ export function encodeHeartbeat(beat: Heartbeat): Buffer {
   return writer.take();
 }
 
-export function encodeHeartbeatAnswer({ verdict, clusterId, sequence }: HeartbeatAnswer): Buffer {
+export function encodeHeartbeatReply({ verdict, clusterId, sequence }: HeartbeatReply): Buffer {
   const writer = begun(KIND.answer, LEAD_BYTES + 1 + textBytes(clusterId) + 6);
   writer.u8(VERDICTS.indexOf(verdict));
   writer.text(clusterId);
@@ -119,11 +119,11 @@ export function decodeHeartbeat(bytes: Buffer): Heartbeat | undefined {
   return reader.isSound ? beat : undefined;
 }
 
-export function decodeHeartbeatAnswer(bytes: Buffer): HeartbeatAnswer | undefined {
+export function decodeHeartbeatReply(bytes: Buffer): HeartbeatReply | undefined {
   const reader = opened(KIND.answer, bytes);
   const verdict = VERDICTS[reader.u8()];
-  const answer = { clusterId: reader.word(), sequence: reader.u48() };
-  return reader.isSound && verdict !== undefined ? { ...answer, verdict } : undefined;
+  const reply = { clusterId: reader.word(), sequence: reader.u48() };
+  return reader.isSound && verdict !== undefined ? { ...reply, verdict } : undefined;
 }
 
 function begun(kind: number, bytes: number): FieldWriter {

@@ -10,6 +10,6 @@ export interface Input {
 /** Memory in which answers are written, one after the other. */
 export interface Output {
   readonly buffer: Buffer;
-  /** Where the next answer goes. */
+  /** Where the next reply goes. */
   at: number;
 }

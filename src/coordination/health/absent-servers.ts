@@ -1,5 +1,5 @@
 /** Tells operators of other coordination servers that have died or fallen silent, and of their return. */
-import { serverName } from '../../status/text/keeping-text.ts';
+import { serverName } from '../../status/text/quorum-text.ts';
 import { isStopped } from '../membership/stepping-down.ts';
 import { type Input, note, type State } from '../state.ts';
 import { named, phrase } from '../../common/text/phrase.ts';

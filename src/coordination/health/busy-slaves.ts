@@ -6,14 +6,14 @@
  *
  * The warning goes out at once, because this server may die with the slave, as in a `piazza-server`.
  *
- * A *fence* is the step of a failover that collects an answer from each replica of a partition. Whether a slave is
+ * A *fence* is the step of a failover that collects a reply from each replica of a partition. Whether a slave is
  * alive is decided in `heartbeat-tally.ts` alone.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import { after, type Instant, later } from '../../common/time.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
-import { answerTimeoutMsOf, say, sendTo, settingsOf, type State } from '../state.ts';
+import { replyTimeoutMsOf, say, sendTo, settingsOf, type State } from '../state.ts';
 
 /** Records whether a live slave's newest heartbeat says that the slave is busy, or names a command that hangs. */
 export function hearBusy(state: State, { slave, isBusy = false, suspect = 0 }: Heartbeat): void {
@@ -51,9 +51,9 @@ function tellBusy(state: State): void {
  * data would have to be copied again.
  */
 function extendFences(state: State, busy: SlaveId): void {
-  const until = after(state.now, answerTimeoutMsOf(state));
+  const until = after(state.now, replyTimeoutMsOf(state));
   for (const round of state.fences.values()) {
-    if (round.answers.has(busy) || !round.intention.ask.some(({ slave }) => slave === busy)) continue;
+    if (round.replies.has(busy) || !round.intention.ask.some(({ slave }) => slave === busy)) continue;
     round.until = later(round.until, until);
     round.quiescedUntil = later(round.quiescedUntil, until);
   }

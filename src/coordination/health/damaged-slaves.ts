@@ -101,8 +101,8 @@ function sendAway(state: State, session: Session): void {
   const { slave, store, link } = session;
   state.failedStores.add(store);
   // A failover in progress (a fence) may count on this slave's log instead of waiting for another member. That log is
-  // about to be discarded, so drop the slave's answer (F10).
-  for (const { answers } of state.fences.values()) answers.delete(slave);
+  // about to be discarded, so drop the slave's reply (F10).
+  for (const { replies } of state.fences.values()) replies.delete(slave);
   note(
     state,
     'rebuilding',

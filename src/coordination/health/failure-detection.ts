@@ -28,14 +28,14 @@ import {
   type Session,
   type LinkId,
   note,
-  noteSeldom,
+  noteRateLimited,
   sendTo,
   settingsOf,
   type State,
   changeStage,
 } from '../state.ts';
 import { declareSick, hearSigns } from './verdicts.ts';
-import { isHeardByTcpOnly, isSpared, wasWindowLost } from './deafness.ts';
+import { isHeardByTcpOnly, isSpared, wasWindowLost } from './heartbeat-loss.ts';
 import { signsOf } from './signs.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
@@ -49,7 +49,7 @@ export function onLinkClosed(state: State, link: LinkId): void {
   session.link = undefined;
   heed(state, stepTally(state.tally, { kind: 'link-closed', slave }));
   const record = state.view.slaves.get(slave);
-  // A refused connection proves that the process is gone. If the probe gets no answer, the failure timeout decides.
+  // A refused connection proves that the process is gone. If the probe gets no reply, the failure timeout decides.
   if (record !== undefined) state.effects.push({ kind: 'probe', record });
 }
 
@@ -90,8 +90,8 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
   const isStranger = effects.some(({ kind }) => kind === 'stranger');
   if (!isStranger && sequence % ANSWERED_ONE_IN !== 1) return;
   const verdict = isStranger ? 'register-afresh' : 'heard';
-  const answer = { clusterId: state.view.clusterId, sequence, verdict } as const;
-  state.effects.push({ kind: 'answer-heartbeat', to: from, start: { slave, store, bootNonce }, answer });
+  const reply = { clusterId: state.view.clusterId, sequence, verdict } as const;
+  state.effects.push({ kind: 'answer-heartbeat', to: from, start: { slave, store, bootNonce }, reply });
 }
 
 /**
@@ -123,7 +123,7 @@ export function heed(state: State, effects: readonly TallyEffect[]): void {
         break;
       case 'back':
         changeStage(state, effect.slave, 'heard');
-        noteSeldom(state, 'heard', phrase`${named(effect.slave)} is responding again`, {
+        noteRateLimited(state, 'heard', phrase`${named(effect.slave)} is responding again`, {
           slave: effect.slave,
         });
         break;
@@ -143,7 +143,7 @@ export function heed(state: State, effects: readonly TallyEffect[]): void {
 
 function noteSuspicion(state: State, slave: SlaveId): void {
   const text = phrase`${named(slave)} is suspect: its heartbeats have stopped, or its connection is closed`;
-  noteSeldom(state, 'suspected', text, { slave });
+  noteRateLimited(state, 'suspected', text, { slave });
 }
 
 function declareUnheardDead(state: State, slave: SlaveId, why: 'window' | 'stuck' | 'refused'): void {

@@ -58,8 +58,10 @@ export function counts(beat: Beat, heard: Heard): boolean {
  * The time at which a silent slave becomes suspect: after half a window, but not before two heartbeats in a row are
  * missing, since a single heartbeat may just have been lost.
  */
-export const suspicionAt = (quietSince: Instant, { windowMs, heartbeatMs }: HeartbeatTiming): Instant =>
-  after(quietSince, Math.max(windowMs / 2, BEATS_MISSED * heartbeatMs));
+export const suspicionAt = (
+  quietSince: Instant,
+  { windowMs: failureTimeoutMs, heartbeatMs }: HeartbeatTiming,
+): Instant => after(quietSince, Math.max(failureTimeoutMs / 2, BEATS_MISSED * heartbeatMs));
 
 /** Two heartbeats, and half an interval in case the third is late. */
 const BEATS_MISSED = 2.5;

@@ -72,7 +72,7 @@ export type Effect =
   | ({ readonly kind: 'stranger' } & Identity)
   | { readonly kind: 'read-socket-first' };
 
-interface Pulse {
+interface Liveness {
   readonly identity: Identity;
   /** The number of valid heartbeats in the current window. */
   heard: number;
@@ -99,7 +99,7 @@ export interface ClosedWindow {
 
 export interface State {
   readonly config: Config;
-  readonly pulses: Map<SlaveId, Pulse>;
+  readonly livenessBySlave: Map<SlaveId, Liveness>;
   /** Recent delays of heartbeats and timers, which extend the failure timeout. */
   readonly lateness: Lateness;
   windowStart: Instant;
@@ -117,7 +117,7 @@ export function init(config: Config, now: Instant): State {
   const listeningUntil = after(now, config.windowMs);
   const closed = { number: 0, heard: new Map() };
   const window = { windowStart: now, closed, listeningUntil, readingSince: undefined };
-  return { config, pulses: new Map(), lateness: new Map(), ...window };
+  return { config, livenessBySlave: new Map(), lateness: new Map(), ...window };
 }
 
 export function step(state: State, input: Input): readonly Effect[] {
@@ -138,10 +138,10 @@ export function wakeAt(state: State): Instant {
 
 /** The complaints that are believed: for each live slave, the live peers that do not answer it. */
 export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
-  const { pulses, config, lateness } = state;
+  const { livenessBySlave, config, lateness } = state;
   const slackMs = slackOf(lateness, now);
-  const isBelieved = (by: Pulse, peer: SlaveId, since: Instant): boolean => {
-    const accused = pulses.get(peer);
+  const isBelieved = (by: Liveness, peer: SlaveId, since: Instant): boolean => {
+    const accused = livenessBySlave.get(peer);
     if (accused === undefined) return false;
     const { linkClosed, beatAt } = accused;
     const isGone = linkClosed || now >= after(suspicionAt(beatAt, config), slackMs);
@@ -150,9 +150,9 @@ export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, Rea
     return isGone || now >= extended(after(since, config.windowMs + slackMs), recoveredAt);
   };
   const all = new Map<SlaveId, ReadonlySet<SlaveId>>();
-  for (const [slave, pulse] of pulses) {
-    const accused = [...pulse.unheard].filter(
-      ([peer, since]) => peer !== slave && isBelieved(pulse, peer, since),
+  for (const [slave, liveness] of livenessBySlave) {
+    const accused = [...liveness.unheard].filter(
+      ([peer, since]) => peer !== slave && isBelieved(liveness, peer, since),
     );
     if (accused.length > 0) all.set(slave, new Set(accused.map(([peer]) => peer)));
   }
@@ -160,37 +160,37 @@ export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, Rea
 }
 
 /** Whether the heartbeat comes from the enrolled run of its slave, and no later heartbeat has overtaken it. */
-export function isNewest({ pulses }: State, beat: Identity & Beat): boolean {
-  const pulse = pulses.get(beat.slave);
-  return isOf(pulse, beat) && isNew(beat, pulse);
+export function isNewest({ livenessBySlave }: State, beat: Identity & Beat): boolean {
+  const liveness = livenessBySlave.get(beat.slave);
+  return isOf(liveness, beat) && isNew(beat, liveness);
 }
 
-const isOf = (pulse: Pulse | undefined, { store, bootNonce }: Identity): pulse is Pulse =>
-  pulse?.identity.store === store && pulse.identity.bootNonce === bootNonce;
+const isOf = (liveness: Liveness | undefined, { store, bootNonce }: Identity): liveness is Liveness =>
+  liveness?.identity.store === store && liveness.identity.bootNonce === bootNonce;
 
 /** Whether there is any complaint, believed or not. */
-export const hasComplaints = ({ pulses }: State): boolean =>
-  [...pulses.values()].some(({ unheard }) => unheard.size > 0);
+export const hasComplaints = ({ livenessBySlave }: State): boolean =>
+  [...livenessBySlave.values()].some(({ unheard }) => unheard.size > 0);
 
 /** The time since this slave's last valid heartbeat. */
-export const quietMsOf = ({ pulses }: State, slave: SlaveId, now: Instant): number =>
-  now - (pulses.get(slave)?.quietSince ?? now);
+export const quietMsOf = ({ livenessBySlave }: State, slave: SlaveId, now: Instant): number =>
+  now - (livenessBySlave.get(slave)?.quietSince ?? now);
 
 /** Whether heartbeats arrive and the control link is open. */
-export function isHeard({ pulses }: State, slave: SlaveId): boolean {
-  const pulse = pulses.get(slave);
-  return pulse !== undefined && !isSuspect(pulse);
+export function isHeard({ livenessBySlave }: State, slave: SlaveId): boolean {
+  const liveness = livenessBySlave.get(slave);
+  return liveness !== undefined && !isSuspect(liveness);
 }
 
 /** The slaves that have not been declared dead. */
-export const tallied = ({ pulses }: State): readonly SlaveId[] => [...pulses.keys()];
+export const tallied = ({ livenessBySlave }: State): readonly SlaveId[] => [...livenessBySlave.keys()];
 
 function dispatch(state: State, input: Input): readonly Effect[] {
   switch (input.kind) {
     case 'enrolled':
       return onEnrolled(state, input);
     case 'withdrawn':
-      state.pulses.delete(input.slave);
+      state.livenessBySlave.delete(input.slave);
       return [];
     case 'silent-before':
       return onSilentBefore(state, input.slave);
@@ -212,11 +212,11 @@ function dispatch(state: State, input: Input): readonly Effect[] {
 }
 
 function onEnrolled(
-  { pulses }: State,
+  { livenessBySlave }: State,
   { slave, store, bootNonce, now }: Identity & { now: Instant },
 ): Effect[] {
-  const before = pulses.get(slave);
-  pulses.set(slave, {
+  const before = livenessBySlave.get(slave);
+  livenessBySlave.set(slave, {
     identity: { slave, store, bootNonce },
     heard: 1, // Enrolling counts as a heartbeat, since the slave may join late in a window.
     quietSince: now,
@@ -232,54 +232,54 @@ function onEnrolled(
   return before && isSuspect(before) ? [{ kind: 'back', slave }] : [];
 }
 
-function onSilentBefore({ pulses, config }: State, slave: SlaveId): readonly Effect[] {
-  const pulse = pulses.get(slave);
-  if (pulse === undefined) return [];
-  pulse.heard = 0;
-  pulse.quietSince = after(pulse.quietSince, -config.windowMs);
+function onSilentBefore({ livenessBySlave, config }: State, slave: SlaveId): readonly Effect[] {
+  const liveness = livenessBySlave.get(slave);
+  if (liveness === undefined) return [];
+  liveness.heard = 0;
+  liveness.quietSince = after(liveness.quietSince, -config.windowMs);
   return [];
 }
 
 function onBeat(
-  { pulses }: State,
+  { livenessBySlave }: State,
   beat: Identity & Beat & { unheard: readonly SlaveId[]; now: Instant },
 ): Effect[] {
   const { slave, store, bootNonce } = beat;
-  const pulse = pulses.get(slave);
+  const liveness = livenessBySlave.get(slave);
   // A slave that was declared dead may only have been cut off, and still send heartbeats. Its partitions have failed
   // over, so it must register first. Heartbeats from another store or run must not keep the enrolled slave alive
   // either.
-  if (!isOf(pulse, beat)) return [{ kind: 'stranger', slave, store, bootNonce }];
-  if (!isNew(beat, pulse)) return [];
-  const isCounted = counts(beat, pulse);
-  pulse.sequence = Math.max(pulse.sequence ?? 0, beat.sequence);
-  pulse.loopCounter = Math.max(pulse.loopCounter ?? 0, beat.loopCounter);
-  return changed(pulse, () => {
-    pulse.beatAt = beat.now;
-    pulse.silent = false;
-    // Ignore the complaints in an invalid heartbeat: a slave with a stuck main loop blames peers whose answers it has
+  if (!isOf(liveness, beat)) return [{ kind: 'stranger', slave, store, bootNonce }];
+  if (!isNew(beat, liveness)) return [];
+  const isCounted = counts(beat, liveness);
+  liveness.sequence = Math.max(liveness.sequence ?? 0, beat.sequence);
+  liveness.loopCounter = Math.max(liveness.loopCounter ?? 0, beat.loopCounter);
+  return changed(liveness, () => {
+    liveness.beatAt = beat.now;
+    liveness.silent = false;
+    // Ignore the complaints in an invalid heartbeat: a slave with a stuck main loop blames peers whose replies it has
     // not read.
     if (!isCounted) return;
-    pulse.heard += 1;
-    if (beat.isBusy === true) pulse.busyAt = beat.now;
-    pulse.quietSince = beat.now;
-    const before = pulse.unheard;
-    pulse.unheard = new Map(beat.unheard.map((peer) => [peer, before.get(peer) ?? beat.now]));
+    liveness.heard += 1;
+    if (beat.isBusy === true) liveness.busyAt = beat.now;
+    liveness.quietSince = beat.now;
+    const before = liveness.unheard;
+    liveness.unheard = new Map(beat.unheard.map((peer) => [peer, before.get(peer) ?? beat.now]));
   });
 }
 
-function onLink({ pulses }: State, slave: SlaveId, closed: boolean): readonly Effect[] {
-  const pulse = pulses.get(slave);
-  if (!pulse) return []; // Links of dead slaves close, too.
-  return changed(pulse, () => {
-    pulse.linkClosed = closed;
+function onLink({ livenessBySlave }: State, slave: SlaveId, closed: boolean): readonly Effect[] {
+  const liveness = livenessBySlave.get(slave);
+  if (!liveness) return []; // Links of dead slaves close, too.
+  return changed(liveness, () => {
+    liveness.linkClosed = closed;
   });
 }
 
-function onRefused({ pulses }: State, slave: SlaveId): readonly Effect[] {
+function onRefused({ livenessBySlave }: State, slave: SlaveId): readonly Effect[] {
   // The slave may have enrolled again, with a new link and another port, while its old port was being dialled.
-  if (pulses.get(slave)?.linkClosed !== true) return [];
-  pulses.delete(slave);
+  if (livenessBySlave.get(slave)?.linkClosed !== true) return [];
+  livenessBySlave.delete(slave);
   return [{ kind: 'dead', slave, why: 'refused' }];
 }
 
@@ -312,12 +312,12 @@ function onSocketRead(state: State, now: Instant): readonly Effect[] {
 
 function closeWindow(state: State, now: Instant): readonly Effect[] {
   const { config, lateness } = state;
-  const isDead = ({ heard, quietSince, identity: { slave } }: Pulse): boolean =>
+  const isDead = ({ heard, quietSince, identity: { slave } }: Liveness): boolean =>
     heard === 0 && now >= after(quietSince, config.windowMs + slackOf(lateness, now, slave));
-  const dead = [...state.pulses.values()].filter(isDead);
-  const heard = new Map([...state.pulses].map(([slave, pulse]) => [slave, pulse.heard]));
+  const dead = [...state.livenessBySlave.values()].filter(isDead);
+  const heard = new Map([...state.livenessBySlave].map(([slave, liveness]) => [slave, liveness.heard]));
   state.closed = { number: state.closed.number + 1, heard };
-  for (const { identity } of dead) state.pulses.delete(identity.slave);
+  for (const { identity } of dead) state.livenessBySlave.delete(identity.slave);
   beginWindow(state, now);
   return dead.map(({ identity: { slave }, beatAt }) => {
     const isStuck = now < after(beatAt, config.windowMs);
@@ -325,12 +325,12 @@ function closeWindow(state: State, now: Instant): readonly Effect[] {
   });
 }
 
-function suspicions({ config, pulses }: State, now: Instant): readonly Effect[] {
-  return [...pulses.values()]
+function suspicions({ config, livenessBySlave }: State, now: Instant): readonly Effect[] {
+  return [...livenessBySlave.values()]
     .filter(({ beatAt, silent }) => !silent && now >= suspicionAt(beatAt, config))
-    .flatMap((pulse) =>
-      changed(pulse, () => {
-        pulse.silent = true;
+    .flatMap((liveness) =>
+      changed(liveness, () => {
+        liveness.silent = true;
       }),
     );
 }
@@ -338,24 +338,24 @@ function suspicions({ config, pulses }: State, now: Instant): readonly Effect[] 
 /** Restarts every slave's failure timeout after this server was paused. Suspect slaves stay suspect. */
 function openWindow(state: State, now: Instant): void {
   state.readingSince = undefined;
-  for (const pulse of state.pulses.values()) pulse.quietSince = pulse.beatAt = now;
+  for (const liveness of state.livenessBySlave.values()) liveness.quietSince = liveness.beatAt = now;
   beginWindow(state, now);
 }
 
 /** The next window begins now and has its full length, however long the last one was. */
 function beginWindow(state: State, now: Instant): void {
   state.windowStart = now;
-  for (const pulse of state.pulses.values()) {
-    pulse.heard = 0;
-    pulse.loopCounterBefore = pulse.loopCounter;
+  for (const liveness of state.livenessBySlave.values()) {
+    liveness.heard = 0;
+    liveness.loopCounterBefore = liveness.loopCounter;
   }
 }
 
 /** The earliest time at which a slave may become suspect or dead. This is never before the end of the first window. */
 function dueAt(state: State): Instant {
-  const { config, pulses, listeningUntil } = state;
+  const { config, livenessBySlave, listeningUntil } = state;
   let due = windowEnd(state);
-  for (const { beatAt, silent } of pulses.values()) {
+  for (const { beatAt, silent } of livenessBySlave.values()) {
     const suspicion = suspicionAt(beatAt, config);
     if (!silent && suspicion < due && suspicion >= listeningUntil) due = suspicion;
   }
@@ -364,29 +364,29 @@ function dueAt(state: State): Instant {
 
 const windowEnd = ({ config, windowStart }: State): Instant => after(windowStart, config.windowMs);
 
-const isSuspect = ({ silent, linkClosed }: Pulse): boolean => silent || linkClosed;
+const isSuspect = ({ silent, linkClosed }: Liveness): boolean => silent || linkClosed;
 
 /**
  * Runs `change`, and returns `suspect` or `back` if the slave became or stopped being suspect. A slave that is already
  * suspect for another reason is not reported again.
  */
-function changed(pulse: Pulse, change: () => void): Effect[] {
-  const { slave } = pulse.identity;
-  const before = isSuspect(pulse);
+function changed(liveness: Liveness, change: () => void): Effect[] {
+  const { slave } = liveness.identity;
+  const before = isSuspect(liveness);
   change();
-  const now = isSuspect(pulse);
+  const now = isSuspect(liveness);
   return before === now ? [] : [{ kind: now ? 'suspect' : 'back', slave }];
 }
 
 /** Checks the whole state, for tests and the simulator. */
 export function checkInvariants(state: State): void {
-  const { pulses, windowStart, listeningUntil, readingSince } = state;
+  const { livenessBySlave, windowStart, listeningUntil, readingSince } = state;
   invariant(windowEnd(state) >= listeningUntil, 'the first window is the one we listen in');
   invariant(
     readingSince === undefined || readingSince >= windowStart,
     'a reading belongs to the present window',
   );
-  for (const [slave, { identity, heard, quietSince, loopCounter, loopCounterBefore }] of pulses) {
+  for (const [slave, { identity, heard, quietSince, loopCounter, loopCounterBefore }] of livenessBySlave) {
     invariant(identity.slave === slave, () => `${slave} is tallied under its own name`);
     invariant(
       heard === 0 || quietSince >= windowStart,

@@ -70,7 +70,7 @@ export interface Sicknesses {
   judgedAt: Instant;
   /** The offset of the majority's wall time from our monotonic clock. Undefined until most slaves' clocks agree. */
   agreedLeadMs: number | undefined;
-  /** When this server first and last found that UDP fails for most slaves, while TCP works (`deafness.ts`). */
+  /** When this server first and last found that UDP fails for most slaves, while TCP works (`heartbeat-loss.ts`). */
   deaf: { readonly since: Instant; readonly at: Instant } | undefined;
 }
 

@@ -130,13 +130,13 @@ function linksMsAfter(
 }
 
 function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observed {
-  const { heartbeatMs, windowMs } = view.settings;
+  const { heartbeatMs, windowMs: failureTimeoutMs } = view.settings;
   const signs = signsOf(sicknesses, record);
-  const isBeating = now - signs.beatAt < FRESH_TIMEOUTS * windowMs;
+  const isBeating = now - signs.beatAt < FRESH_TIMEOUTS * failureTimeoutMs;
   const gaps = [signs.gapAt, signs.gapBeforeAt].filter((at) => now - at <= GAPS_MS).length;
   return {
     slave: record.id,
-    report: now - signs.reportedAt < FRESH_TIMEOUTS * windowMs ? signs.report : undefined,
+    report: now - signs.reportedAt < FRESH_TIMEOUTS * failureTimeoutMs ? signs.report : undefined,
     isReporting: signs.report !== undefined,
     overdueMs: isBeating && gaps === 0 ? overdueMsOf(signs, now) : 0,
     weight: weightOf(view, record.id),

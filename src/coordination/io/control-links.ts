@@ -10,7 +10,7 @@
  * The leader sends `registered` to accept a slave, and `buried` to tell a slave that it was declared dead and must
  * register again. `attend` is another coordination server's greeting.
  *
- * Before `begin`, links are accepted but not read, so slaves that connect early wait for their answer.
+ * Before `begin`, links are accepted but not read, so slaves that connect early wait for their reply.
  *
  * An invalid frame closes the link, since the next one cannot be trusted either. Who may register is decided elsewhere.
  *
@@ -21,10 +21,10 @@
 import { isLocal } from '../../common/address.ts';
 import type { Link, LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
-import { SeldomLine } from '../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../common/io/rate-limited-log.ts';
 import { isProven } from '../../common/io/store-key.ts';
-import type { Answer, Question } from '../../common/journal/voter.ts';
-import { decodeAnswer, encodeKeeping, isOfKeeping } from '../../common/journal/keeping-codec.ts';
+import type { VoterReply, Question } from '../../common/journal/voter.ts';
+import { decodeVoterReply, encodeVoterMessage, isVoterMessage } from '../../common/journal/voter-codec.ts';
 import { isServerHelloProven, isVoterProven, isRegistrationProven } from '../../common/message/claims.ts';
 import {
   decodeFromServer,
@@ -55,8 +55,8 @@ export interface LinkEvents {
   message(link: LinkId, message: FromSlave): void;
   /** A message from another coordination server, which has proved that it owns its store id. */
   onServer(link: LinkId, message: FromServer): void;
-  /** An answer from a voter (a replica of the metadata log). */
-  answer(link: LinkId, answer: Answer): void;
+  /** A reply from a voter (a replica of the metadata log). */
+  answer(link: LinkId, reply: VoterReply): void;
   closed(link: LinkId): void;
 }
 
@@ -88,7 +88,7 @@ function turnAway(link: Link, why: string): LinkHandler {
 export class ControlLinks {
   readonly #events: LinkEvents;
   readonly #log: Log;
-  readonly #complaints: SeldomLine;
+  readonly #complaints: RateLimitedLog;
   readonly #keyOf: KeyOf;
   readonly #known = new Map<LinkId, Known>();
   #last: { readonly message: ToSlave | ToServer; readonly bytes: Buffer } | undefined;
@@ -105,7 +105,7 @@ export class ControlLinks {
     this.#events = events;
     this.#log = log;
     this.#keyOf = keyOf;
-    this.#complaints = new SeldomLine(log);
+    this.#complaints = new RateLimitedLog(log);
   }
 
   get counters(): LinkCounters {
@@ -160,7 +160,7 @@ export class ControlLinks {
 
   /** Does nothing if the link is gone. */
   ask(id: LinkId, question: Question): void {
-    this.#known.get(id)?.link.send(encodeKeeping(question));
+    this.#known.get(id)?.link.send(encodeVoterMessage(question));
   }
 
   #welcome(known: Known, message: Welcome): void {
@@ -225,10 +225,10 @@ export class ControlLinks {
     for (const frame of frames) {
       // An earlier message may have closed the link.
       if (!known.link.isOpen) return;
-      if (isOfKeeping(frame)) {
-        const answer = decodeAnswer(frame);
-        if (answer === undefined) return this.#onMalformed(known);
-        this.#events.answer(known.id, answer);
+      if (isVoterMessage(frame)) {
+        const reply = decodeVoterReply(frame);
+        if (reply === undefined) return this.#onMalformed(known);
+        this.#events.answer(known.id, reply);
         continue;
       }
       const message = decodeFromSlave(frame);

@@ -24,20 +24,20 @@ import { maxmemoryChange, maxmemoryEdit } from '../../common/maxmemory.ts';
 import { piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
 import type { UsersChange } from '../../redis/acl/change.ts';
-import type { Refusal, SharedOrder } from '../membership/order.ts';
+import type { OrderRefusal, SharedOrder } from '../membership/order.ts';
 
-const word = text(USERS_BYTES_MAX);
-const words = list(word, USERS_BYTES_MAX);
+const arg = text(USERS_BYTES_MAX);
+const args = list(arg, USERS_BYTES_MAX);
 const usersChange = union<UsersChange>({
-  set: { name: word, words, hasAllChannels: optional(flag) },
-  delete: { names: words },
-  replace: { lines: words, fullLines: optional(words) },
+  set: { name: arg, words: args, hasAllChannels: optional(flag) },
+  delete: { names: args },
+  replace: { lines: args, fullLines: optional(args) },
 });
 const librariesChange = union<LibrariesChange>({
-  load: { text: word, isReplacing: flag },
-  delete: { name: word },
+  load: { text: arg, isReplacing: flag },
+  delete: { name: arg },
   flush: {},
-  restore: { texts: words, policy: oneOf('append', 'replace', 'flush') },
+  restore: { texts: args, policy: oneOf('append', 'replace', 'flush') },
 });
 /** The schema of forwarded changes. Moves are excluded, since they are forwarded as `PIAZZA MOVE …`. */
 const sharedOrder = union<Exclude<SharedOrder, { readonly kind: 'move' }>>({
@@ -61,7 +61,7 @@ export const REREAD = 'REREAD';
  * right after its list of users, on the same link, so the reply confirms that the list has arrived.
  */
 export const rereadForwardedRequestOf = (step: 'DIGEST' | 'DECLARE' | 'NOTHING'): readonly Buffer[] =>
-  [REREAD, step].map((word) => Buffer.from(word));
+  [REREAD, step].map((arg) => Buffer.from(arg));
 
 export const TRANSFER = 'TRANSFER';
 
@@ -87,7 +87,7 @@ export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): Shared
  * The leader's reason for refusing a forwarded change, or undefined on success. An undefined `reply` means that the
  * leader's version does not support the request.
  */
-export function refusalIn(reply: Reply | undefined): Refusal {
+export function refusalIn(reply: Reply | undefined): OrderRefusal {
   if (reply === undefined) return 'the leading coordination server does not support this: upgrade it first';
   return reply instanceof Failure ? reply.text.replace(/^ERR /, '') : undefined;
 }

@@ -1,8 +1,8 @@
 /**
  * Heartbeat listener: the UDP port for slaves' heartbeats.
  *
- * The listener decodes heartbeats, passes them on, and sends the answers. It counts malformed datagrams and invalid
- * signatures. An answer that cannot be sent is dropped, which the slave treats like any lost datagram. The listener
+ * The listener decodes heartbeats, passes them on, and sends the replies. It counts malformed datagrams and invalid
+ * signatures. A reply that cannot be sent is dropped, which the slave treats like any lost datagram. The listener
  * also replies to echo requests from `piazza-client doctor`.
  *
  * Invariants
@@ -19,9 +19,9 @@ import { contentOf, isSignedWith, signed } from '../../common/io/signed-datagram
 import { openUdp } from '../../common/io/udp.ts';
 import {
   decodeHeartbeat,
-  encodeHeartbeatAnswer,
+  encodeHeartbeatReply,
   type Heartbeat,
-  type HeartbeatAnswer,
+  type HeartbeatReply,
 } from '../../common/wire/datagram.ts';
 import { ECHO_REPLY, ECHO_REQUEST } from '../../common/wire/echo.ts';
 import type { Identity } from '../health/heartbeat-tally.ts';
@@ -44,7 +44,7 @@ export interface HeartbeatListener {
   /** The number of heartbeats with an invalid signature. */
   forged(): number;
   /** Answers a heartbeat. `start` identifies the run of the slave that sent it. */
-  answer(to: Address, start: Identity, answer: HeartbeatAnswer): void;
+  answer(to: Address, start: Identity, reply: HeartbeatReply): void;
   /** Calls `done` when everything that was waiting in the socket has been passed on. */
   readOnce(done: () => void): void;
   close(): Promise<void>;
@@ -58,8 +58,8 @@ const READ_TURNS_MAX = 256;
 /** `setImmediate` may fire before the sockets are polled again, so one event-loop turn is not enough. */
 const READ_TURNS_MIN = 2;
 
-/** The limit on the socket's send queue. A longer queue means a network problem, so further answers are dropped. */
-const ANSWERS_WAITING_MAX = 1_024;
+/** The limit on the socket's send queue. A longer queue means a network problem, so further replies are dropped. */
+const REPLIES_WAITING_MAX = 1_024;
 
 /** Large enough to hold the heartbeats that arrive while the main loop is stalled. The system may allow less. */
 const RECEIVE_BUFFER_BYTES = 1_048_576;
@@ -73,7 +73,7 @@ export async function listenForHeartbeats(options: ListenerOptions): Promise<Hea
   let isOpen = true;
   // Node throws when sending to port 0, which a forged datagram can give as its source port.
   const maySend = ({ port }: Address): boolean =>
-    isOpen && port > 0 && socket.getSendQueueCount() < ANSWERS_WAITING_MAX;
+    isOpen && port > 0 && socket.getSendQueueCount() < REPLIES_WAITING_MAX;
   const echo = (to: Address): void => {
     if (maySend(to)) socket.send(ECHO_REPLY, to.port, to.host, () => undefined);
   };
@@ -93,9 +93,9 @@ export async function listenForHeartbeats(options: ListenerOptions): Promise<Hea
     port: socket.address().port,
     malformed: () => counts.malformed,
     forged: () => counts.forged,
-    answer: (to, start, answer) => {
+    answer: (to, start, reply) => {
       if (!maySend(to)) return;
-      socket.send(signed(encodeHeartbeatAnswer(answer), options.keyOf(start)), to.port, to.host);
+      socket.send(signed(encodeHeartbeatReply(reply), options.keyOf(start)), to.port, to.host);
     },
     readOnce: (done) => {
       readOn(counts, done, 1);

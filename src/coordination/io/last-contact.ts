@@ -13,7 +13,7 @@ import { resolve } from 'node:path';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { Voter } from '../../common/journal/voter.ts';
-import type { Keeping } from '../../common/message/admin.ts';
+import type { QuorumStatus } from '../../common/message/admin.ts';
 import { after, type Instant } from '../../common/time.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 
@@ -61,9 +61,9 @@ export class LastContact {
   }
 
   /** Adds the time of the last contact to the status, but only while there is no quorum. */
-  addedTo(keeping: Keeping): Keeping {
-    const lastContactAt = keeping.trouble === undefined ? undefined : this.at;
-    return lastContactAt === undefined ? keeping : { ...keeping, lastContactAt };
+  addedTo(quorumStatus: QuorumStatus): QuorumStatus {
+    const lastContactAt = quorumStatus.trouble === undefined ? undefined : this.at;
+    return lastContactAt === undefined ? quorumStatus : { ...quorumStatus, lastContactAt };
   }
 
   /** Resolves when the file has been written. Does not reject. */

@@ -10,7 +10,7 @@ import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import type { UsersRecord } from '../journal.ts';
 import type { ControlLinks } from './control-links.ts';
 import type { JournalDirectory } from './journal-store.ts';
-import type { Leading } from './standby.ts';
+import type { KnownLeader } from './standby.ts';
 
 export interface LeaderOptions {
   readonly config: CoordinationConfig;
@@ -28,14 +28,14 @@ export interface LeaderOptions {
   /** Called when this server has become the leader, and has started its coordinator. */
   readonly begun: () => void;
   /** Called when another server leads, with the state that it has sent. */
-  readonly follows: (leader: Leading) => void;
+  readonly follows: (leader: KnownLeader) => void;
   /** Called when the leader, or the set of other servers, may have changed. */
   readonly changed: () => void;
   readonly users: (users: UsersRecord) => void;
   /** Runs a request that another coordination server has forwarded. */
-  readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
+  readonly forwardedRequest: (args: readonly Buffer[], by: string) => Promise<Reply | undefined>;
   /** Called with a pub/sub message that a client of another server has published. */
-  readonly published: (words: readonly Buffer[]) => void;
+  readonly published: (args: readonly Buffer[]) => void;
   /** The cluster-wide sections of INFO. */
   readonly info: () => readonly InfoSection[];
 }

@@ -1,7 +1,7 @@
 /**
  * Drives the leader election: finds the metadata log (journal), and runs the coordinator while this server leads.
  *
- *     slaves register ─► `leading/leadership.ts` ─► the leader's first commit is durable ─► the coordinator begins
+ *     slaves register ─► `election/leadership.ts` ─► the leader's first commit is durable ─► the coordinator begins
  *     servers connect
  *
  * Until this server leads, its state reflects the local copy of the journal, and registering slaves wait, or are
@@ -12,8 +12,8 @@ import { resolve } from 'node:path';
 import { type Address, plainHost, isLoopback } from '../../common/address.ts';
 import { type EpochHistory, historyOf, isLostEpoch } from '../../common/journal/forced-quorum.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
-import type { Answer } from '../../common/journal/voter.ts';
-import type { Keeping } from '../../common/message/admin.ts';
+import type { VoterReply } from '../../common/journal/voter.ts';
+import type { QuorumStatus } from '../../common/message/admin.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
 import { type FromServer, type ServerFront, SIGN_EVERY_MS } from '../../common/message/servers.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -22,12 +22,12 @@ import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.t
 import type { View } from '../../common/view.ts';
 import type { Partition } from '../../common/ids.ts';
 import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
-import { Leadership } from '../leading/leadership.ts';
-import type { Source } from '../leading/leading.ts';
-import { RESIGN_MS } from '../leading/resigning.ts';
-import { redirectSlaves, sendToSlave } from '../leading/slave-messages.ts';
+import { Leadership } from '../election/leadership.ts';
+import type { Source } from '../election/election.ts';
+import { RESIGN_MS } from '../election/resignation.ts';
+import { redirectSlaves, sendToSlave } from '../election/slave-messages.ts';
 import type { SharedOrder } from '../membership/order.ts';
-import { Kept } from '../reporting/kept.ts';
+import { Memo } from '../reporting/memo.ts';
 import type { LinkId } from '../state.ts';
 import { Peers } from './peers.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
@@ -37,15 +37,15 @@ import { changesOfStart, type StartJournal } from './journal-store.ts';
 import { type LastContact, lastContactOf } from './last-contact.ts';
 import type { LeaderOptions } from './leader-options.ts';
 import { Roster } from './roster.ts';
-import type { Leading } from './standby.ts';
+import type { KnownLeader } from './standby.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
 import { StartJournals } from './start-journals.ts';
 import { addressOf, ownPlaceOf } from './own-address.ts';
-import { TroubleWarning } from './trouble-warning.ts';
+import { QuorumWarning } from './quorum-warning.ts';
 import type { Declarer } from '../settings/io/users-files.ts';
 import type { Users } from '../../redis/acl/users.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
-import { isAlone } from '../leading/company.ts';
+import { isAlone } from '../election/server-position.ts';
 
 /**
  * The number of voters (journal replicas) with `--keepers all`. Five survive any two failures; more only add latency.
@@ -61,17 +61,17 @@ export class Leader {
   #journal: StartJournal;
   #keyOf: KeyOf;
   readonly #journals: StartJournals;
-  readonly #storedHistory = new Kept(() => historyIn(this.#options.directory.store));
+  readonly #storedHistory = new Memo(() => historyIn(this.#options.directory.store));
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
   #lookedAt = NEVER;
-  readonly #warning: TroubleWarning;
+  readonly #warning: QuorumWarning;
   readonly #lastContact: LastContact;
 
   constructor(options: LeaderOptions) {
     this.#options = options;
     const { config, directory, links, log, secret, ports, forwardedRequest, published, info } = options;
-    this.#warning = new TroubleWarning(log);
+    this.#warning = new QuorumWarning(log);
     this.#lastContact = lastContactOf(config, directory.voter, log);
     const { own, voter } = directory;
     const { ownHosts, place, address } = ownPlaceOf(config);
@@ -84,7 +84,7 @@ export class Leader {
       leader: `${own.store}.${own.start}`,
       most: config.keepers === 'all' ? VOTERS_MAX : config.keepers,
       startedAt: now(),
-      company: () => this.#peers.company,
+      serverPosition: () => this.#peers.serverPosition,
       address,
       beside: options.beside,
       zone: config.zone,
@@ -145,7 +145,7 @@ export class Leader {
       zone: config.zone,
       leadership: this.#leadership,
       links,
-      address: () => addressOf({ ...config, ...ports() }, this.#peers.company.place),
+      address: () => addressOf({ ...config, ...ports() }, this.#peers.serverPosition.place),
       isOwnHost: (host) => ownHosts.has(host) || isLoopback(host),
       listed: () => this.#peers.listed,
       usage,
@@ -165,8 +165,8 @@ export class Leader {
         if (elsewhere === undefined) return;
         this.#options.users(users);
         void this.#journals.handOver(users, async (change) => {
-          const words = forwardedRequestOf({ kind: 'options', change });
-          return refusalIn(await this.ask(elsewhere, words, this.#journals.name)) === undefined;
+          const args = forwardedRequestOf({ kind: 'options', change });
+          return refusalIn(await this.ask(elsewhere, args, this.#journals.name)) === undefined;
         });
       },
     };
@@ -185,7 +185,7 @@ export class Leader {
   get #history(): EpochHistory | undefined {
     const stored = this.#storedHistory.at(this.#options.directory.voter.durable);
     if (stored === undefined) return undefined;
-    const { isLeading } = this.#leadership.leading;
+    const { isLeading } = this.#leadership.election;
     const last = Math.max(stored.last, isLeading ? this.#journal.lastNumber : 0);
     const lost = isLeading ? (this.#journal.lostEpochs ?? []) : stored.lost;
     return historyOf(last, lost, this.#runner?.state.view.configurations ?? this.#journal.configurations);
@@ -197,7 +197,7 @@ export class Leader {
   }
 
   /** The leader, if this server is a standby that is connected to it. */
-  get elsewhere(): Leading | undefined {
+  get elsewhere(): KnownLeader | undefined {
     return this.isLeading ? undefined : this.#peers.standby.leader;
   }
 
@@ -218,7 +218,7 @@ export class Leader {
 
   /** Whether no other coordination server is configured, or has ever connected. */
   get isAlone(): boolean {
-    return isAlone(this.#peers.company) && this.reachedAt === undefined;
+    return isAlone(this.#peers.serverPosition) && this.reachedAt === undefined;
   }
 
   get otherServers(): readonly ServerFront[] {
@@ -239,17 +239,17 @@ export class Leader {
   }
 
   /** Sends a pub/sub message to the clients of all other servers. */
-  publish(words: readonly Buffer[]): void {
-    this.#peers.publish(words);
+  publish(args: readonly Buffer[]): void {
+    this.#peers.publish(args);
   }
 
   /** Forwards a client's request to the leader. */
-  ask(leader: Leading, words: readonly Buffer[], by: string): Promise<Reply | undefined> {
-    return this.#peers.standby.ask(leader, words, by);
+  ask(leader: KnownLeader, args: readonly Buffer[], by: string): Promise<Reply | undefined> {
+    return this.#peers.standby.ask(leader, args, by);
   }
 
-  get keeping(): Keeping {
-    return this.#lastContact.addedTo(this.#leadership.keeping);
+  get quorumStatus(): QuorumStatus {
+    return this.#lastContact.addedTo(this.#leadership.quorumStatus);
   }
 
   #noteContact(): void {
@@ -292,7 +292,7 @@ export class Leader {
     this.#runner = undefined;
     this.#peers.close();
     // Close the links, so that another server takes over at once, while our clients are still being answered.
-    if (!isAlone(this.#peers.company)) this.#options.links().end();
+    if (!isAlone(this.#peers.serverPosition)) this.#options.links().end();
   }
 
   /** Runs the periodic check now, because something may be due sooner than planned. */
@@ -351,9 +351,9 @@ export class Leader {
     this.#runner?.feed({ kind: 'message', link, message });
   }
 
-  answered(link: LinkId, answer: Answer): void {
-    this.roster.answered(link, answer);
-    this.#leadership.answered(link, answer, now());
+  answered(link: LinkId, reply: VoterReply): void {
+    this.roster.answered(link, reply);
+    this.#leadership.answered(link, reply, now());
   }
 
   onServer(link: LinkId, message: FromServer): void {
@@ -484,7 +484,7 @@ export class Leader {
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
     this.#peers.standbys.lead({
-      term: this.#leadership.leading.term,
+      term: this.#leadership.election.term,
       view,
       lost: new Set(lost.keys()),
       users: users.durable,

@@ -15,10 +15,10 @@ import { MeshLinks } from '../../gateway/io/mesh-links.ts';
 import { Relay } from '../../gateway/compat/io/relay.ts';
 import { pubsubAlone } from '../../redis/frontend/pubsub/alone.ts';
 import type { PubSub, PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
-import { wordsOf } from '../../redis/frontend/pubsub/relayed.ts';
+import { argsOf } from '../../redis/frontend/pubsub/relayed.ts';
 import type { Leader } from './leader.ts';
 
-interface MessagesOptions extends Pick<PubSubOptions, 'book' | 'settings'> {
+interface MessagesOptions extends Pick<PubSubOptions, 'scriptCache' | 'settings'> {
   readonly leader: Leader;
   /** The number of configured coordination servers. */
   readonly servers: number;
@@ -41,7 +41,7 @@ export class Messages {
         ? undefined
         : new MeshLinks({ name, gateways, busyAt: () => leader.busyAt, ...options });
     const relay = new Relay(options.secret, {
-      share: (message) => leader.publish(wordsOf(message)),
+      share: (message) => leader.publish(argsOf(message)),
       isSecond: () => leader.elsewhere !== undefined,
       deliver: (message) => this.pubsub.deliver(message),
     });

@@ -1,10 +1,10 @@
 /**
  * The observer: answers status queries about the cluster, over RESP and over HTTP.
  *
- * Answers are computed from the coordinator's state, and cached until that may have changed, because dashboards and
+ * Replies are computed from the coordinator's state, and cached until that may have changed, because dashboards and
  * tests poll many times a second. The observer changes nothing itself: it passes admin commands to the coordinator.
  */
-import { Kept } from '../reporting/kept.ts';
+import { Memo } from '../reporting/memo.ts';
 import { textOf, wrongArity } from '../../redis/resp/errors.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import {
@@ -19,7 +19,7 @@ import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import { slaveId } from '../../common/ids.ts';
 import {
   admin,
-  type Keeping,
+  type QuorumStatus,
   type Safety,
   type SlaveStatus,
   type Status,
@@ -35,7 +35,7 @@ import { unpainted } from '../../status/text/paint.ts';
 import { statusText } from '../../status/text/status-text.ts';
 import { fault } from '../../common/fault.ts';
 import { eventsSince } from '../reporting/event-log.ts';
-import { orderOf } from '../membership/order-words.ts';
+import { orderOf } from '../membership/order-args.ts';
 import type { Order } from '../membership/order.ts';
 import { machinesOf, machineStatusOf, zonesAt } from '../reporting/machines.ts';
 import { whyNotSafe, whyNotZoneSafe } from '../reporting/probes.ts';
@@ -52,17 +52,17 @@ export class Observer {
   readonly #probes: Probes;
   readonly #startedAt = performance.now();
   readonly #version = packageVersion();
-  readonly #status: Kept<number, Status>;
-  readonly #keyRange = new Kept((view: View) => jsonOf(keyRangesOf(view, false)));
-  readonly #keyRangeRead = new Kept((view: View) => jsonOf(keyRangesOf(view, true)));
-  readonly #ring = new Kept((view: View) => jsonOf(ringPictureOf(view)));
+  readonly #status: Memo<number, Status>;
+  readonly #keyRange = new Memo((view: View) => jsonOf(keyRangesOf(view, false)));
+  readonly #keyRangeRead = new Memo((view: View) => jsonOf(keyRangesOf(view, true)));
+  readonly #ring = new Memo((view: View) => jsonOf(ringPictureOf(view)));
   #isServing = false;
 
   constructor(runner: CoordinatorRunner, leader: Leader) {
     this.#runner = runner;
     this.#leader = leader;
     this.#probes = new Probes(runner, leader, () => this.status());
-    this.#status = new Kept(() => statusOf(runner.state));
+    this.#status = new Memo(() => statusOf(runner.state));
   }
 
   /** To be called when all ports are open. */
@@ -76,7 +76,13 @@ export class Observer {
     // Waiting times grow even if nothing changes.
     const waiting = waitingOf(this.#runner.state);
     const coordination = { pid: process.pid, uptimeMs, version: this.#version };
-    return { ...status, waiting, coordination, journal: this.#leader.keeping, ...this.#machines(status) };
+    return {
+      ...status,
+      waiting,
+      coordination,
+      journal: this.#leader.quorumStatus,
+      ...this.#machines(status),
+    };
   }
 
   /**
@@ -111,8 +117,8 @@ export class Observer {
     return this.#leader.heardLeader === undefined ? 'none' : 'elsewhere';
   }
 
-  get keeping(): Keeping {
-    return this.#leader.keeping;
+  get quorumStatus(): QuorumStatus {
+    return this.#leader.quorumStatus;
   }
 
   /** Diagnoses the cluster. The event log is used only if the user may see it (`hasEvents`). */
@@ -137,7 +143,7 @@ export class Observer {
    */
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
     const first = textOf(args[0]);
-    if (first === PROBE) return this.#probes.answer(args.slice(1).map((word) => textOf(word)));
+    if (first === PROBE) return this.#probes.answer(args.slice(1).map((arg) => textOf(arg)));
     if (first === TRANSFER) return this.#order({ kind: 'transfer' }, by);
     if (first !== CROSS_SLOT) {
       const row = piazzaSubcommandOf(textOf(args[1]));
@@ -149,7 +155,7 @@ export class Observer {
 
   #piazza(name: NameAt<'leader'>, args: readonly Buffer[], by: string): Reply | Promise<Reply> {
     const { view } = this.#runner.state;
-    const words = args.slice(2).map((word) => textOf(word));
+    const texts = args.slice(2).map((arg) => textOf(arg));
     switch (name) {
       case 'status':
         return alone(args, () => jsonOf(this.status()));
@@ -164,13 +170,13 @@ export class Observer {
       case 'ring':
         return alone(args, () => this.#ring.at(view));
       case 'events':
-        return this.#events(words);
+        return this.#events(texts);
       case 'move':
-        return words.length === 0 ? this.#move : this.#changeMove(words, by);
+        return texts.length === 0 ? this.#move : this.#changeMove(texts, by);
       case 'rescue':
-        return this.#rescue(words);
+        return this.#rescue(texts);
       default:
-        return this.#order(orderOf(name, words, view.settings.partitions), by);
+        return this.#order(orderOf(name, texts, view.settings.partitions), by);
     }
   }
 
@@ -187,8 +193,8 @@ export class Observer {
     return move === undefined ? [] : [Buffer.from(move.id), Buffer.from(move.stage)];
   }
 
-  async #changeMove(words: readonly string[], by: string): Promise<Reply> {
-    const change = moveChangeIn(words);
+  async #changeMove(args: readonly string[], by: string): Promise<Reply> {
+    const change = moveChangeIn(args);
     if (change instanceof Failure) return change;
     const refusal =
       (await this.#runner.order({ kind: 'move', change }, by)) ?? (await this.#leader.usersUnheard('move'));
@@ -198,8 +204,8 @@ export class Observer {
   }
 
   /** Forces a quorum. This bypasses the coordinator, which does not run without a quorum. */
-  #rescue(words: readonly string[]): Reply {
-    if (words.length !== 1 || words[0]?.toUpperCase() !== admin.yesGone)
+  #rescue(args: readonly string[]): Reply {
+    if (args.length !== 1 || args[0]?.toUpperCase() !== admin.yesGone)
       return new Failure(
         `ERR the missing voters of the metadata log must never come back: to confirm, add ${admin.yesGone} at the end`,
       );

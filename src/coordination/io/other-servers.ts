@@ -17,8 +17,8 @@ import { dialLink, type Link, type LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Redial } from '../../common/io/redial.ts';
 import type { StoreId } from '../../common/ids.ts';
-import type { Answer, Question } from '../../common/journal/voter.ts';
-import { decodeQuestion, encodeKeeping, isOfKeeping } from '../../common/journal/keeping-codec.ts';
+import type { VoterReply, Question } from '../../common/journal/voter.ts';
+import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/journal/voter-codec.ts';
 import {
   decodeToServer,
   decodeToSlave,
@@ -28,7 +28,7 @@ import {
 import type { ToSlave } from '../../common/message/control.ts';
 import { type FromServer, SIGN_EVERY_MS, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
 import { after, FOREVER, type Instant, NEVER } from '../../common/time.ts';
-import { ALONE, type Company } from '../leading/company.ts';
+import { ALONE, type ServerPosition } from '../election/server-position.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 const REDIAL = { firstMs: 100, maxMs: 500 };
@@ -48,7 +48,7 @@ export interface ServerEvents {
   /** The periodic message that shows the others that this server is alive. */
   sign(): FromServer;
   /** The server at the address `server` has sent a request to our voter (our replica of the metadata log). */
-  asked(server: string, question: Question, answer: (answer: Answer) => void): void;
+  asked(server: string, question: Question, answer: (reply: VoterReply) => void): void;
   /** A message from `server` has arrived. `host`: the remote address of the link. */
   told(server: string, message: ToServer | ToSlave, host: string): void;
   lost(server: string): void;
@@ -107,7 +107,7 @@ export class OtherServers {
   }
 
   /** This server's position in the configured list. An unlisted server comes last. */
-  get company(): Company {
+  get serverPosition(): ServerPosition {
     const { 0: first, length: servers } = this.#options.servers;
     if (first === undefined) return ALONE;
     return { place: this.#place < 0 ? servers : this.#place, servers, first: formatAddress(first) };
@@ -167,9 +167,9 @@ export class OtherServers {
   }
 
   /** Sends a pub/sub message to all servers. A server with too large a backlog misses it, as a slow client would. */
-  publish(words: readonly Buffer[]): void {
+  publish(args: readonly Buffer[]): void {
     if (this.#others.size === 0) return;
-    const frame = encodeControl({ kind: 'published', words: words.map((word) => word.toString('latin1')) });
+    const frame = encodeControl({ kind: 'published', words: args.map((arg) => arg.toString('latin1')) });
     for (const { link } of this.#others.values())
       if (link !== undefined && link.waitingBytes < PUBLISHED_BYTES_MAX) link.send(frame);
   }
@@ -250,10 +250,10 @@ export class OtherServers {
 
   #onFrame(link: Link, name: string, other: Other, frame: Buffer): void {
     if (!link.isOpen) return;
-    if (isOfKeeping(frame)) {
+    if (isVoterMessage(frame)) {
       const question = decodeQuestion(frame);
       if (question === undefined) return link.destroy('it sent an invalid message');
-      return this.#options.events.asked(name, question, (answer) => link.send(encodeKeeping(answer)));
+      return this.#options.events.asked(name, question, (reply) => link.send(encodeVoterMessage(reply)));
     }
     const message = decodeToSlave(frame) ?? decodeToServer(frame);
     if (message === undefined) {

@@ -4,7 +4,7 @@
  *     their link to us ─► Standbys    carries our state while we are the leader
  *     our link to them ─► Standby     carries their state while they are the leader
  *
- * Both links carry election messages (`leading/leadership.ts`).
+ * Both links carry election messages (`election/leadership.ts`).
  */
 import { randomBytes } from 'node:crypto';
 
@@ -15,7 +15,7 @@ import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
-import { serverName } from '../../status/text/keeping-text.ts';
+import { serverName } from '../../status/text/quorum-text.ts';
 import { proverOf } from '../../common/io/store-key.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { OwnDirectory } from '../../common/journal/io/own-directory.ts';
@@ -25,10 +25,10 @@ import { serverHelloClaim } from '../../common/message/claims.ts';
 import type { ServerHello, FromServer, ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
-import { MEMBERS_MAX } from '../../common/wire/sound.ts';
+import { MEMBERS_MAX } from '../../common/wire/configuration-check.ts';
 import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
-import type { Leadership } from '../leading/leadership.ts';
-import { serverRefusalOf } from '../leading/server-admission.ts';
+import type { Leadership } from '../election/leadership.ts';
+import { serverRefusalOf } from '../election/server-admission.ts';
 import type { LinkId } from '../state.ts';
 import { Standbys, type StandbysOptions, type OtherGateway } from './standbys.ts';
 import type { ControlLinks } from './control-links.ts';
@@ -39,7 +39,7 @@ import type { Declarations } from '../settings/machine-files.ts';
 import { rereadForwardedRequestOf } from './forwarded-requests.ts';
 import type { Reply } from '../../common/reply.ts';
 import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-lateness.ts';
-import type { Company } from '../leading/company.ts';
+import type { ServerPosition } from '../election/server-position.ts';
 
 export interface PeersOptions {
   readonly own: OwnDirectory;
@@ -165,8 +165,8 @@ export class Peers {
     });
   }
 
-  get company(): Company {
-    return this.#others.company;
+  get serverPosition(): ServerPosition {
+    return this.#others.serverPosition;
   }
 
   /** The addresses of unreachable servers, and for each address the slave in the same process. */
@@ -235,14 +235,14 @@ export class Peers {
       isLed: this.#isLed,
       users: this.#users,
       history,
-      slackMs: this.#options.leadership().leading.isLeading ? ownSlackMs() : 0,
+      slackMs: this.#options.leadership().election.isLeading ? ownSlackMs() : 0,
       report: usage && { usage, wallMs: wallNow() },
     };
   }
 
   /** Sends a pub/sub message to the clients of all other servers. */
-  publish(words: readonly Buffer[]): void {
-    this.#others.publish(words);
+  publish(args: readonly Buffer[]): void {
+    this.#others.publish(args);
   }
 
   /** Handles a message on a link that another server has opened to us. */

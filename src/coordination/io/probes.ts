@@ -16,21 +16,21 @@ import { after } from '../../common/time.ts';
 import { isFounded } from '../../common/view.ts';
 import { downText, whyNotReady, whyNotSafe } from '../reporting/probes.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import { inTime } from './in-time.ts';
+import { inTime } from './timeout.ts';
 import type { Leader } from './leader.ts';
 import type { Asked } from './roster.ts';
-import type { Leading } from './standby.ts';
+import type { KnownLeader } from './standby.ts';
 import type { Status } from '../../common/message/admin.ts';
-import { wordingOf } from '../../status/text/machine-words.ts';
+import { wordingOf } from '../../status/text/wording.ts';
 import { isOneRedis } from '../../status/diagnosis/machines.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
 
 /** A process that has not answered within this time counts as absent. Health checks often give up after a second. */
-const ANSWERS_MS_MAX = 800;
+const REPLIES_MS_MAX = 800;
 const LOOK_MS = 5;
 
 /** How long a standby waits for the leader: the leader's own wait, plus the round trip. */
-const LEADER_MS_MAX = 2 * ANSWERS_MS_MAX;
+const LEADER_MS_MAX = 2 * REPLIES_MS_MAX;
 
 const DECISIONS = { ready: whyNotReady, safe: whyNotSafe } as const;
 
@@ -107,7 +107,7 @@ export class Probes {
     const known = decide();
     if (known !== undefined) return known;
     const question = roster.askAll();
-    const end = after(now(), ANSWERS_MS_MAX);
+    const end = after(now(), REPLIES_MS_MAX);
     for (;;) {
       await pause(LOOK_MS);
       const why = decide(question);
@@ -115,13 +115,13 @@ export class Probes {
     }
   }
 
-  async #askLeader(probe: Probe, leader: Leading): Promise<Verdict> {
-    const words = [PROBE, probe, this.#leader.roster.own].map((word) => Buffer.from(word));
-    const asked = this.#leader.ask(leader, words, 'a probe').then((reply) => ({ reply }));
-    const answer = await inTime(asked, LEADER_MS_MAX);
-    if (answer === undefined) return 'unavailable: the leading coordination server does not answer';
-    if (answer.reply === undefined) return whyNotWithEarlier(probe, this.#leader.elsewhere ?? leader);
-    return answer.reply instanceof Failure ? answer.reply.text.replace(/^ERR /, '') : undefined;
+  async #askLeader(probe: Probe, leader: KnownLeader): Promise<Verdict> {
+    const args = [PROBE, probe, this.#leader.roster.own].map((arg) => Buffer.from(arg));
+    const asked = this.#leader.ask(leader, args, 'a probe').then((reply) => ({ reply }));
+    const reply = await inTime(asked, LEADER_MS_MAX);
+    if (reply === undefined) return 'unavailable: the leading coordination server does not answer';
+    if (reply.reply === undefined) return whyNotWithEarlier(probe, this.#leader.elsewhere ?? leader);
+    return reply.reply instanceof Failure ? reply.reply.text.replace(/^ERR /, '') : undefined;
   }
 }
 
@@ -129,7 +129,7 @@ export class Probes {
  * Decides a probe locally if the leader's version does not support probes, so that standbys can become ready during a
  * rolling upgrade.
  */
-function whyNotWithEarlier(probe: Probe, { view, lost }: Leading): Verdict {
+function whyNotWithEarlier(probe: Probe, { view, lost }: KnownLeader): Verdict {
   if (lost.size > 0 || !isFounded(view)) return 'unavailable: some partitions have no live, complete replica';
   return probe === 'ready' ? undefined : 'the leading coordination server cannot tell: upgrade it first';
 }

@@ -8,13 +8,13 @@ import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { machineClock, now } from '../../common/io/clock.ts';
 import { packageVersion } from '../../common/io/version.ts';
-import type { Answer, Question } from '../../common/journal/voter.ts';
+import type { VoterReply, Question } from '../../common/journal/voter.ts';
 import type { ServerHello } from '../../common/message/servers.ts';
 import type { Usage, UsageReport } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
-import { isServer } from '../leading/callers.ts';
-import { HERE } from '../leading/candidates.ts';
-import type { Leadership } from '../leading/leadership.ts';
+import { isServer } from '../election/callers.ts';
+import { HERE } from '../election/candidates.ts';
+import type { Leadership } from '../election/leadership.ts';
 import type { Contact, Contacts, ServerContact } from '../reporting/machines.ts';
 import { Usages } from '../reporting/usages.ts';
 import type { LinkId, State } from '../state.ts';
@@ -60,7 +60,7 @@ export class Roster {
   readonly #usages = new Usages();
   readonly #seen = new Map<StoreId, Seen>();
   /** The last leadership check that was answered on each link. */
-  readonly #answers = new Map<LinkId, Omit<Asked, 'kind'>>();
+  readonly #replies = new Map<LinkId, Omit<Asked, 'kind'>>();
 
   constructor(options: RosterOptions) {
     this.#options = options;
@@ -81,9 +81,9 @@ export class Roster {
     if (oldest !== undefined && this.#seen.size > REMEMBERED_MAX) this.#seen.delete(oldest);
   }
 
-  answered(link: LinkId, answer: Answer): void {
-    // A check with the number 0 only tells a non-voting server who leads, so its answer is ignored.
-    if (answer.kind === 'is-sure' && answer.number > 0) this.#answers.set(link, answer);
+  answered(link: LinkId, reply: VoterReply): void {
+    // A check with the number 0 only tells a non-voting server who leads, so its reply is ignored.
+    if (reply.kind === 'is-sure' && reply.number > 0) this.#replies.set(link, reply);
   }
 
   reported(link: LinkId, report: UsageReport): void {
@@ -92,14 +92,14 @@ export class Roster {
 
   closed(link: LinkId): void {
     this.#usages.closed(link);
-    this.#answers.delete(link);
+    this.#replies.delete(link);
   }
 
   /** Sends the leadership check (J8) to everybody who is connected. Call this only while this server leads. */
   askAll(): Asked {
     const { leadership, links } = this.#options;
     leadership.surely(() => undefined);
-    const { term, asked: number } = leadership.leading;
+    const { term, asked: number } = leadership.election;
     const question = { kind: 'sure', term, number } as const;
     for (const [link] of leadership.callers.all) links().ask(link, question);
     return question;
@@ -114,7 +114,7 @@ export class Roster {
       const contact = this.#contactAt(sessions.get(id)?.link, question);
       return [id, contact ?? { host: this.#hostNamed(host), ...ABSENT }] as const;
     });
-    const { lists } = this.#options.leadership.leading;
+    const { lists } = this.#options.leadership.election;
     return {
       servers: [this.#self(question), ...this.#others(view, question)],
       slaves: new Map(slaves),
@@ -130,7 +130,7 @@ export class Roster {
     return {
       usage: usage && { ...usage, clockOffsetMs: 0 },
       address: formatAddress(address),
-      state: leadership.leading.isLeading ? 'leads' : 'standby',
+      state: leadership.election.isLeading ? 'leads' : 'standby',
       beside,
       zone,
       host: address.host,
@@ -183,19 +183,19 @@ export class Roster {
   #contactAt(link: LinkId | undefined, question: Asked | undefined): Contact | undefined {
     const caller = link === undefined ? undefined : this.#options.leadership.callers.get(link);
     if (link === undefined || caller === undefined) return undefined;
-    const answer = this.#answers.get(link);
+    const reply = this.#replies.get(link);
     const voter = caller.voter?.store;
     return {
       host: this.#hostAt(caller.machine),
       voter,
       usage: this.#usages.of(link, now()),
-      isHeard: question === undefined || (answer?.term === question.term && answer.number >= question.number),
+      isHeard: question === undefined || (reply?.term === question.term && reply.number >= question.number),
       isUpToDate: voter !== undefined && this.#isUpToDate(voter, question),
     };
   }
 
   #isUpToDate(voter: StoreId, question: Asked | undefined): boolean {
-    return question === undefined || this.#options.leadership.leading.isSure(voter, question.number);
+    return question === undefined || this.#options.leadership.election.isSure(voter, question.number);
   }
 
   #hostAt(machine: string): string {

@@ -11,17 +11,17 @@ import { LEADER_GONE } from '../../common/message/order-errors.ts';
 import { LONG_AGO } from '../../common/time.ts';
 import { changeView, type View, viewOf } from '../../common/view.ts';
 import type { UsersRecord } from '../journal.ts';
-import { KnownLeaders, type LeaderClaim } from '../leading/known-leaders.ts';
+import { KnownLeaders, type LeaderClaim } from '../election/known-leaders.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 
-/** The maximum number of forwarded requests that wait for an answer. */
+/** The maximum number of forwarded requests that wait for a reply. */
 const FORWARDED_REQUESTS_MAX = 1_000;
 
 export const LOST = new Failure(`ERR ${LEADER_GONE}: try again soon`);
 
 /** A server that leads, as far as we know. */
-export interface Leading extends ServerPorts, LeaderClaim {
+export interface KnownLeader extends ServerPorts, LeaderClaim {
   readonly host: string;
   readonly view: View;
   readonly lost: ReadonlySet<Partition>;
@@ -31,7 +31,7 @@ export interface Leading extends ServerPorts, LeaderClaim {
 
 export interface StandbyEvents {
   /** Called when the leader, or the state that it has sent, has changed. */
-  follows(leader: Leading): void;
+  follows(leader: KnownLeader): void;
   users(users: UsersRecord): void;
   tell(server: string, message: FromServer): void;
 }
@@ -50,7 +50,7 @@ export class Standby {
   /** When a leader last said that a slave is busy. */
   busyAt = LONG_AGO;
   readonly #events: StandbyEvents;
-  readonly #leaders = new KnownLeaders<Leading>();
+  readonly #leaders = new KnownLeaders<KnownLeader>();
   /** The users that each server has sent. They arrive before the view. */
   readonly #users = new Map<string, UsersRecord>();
   readonly #forwardedRequests = new Map<number, ForwardedRequest>();
@@ -60,7 +60,7 @@ export class Standby {
     this.#events = events;
   }
 
-  get leader(): Leading | undefined {
+  get leader(): KnownLeader | undefined {
     return this.#leaders.leader;
   }
 
@@ -82,7 +82,7 @@ export class Standby {
     else if (message.kind === 'lost') this.#learn({ ...known, lost: new Set(message.partitions) });
   }
 
-  #learn(news: Leading): void {
+  #learn(news: KnownLeader): void {
     const sender = this.#leaders.learn(news);
     if (sender === 'deposed') return;
     if (sender === 'same-leader') return this.#events.follows(news);
@@ -90,7 +90,7 @@ export class Standby {
     this.showAll();
   }
 
-  /** Fails the pending requests to servers that no longer lead or are gone, since no answer will come. */
+  /** Fails the pending requests to servers that no longer lead or are gone, since no reply will come. */
   #giveUp(isMeant: (server: string) => boolean): void {
     for (const [number, { server }] of this.#forwardedRequests)
       if (isMeant(server)) this.#finish({ number, reply: undefined }, LOST);
@@ -115,8 +115,8 @@ export class Standby {
 
   /** Forwards a client's request to the leader. Resolves with undefined if the leader knows no such command. */
   async ask(
-    { server }: Pick<Leading, 'server'>,
-    words: readonly Buffer[],
+    { server }: Pick<KnownLeader, 'server'>,
+    args: readonly Buffer[],
     by: string,
   ): Promise<Reply | undefined> {
     if (this.#forwardedRequests.size >= FORWARDED_REQUESTS_MAX)
@@ -125,7 +125,7 @@ export class Standby {
     const done = new Promise<Reply | undefined>((answer) =>
       this.#forwardedRequests.set(number, { server, answer }),
     );
-    const texts = words.map((word) => word.toString('latin1'));
+    const texts = args.map((arg) => arg.toString('latin1'));
     this.#events.tell(server, { kind: 'errand', number, by, words: texts });
     return done;
   }

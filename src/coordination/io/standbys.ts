@@ -46,9 +46,9 @@ export interface StandbysOptions {
   /** The cluster-wide sections of INFO. */
   readonly info: () => readonly InfoSection[];
   /** Called with a pub/sub message that a client of another server has published. */
-  readonly published: (words: readonly Buffer[]) => void;
+  readonly published: (args: readonly Buffer[]) => void;
   /** Runs a request that a standby has forwarded. Resolves with undefined for an unknown command. Does not reject. */
-  readonly forwardedRequest: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
+  readonly forwardedRequest: (args: readonly Buffer[], by: string) => Promise<Reply | undefined>;
 }
 
 /** The gateway of another server, and that server's store id. */
@@ -68,8 +68,7 @@ const partOf = ([title, fields]: InfoSection): InfoPart => ({
   lines: fields.map(([name, value]) => ({ name, value: `${value}` })),
 });
 
-const bytesOf = (words: readonly string[]): readonly Buffer[] =>
-  words.map((word) => Buffer.from(word, 'latin1'));
+const bytesOf = (args: readonly string[]): readonly Buffer[] => args.map((arg) => Buffer.from(arg, 'latin1'));
 
 export class Standbys {
   /** The address at which the first standby has reached this server. */
@@ -201,8 +200,8 @@ export class Standbys {
 
   #run(link: LinkId, { number, by, words }: FromServer & { readonly kind: 'errand' }): void {
     void this.#options.forwardedRequest(bytesOf(words), by).then((reply) => {
-      const answer = reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
-      this.#options.send(link, { kind: 'done', number, reply: answer });
+      const encoded = reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
+      this.#options.send(link, { kind: 'done', number, reply: encoded });
     });
   }
 }

@@ -24,7 +24,7 @@ import { clusterIn, type Journal, type UsersRecord } from '../journal.ts';
 import { journalIn, journalOfStart, markOfOptions, type StartJournal } from './journal-store.ts';
 import { isOpen, linesOf, type Users, usersFrom } from '../../redis/acl/users.ts';
 import { type Declared, settled } from '../settings/declared-users.ts';
-import { newsOfUsers } from '../settings/users-news.ts';
+import { newsOfUsers } from '../settings/users-log.ts';
 import { HeardDeclarations } from '../settings/io/declarations.ts';
 import { declaredUsersOf, type Declarer } from '../settings/io/users-files.ts';
 import { configuredIn, storedFormOf } from '../compat/earlier-declarers.ts';

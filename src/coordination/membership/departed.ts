@@ -11,7 +11,7 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after, type Instant } from '../../common/time.ts';
-import { MEMBERS_MAX } from '../../common/wire/sound.ts';
+import { MEMBERS_MAX } from '../../common/wire/configuration-check.ts';
 import { isAwaitedBack } from './grace.ts';
 import { part } from './operator.ts';
 import { holdersNow, note, type State } from '../state.ts';

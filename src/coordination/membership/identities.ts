@@ -7,7 +7,7 @@ import { signsOf } from '../health/signs.ts';
 import { isAlive, settingsOf, type State } from '../state.ts';
 import { rivalSince } from './newcomers.ts';
 
-export interface Refusal {
+export interface RegistrationRefusal {
   readonly why: string;
   /** Trying again will not help. */
   readonly isFinal: boolean;
@@ -26,7 +26,7 @@ export function refusalOfIdentity(
   state: State,
   known: SlaveRecord,
   message: Registration,
-): Refusal | undefined {
+): RegistrationRefusal | undefined {
   // Check for an old copy or a clone first, so that its directory is marked as stale. An old copy is recognised by its
   // lower count of starts, and would otherwise be accepted after enough restarts.
   const ofStore =
@@ -37,7 +37,10 @@ export function refusalOfIdentity(
   return ofCopy ?? (known.store === message.store ? undefined : refusalOfStranger(state, known, message));
 }
 
-function refusalOfBoot(known: SlaveRecord, { boot, registeredForMs = 0 }: Registration): Refusal | undefined {
+function refusalOfBoot(
+  known: SlaveRecord,
+  { boot, registeredForMs = 0 }: Registration,
+): RegistrationRefusal | undefined {
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;
   // If this process has been registered before, a later start of its store appeared while it was running. So the cause
@@ -61,7 +64,7 @@ function refusalOfClone(
   state: State,
   known: SlaveRecord,
   { boot, host, port }: Registration,
-): Refusal | undefined {
+): RegistrationRefusal | undefined {
   const isElsewhere = boot.nonce !== known.boot.nonce && (host !== known.host || port !== known.port);
   if (!isElsewhere || !mayStillRun(state, known)) return undefined;
   const where = `${known.host}:${known.port}`;
@@ -88,7 +91,7 @@ function refusalOfStranger(
   state: State,
   known: SlaveRecord,
   { slave, host, port }: Registration,
-): Refusal | undefined {
+): RegistrationRefusal | undefined {
   if (!isAlive(state, slave)) return undefined;
   const isConnected = state.sessions.get(slave)?.link !== undefined;
   // If the new store has the known slave's address, the known slave is gone, even though its link still looks open.
@@ -108,7 +111,11 @@ function refusalOfStranger(
  * from copied files, and would lock out the original slave. Two slaves that have swapped addresses are accepted once
  * both have tried to register from their new address.
  */
-function refusalOfCopy(state: State, known: SlaveRecord, { host, port }: Registration): Refusal | undefined {
+function refusalOfCopy(
+  state: State,
+  known: SlaveRecord,
+  { host, port }: Registration,
+): RegistrationRefusal | undefined {
   const { movers } = state.newcomers;
   const displaced = [...state.view.slaves.values()].find((one) => one.host === host && one.port === port);
   const isSuspect = displaced !== undefined && (known.host !== host || known.port !== port);

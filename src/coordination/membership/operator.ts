@@ -27,7 +27,7 @@ import {
   type Input,
   isAvailable,
   note,
-  noteSeldom,
+  noteRateLimited,
   removeSlave,
   sendTo,
   setRecord,
@@ -72,7 +72,7 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
   // An accepted command is answered only when its effect is durable, and shows in the status.
   if (refusal === undefined) return void state.continuations.push(answer);
   answer();
-  noteSeldom(state, 'refused', phrase`${order.kind} refused: ${refusal}`);
+  noteRateLimited(state, 'refused', phrase`${order.kind} refused: ${refusal}`);
 }
 
 /** Notes an archiver's report. Reports come too often to get an event or a commit each. */

@@ -96,4 +96,4 @@ export interface Transfer {
 }
 
 /** Why an admin command is refused, in words that help the operator; undefined if it is accepted. */
-export type Refusal = string | undefined;
+export type OrderRefusal = string | undefined;

@@ -16,7 +16,7 @@ import { contradictsOpenings } from '../reconfiguration/past-openings.ts';
 import { hasUnknownOwner, predatesOwner } from '../reconfiguration/past-owners.ts';
 import { isOfOtherHistory } from '../reconfiguration/removals.ts';
 import { slaveChange } from '../journal.ts';
-import { configurationAt, noteSeldom, sendTo, setRecord, type State, traitsOf } from '../state.ts';
+import { configurationAt, noteRateLimited, sendTo, setRecord, type State, traitsOf } from '../state.ts';
 
 export const OTHER_HISTORY_REFUSAL = { why: OTHER_HISTORY, isFinal: true, hasOtherHistory: true } as const;
 
@@ -172,7 +172,7 @@ export function onOtherHistory(state: State, slave: SlaveId): void {
   declareDead(state, slave, { why: 'it has another history' });
   markOtherHistory(state, slave);
   const record = state.view.slaves.get(slave);
-  noteSeldom(state, 'refused', phrase`${named(slave)} refused: ${OTHER_HISTORY}`, {
+  noteRateLimited(state, 'refused', phrase`${named(slave)} refused: ${OTHER_HISTORY}`, {
     level: 'warn',
     slave,
     ...(record && { address: `${record.host}:${record.port}` }),

@@ -23,12 +23,12 @@ import { isLostEpoch, LOST_QUORUM } from '../../common/journal/forced-quorum.ts'
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
 import { forcedAtOf, isFounded, type SlaveRecord, wireOf, isSymmetric } from '../../common/view.ts';
-import { MEMBERS_MAX } from '../../common/wire/sound.ts';
+import { MEMBERS_MAX } from '../../common/wire/configuration-check.ts';
 import { onGrown, orderGrow } from '../reconfiguration/director.ts';
 import { askFence } from '../reconfiguration/fencing.ts';
 import { expectHeartbeats } from '../health/failure-detection.ts';
 import { OTHER_REPLICAS, slaveChange } from '../journal.ts';
-import { canJudgeJournal } from './credible.ts';
+import { canJudgeJournal } from './plausibility.ts';
 import { onDamaged, orderRebuild, refusalOfSalvaged } from '../health/damaged-slaves.ts';
 import {
   markOtherHistory,
@@ -36,7 +36,7 @@ import {
   renumberFences,
   verdictOnHistory,
 } from './other-history.ts';
-import { type Refusal, refusalOfIdentity } from './identities.ts';
+import { type RegistrationRefusal, refusalOfIdentity } from './identities.ts';
 import { next } from './stages.ts';
 import { endGraces, noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
@@ -51,7 +51,7 @@ import {
   type Input,
   type LinkId,
   note,
-  noteSeldom,
+  noteRateLimited,
   sendTo,
   setRecord,
   settingsOf,
@@ -103,7 +103,7 @@ const isOfIdleForcedQuorum = (state: State, { epoch, adopted }: Registration): b
   forcedAtOf(epoch) !== forcedAtOf(state.lastNumber) &&
   adopted.every(({ configuration }) => configuration.epoch <= state.lastNumber);
 
-const IDLE_FORCED: Refusal = {
+const IDLE_FORCED: RegistrationRefusal = {
   why: `it belongs to a forced quorum, but the original cluster is still running: ${LOST_QUORUM}`,
   isFinal: true,
 };
@@ -126,7 +126,11 @@ const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
  * than the journal, and no connected member confirms the journal, the journal itself may be outdated. That case is left
  * to the caller (N4).
  */
-function refusalOfHistory(state: State, message: Registration, isAhead = false): Refusal | undefined {
+function refusalOfHistory(
+  state: State,
+  message: Registration,
+  isAhead = false,
+): RegistrationRefusal | undefined {
   const verdict = verdictOnHistory(state, message);
   if (verdict === 'other') return { ...OTHER_HISTORY_REFUSAL, cause: 'other-history' };
   if (verdict === undefined || (isAhead && isOldCopy(state, message))) return undefined;
@@ -143,13 +147,13 @@ function refusalOfHistory(state: State, message: Registration, isAhead = false):
 function refusalOfLostEpoch(
   { lostEpochs = [], view }: State,
   { epoch, clusterId }: Registration,
-): Refusal | undefined {
+): RegistrationRefusal | undefined {
   if (!isLostEpoch(lostEpochs, epoch) || clusterId !== view.clusterId) return undefined;
   const why = `it knows epoch ${epoch}, which a forced quorum has lost, and may have newer data. Keep its directory, and ${LOST_QUORUM}`;
   return { why, isFinal: true };
 }
 
-const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Refusal => ({
+const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): RegistrationRefusal => ({
   why: `it knows epoch ${epoch}, but this cluster is only at epoch ${lastNumber}, and has no record of its data directory`,
   isFinal: false,
   needsHelp: true,
@@ -219,7 +223,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   });
 }
 
-function refuse(state: State, link: LinkId, message: Registration, refusal: Refusal): void {
+function refuse(state: State, link: LinkId, message: Registration, refusal: RegistrationRefusal): void {
   const { slave, store, damaged, isSalvaged = false } = message;
   // A damaged slave has missed the order to rejoin with an empty store (`rebuild`), so resend it. The cast is safe: the
   // codec has validated the store id.
@@ -230,7 +234,7 @@ function refuse(state: State, link: LinkId, message: Registration, refusal: Refu
   sendRefusal(state, link, message, refusal);
 }
 
-function sendRefusal(state: State, link: LinkId, message: Registration, refusal: Refusal): void {
+function sendRefusal(state: State, link: LinkId, message: Registration, refusal: RegistrationRefusal): void {
   const { slave } = message;
   const { needsHelp, cause, brief, ...told } = refusal;
   const { why, isFinal } = told;
@@ -239,7 +243,7 @@ function sendRefusal(state: State, link: LinkId, message: Registration, refusal:
   const about = { level: 'warn', slave, address, ...(cause && { cause }), ...(brief && { brief }) } as const;
   // A slave that runs on a copy of another's directory is named by its address, since it has the original's id.
   const who = cause === 'clone' ? address : slave;
-  if (isFinal) noteSeldom(state, 'refused', phrase`${named(who)} refused: ${why}`, about);
+  if (isFinal) noteRateLimited(state, 'refused', phrase`${named(who)} refused: ${why}`, about);
   else if (needsHelp && isNews(state.newcomers, slave, why))
     note(state, 'refused', phrase`${named(slave)} refused for now: ${why}`, about);
 }
@@ -257,18 +261,18 @@ function noteRegistered(state: State, { slave, host, port, pid }: Registration, 
  * limit. Otherwise the first slave would be given everything, and most of it would then be copied to the others.
  */
 function gather(state: State, slave: SlaveId): void {
-  const { windowMs } = settingsOf(state);
+  const { windowMs: failureTimeoutMs } = settingsOf(state);
   const others = [...state.view.slaves.keys()].filter((id) => id !== slave);
   const isFirst = others.every((id) => !state.sessions.has(id));
-  if (isFirst) state.gatherBy = after(state.now, GATHERING_TIMEOUTS_MAX * windowMs);
+  if (isFirst) state.gatherBy = after(state.now, GATHERING_TIMEOUTS_MAX * failureTimeoutMs);
   if (!isFirst && state.now >= state.planFrom) return;
   const areAllKnown = isFounded(state.view) || state.grace.policy.hasOneSlave === true;
   const isComplete = areAllKnown && others.every((id) => state.sessions.has(id));
-  const next = after(state.now, windowMs);
+  const next = after(state.now, failureTimeoutMs);
   state.planFrom = isComplete ? state.now : next < state.gatherBy ? next : state.gatherBy;
 }
 
-function refusalOf(state: State, message: Registration): Refusal | undefined {
+function refusalOf(state: State, message: Registration): RegistrationRefusal | undefined {
   const store = message.store as StoreId; // Validated by the codec.
   const strangeness = strangenessOf(state, message);
   if (strangeness !== undefined) return { why: strangeness, isFinal: false, needsHelp: true };
@@ -307,7 +311,7 @@ function refusalOfStore(
   state: State,
   { slave, isSalvaged }: Registration,
   store: StoreId,
-): Refusal | undefined {
+): RegistrationRefusal | undefined {
   if (isSalvaged === true) return refusalOfSalvaged(state, { slave, store });
   if (!state.failedStores.has(store)) return undefined;
   return {
@@ -318,7 +322,7 @@ function refusalOfStore(
 }
 
 /** Refuses a new slave if the cluster already has `MEMBERS_MAX`, the longest list that slaves can decode. */
-function refusalOfAnother({ view }: State): Refusal | undefined {
+function refusalOfAnother({ view }: State): RegistrationRefusal | undefined {
   if (view.slaves.size < MEMBERS_MAX) return undefined;
   return {
     why:

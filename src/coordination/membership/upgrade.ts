@@ -27,7 +27,7 @@ const UPGRADE_MS = 600_000;
  * How long the admin command waits for slaves to store the new format. After that, its reply names the slow slaves, and
  * the upgrade keeps waiting for them.
  */
-const ANSWER_MS = 3_000;
+const REPLY_MS = 3_000;
 
 /**
  * The slaves and servers that still need upgrading. A slave that has not registered here counts as old, since its
@@ -105,7 +105,7 @@ function rise(state: State): void {
 
 /** Finishes the upgrade now, for an admin command, which is answered when the new feature version is durable. */
 export function finishUpgrade(state: State, request: number): void {
-  state.upgrade.orders.set(request, after(state.now, ANSWER_MS));
+  state.upgrade.orders.set(request, after(state.now, REPLY_MS));
   if (state.level >= FEATURE_VERSION) answerOrders(state, undefined);
   else state.upgrade.isFinishing = true;
 }

@@ -10,10 +10,10 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import { note, sendTo, settingsOf, type State, traitsOf } from '../state.ts';
-import type { Order, Refusal } from './order.ts';
+import type { Order, OrderRefusal } from './order.ts';
 import { named, type Phrase, phrase } from '../../common/text/phrase.ts';
 
-const ANSWER_MS = 2_000;
+const REPLY_MS = 2_000;
 
 /** Sends the veto command to the slave. Returns the reason if the command is refused. */
 export function orderVeto(
@@ -26,7 +26,7 @@ export function orderVeto(
   if (!state.view.slaves.has(slave)) return `there is no slave ${slave}`;
   if (!isReachable(state, slave)) return phrase`${named(slave)} cannot be reached`;
   sendTo(state, slave, { kind: 'veto', isOn });
-  state.vetoes.set(request, { slave, isOn, until: after(state.now, ANSWER_MS) });
+  state.vetoes.set(request, { slave, isOn, until: after(state.now, REPLY_MS) });
   return undefined;
 }
 
@@ -52,7 +52,7 @@ export function giveUpVetoes(state: State): void {
   }
 }
 
-function answer(state: State, request: number, refusal: Refusal): void {
+function answer(state: State, request: number, refusal: OrderRefusal): void {
   state.vetoes.delete(request);
   state.effects.push({ kind: 'order-answer', request, refusal });
 }

@@ -12,10 +12,10 @@ import { type FenceRound, isAlive, isAvailable, settingsOf, type State } from '.
 import { unableToLearn } from './learners.ts';
 
 /**
- * How long a fence waits for a second member's answer. After a power cut, hosts usually boot within this time of each
+ * How long a fence waits for a second member's reply. After a power cut, hosts usually boot within this time of each
  * other.
  */
-const SECOND_ANSWER_MS = 15_000;
+const SECOND_REPLY_MS = 15_000;
 /**
  * The longer wait when several members of a `piazza-server` cluster are missing (F9). It allows for a slow boot, and
  * never applies after a single failure.
@@ -59,29 +59,29 @@ const removedBy = (
 
 /** Whether the partition would have too few members to accept writes, and no spare slave could be added (F9). */
 export function isTooFew(state: State, round: FenceRound, result: Configuration): boolean {
-  const { intention, answers } = round;
+  const { intention, replies } = round;
   if (result.members.length >= (settingsOf(state).membersMin ?? 1)) return false;
   const unable = unableToLearn(state);
   const isSpare = ({ slave, store }: Member): boolean =>
     isAvailable(state, slave) &&
     !unable.has(slave) &&
     !hasMember(result, { slave, store }) &&
-    (answers.has(slave) || !intention.ask.some((member) => sameMember(member, { slave, store })));
+    (replies.has(slave) || !intention.ask.some((member) => sameMember(member, { slave, store })));
   return removedBy(state, round, result).length > 0 && ![...state.sessions.values()].some(isSpare);
 }
 
 /**
- * How much longer to wait for a second member's answer, if the only answer is from a rebooted machine and others may
+ * How much longer to wait for a second member's reply, if the only reply is from a rebooted machine and others may
  * still be starting. That machine may have lost its last commit unnoticed, since damage at the end of a WAL looks like
  * an unfinished write. There is no such doubt if it has caught up with an owner since the reboot (F10).
  */
 function doubtLeftMs(state: State, round: FenceRound, result: Configuration): number {
-  const [only, second] = round.answers;
-  const isInDoubt = only !== undefined && second === undefined && only[1].answer.hasCaughtUp !== true;
+  const [only, second] = round.replies;
+  const isInDoubt = only !== undefined && second === undefined && only[1].reply.hasCaughtUp !== true;
   const rebootedAt = isInDoubt ? state.sessions.get(only[0])?.rebootedAt : undefined;
   const missing = removedBy(state, round, result).length;
   if (rebootedAt === undefined || missing === 0) return 0;
-  const waitMs = missing > 1 && isSymmetric(settingsOf(state)) ? SLOW_BOOT_MS : SECOND_ANSWER_MS;
+  const waitMs = missing > 1 && isSymmetric(settingsOf(state)) ? SLOW_BOOT_MS : SECOND_REPLY_MS;
   return after(rebootedAt, waitMs) - state.now;
 }
 
@@ -91,4 +91,4 @@ function doubtLeftMs(state: State, round: FenceRound, result: Configuration): nu
  */
 const isAllDamaged = (state: State, round: FenceRound, result: Configuration): boolean =>
   result.members.every(({ slave }) => state.sessions.get(slave)?.damaged !== undefined) &&
-  removedBy(state, round, result).some(({ slave }) => !round.answers.has(slave) || !isAlive(state, slave));
+  removedBy(state, round, result).some(({ slave }) => !round.replies.has(slave) || !isAlive(state, slave));

@@ -2,7 +2,7 @@
  * Runs fences. A fence makes a partition's members reject all older epochs, and ends in a new configuration (epoch and
  * member list). It is first recorded in the metadata log (journal) as an *intention*.
  *
- *     intention ─► durable ─► fence to all members ─► answers, leases run out ─► result            (a slave is gone)
+ *     intention ─► durable ─► fence to all members ─► replies, leases run out ─► result            (a slave is gone)
  *     intention ─► durable ─► the owner finishes its writes ─► fence to the others ─► …            (a leadership transfer)
  *
  * In a planned leadership transfer, the owner is fenced first (F7). It stops accepting writes, and gets a limited time
@@ -11,7 +11,7 @@
  */
 import { addTo } from '../../common/util/add-to.ts';
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
-import type { FenceAnswer, LogEnd } from '../../common/message/control.ts';
+import type { FenceReply, LogEnd } from '../../common/message/control.ts';
 import { after, DRIFT, type Instant } from '../../common/time.ts';
 import { type Configuration, historyOf, type Member } from '../../common/view.ts';
 import { close } from '../reporting/outages.ts';
@@ -22,10 +22,10 @@ import { conclude, journal } from './results.ts';
 import {
   configurationAt,
   type FenceRound,
-  type HeardAnswer,
+  type HeardReply,
   isAlive,
   nextNumber,
-  answerTimeoutMsOf,
+  replyTimeoutMsOf,
   sendTo,
   type State,
 } from '../state.ts';
@@ -56,7 +56,7 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
     state.intentions.set(partition, intention);
     state.grows.delete(partition);
     // Every member has a whole failure timeout to answer before it is left out.
-    const until = after(state.now, answerTimeoutMsOf(state));
+    const until = after(state.now, replyTimeoutMsOf(state));
     // The partition counts as closed (not serving clients) from here on, until the owner of the new configuration
     // reports that it is serving.
     close(state, partition);
@@ -66,7 +66,7 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
     state.fences.set(partition, {
       epoch: number,
       intention,
-      answers: new Map(),
+      replies: new Map(),
       isQuiesced,
       quiescedUntil,
       until,
@@ -96,10 +96,10 @@ export function askFence(state: State, slave: SlaveId, only?: Epoch): void {
   }
 }
 
-function isAsked(state: State, { intention, answers }: FenceRound, slave: SlaveId): boolean {
+function isAsked(state: State, { intention, replies }: FenceRound, slave: SlaveId): boolean {
   const store = state.sessions.get(slave)?.store;
   const isMember = intention.ask.some((member) => member.slave === slave && member.store === store);
-  return isMember && !answers.has(slave);
+  return isMember && !replies.has(slave);
 }
 
 const ownerOf = (state: State, partition: Partition): SlaveId | undefined =>
@@ -111,36 +111,36 @@ function endQuiesce(state: State, rounds: readonly FenceRound[]): void {
   for (const round of rounds) {
     round.isQuiesced = false;
     // The others hear of the fence only now, so their failure timeout begins here.
-    round.until = after(state.now, answerTimeoutMsOf(state));
+    round.until = after(state.now, replyTimeoutMsOf(state));
     for (const { slave } of round.intention.ask) slaves.add(slave);
   }
   for (const slave of slaves) askFence(state, slave);
 }
 
-export function onFenced(state: State, slave: SlaveId, epoch: Epoch, answers: readonly FenceAnswer[]): void {
+export function onFenced(state: State, slave: SlaveId, epoch: Epoch, replies: readonly FenceReply[]): void {
   const session = state.sessions.get(slave);
   if (session === undefined) return;
   const { store, nonce } = session;
   const quiesce: FenceRound[] = [];
-  for (const answer of answers) {
-    const round = state.fences.get(answer.partition);
-    if (round?.epoch !== epoch || round.answers.has(slave)) continue;
-    round.answers.set(slave, { answer, at: state.now, store, nonce });
+  for (const reply of replies) {
+    const round = state.fences.get(reply.partition);
+    if (round?.epoch !== epoch || round.replies.has(slave)) continue;
+    round.replies.set(slave, { reply, at: state.now, store, nonce });
     if (round.isQuiesced) quiesce.push(round);
   }
   if (quiesce.length > 0) endQuiesce(state, quiesce);
   concludeFences(state);
 }
 
-/** Ends every fence that has all the answers it can get, and for which no lease can still be relied on (F3). */
+/** Ends every fence that has all the replies it can get, and for which no lease can still be relied on (F3). */
 export function concludeFences(state: State): void {
   const late = [...state.fences.values()].filter((round) => round.isQuiesced && isQuiesceOver(state, round));
   if (late.length > 0) endQuiesce(state, late);
   const results = new Map<Partition, Configuration>();
   for (const [partition, round] of state.fences) {
     if (state.intentions.get(partition)?.epoch !== round.epoch || state.concluding.has(partition)) continue;
-    if (isWaiting(state, round) || round.answers.size === 0) continue;
-    if (state.now < leasesEnd(round.answers)) continue;
+    if (isWaiting(state, round) || round.replies.size === 0) continue;
+    if (state.now < leasesEnd(round.replies)) continue;
     const result = bestResultOf(state, partition, round);
     round.hold = result && holdOf(state, round, result);
     if (result === undefined) giveUp(state, partition);
@@ -165,12 +165,12 @@ function concludeWithPasts(state: State, results: ReadonlyMap<Partition, Configu
 function outcomeOf(state: State, partition: Partition, result: Configuration): FenceOutcome {
   const round = state.fences.get(partition);
   invariant(round, 'it is the result of a fence');
-  // Ignore the answers of removed members, since their log entries and configurations are not carried forward.
+  // Ignore the replies of removed members, since their log entries and configurations are not carried forward.
   const staying = new Map(
-    [...round.answers].filter(([slave]) => result.members.some((one) => one.slave === slave)),
+    [...round.replies].filter(([slave]) => result.members.some((one) => one.slave === slave)),
   );
   const isWhole = result.members.some(({ slave }) => state.sessions.get(slave)?.keepsAll === true);
-  const ends = Array.from(staying.values(), ({ answer }) => answer.end);
+  const ends = Array.from(staying.values(), ({ reply }) => reply.end);
   return {
     partition,
     asked: round.intention.ask,
@@ -193,14 +193,14 @@ function isQuiesceOver({ now, tally }: State, { quiescedUntil, intention }: Fenc
 }
 
 /**
- * Whether to keep waiting for a member's answer. Removing a member that is merely slow would cost a full resync. So a
+ * Whether to keep waiting for a member's reply. Removing a member that is merely slow would cost a full resync. So a
  * member gets extra time if it sends heartbeats, and the fence is not meant to exclude it.
  */
-function isWaiting(state: State, { intention, answers, until }: FenceRound): boolean {
+function isWaiting(state: State, { intention, replies, until }: FenceRound): boolean {
   if (state.now >= after(until, SLOW_MS)) return false;
   return intention.ask.some((member) => {
-    if (answers.has(member.slave) || !isAwaited(state, member)) return false;
-    if (isPassedOver(state, member.slave, { intention, answers })) return false;
+    if (replies.has(member.slave) || !isAwaited(state, member)) return false;
+    if (isPassedOver(state, member.slave, { intention, replies })) return false;
     const isSlow = isHeard(state.tally, member.slave) && !intention.without.includes(member.slave);
     return isSlow || state.now < until;
   });
@@ -213,12 +213,12 @@ function isWaiting(state: State, { intention, answers, until }: FenceRound): boo
 function isPassedOver(
   state: State,
   slave: SlaveId,
-  { intention, answers }: Pick<FenceRound, 'intention' | 'answers'>,
+  { intention, replies }: Pick<FenceRound, 'intention' | 'replies'>,
 ): boolean {
   const sick = state.view.slaves.get(slave)?.sick;
   if (sick === undefined || !(isBlocking(sick) || intention.without.includes(slave))) return false;
   const avoided = avoidedIn(state);
-  return avoided.has(slave) && [...answers.keys()].some((other) => !avoided.has(other));
+  return avoided.has(slave) && [...replies.keys()].some((other) => !avoided.has(other));
 }
 
 export const isAwaited = (state: State, { slave, store }: Member): boolean =>
@@ -226,14 +226,14 @@ export const isAwaited = (state: State, { slave, store }: Member): boolean =>
 
 /**
  * When the last lease expires that is held by a slave which has not answered the fence. Slaves that have answered no
- * longer use their leases (F2). Each reported duration counts from the arrival of its answer, plus clock drift.
+ * longer use their leases (F2). Each reported duration counts from the arrival of its reply, plus clock drift.
  */
-function leasesEnd(answers: ReadonlyMap<SlaveId, HeardAnswer>): Instant {
+function leasesEnd(replies: ReadonlyMap<SlaveId, HeardReply>): Instant {
   let end = 0;
-  for (const { answer, at } of answers.values()) {
-    end = Math.max(end, at + answer.promisedAllMs * (1 + DRIFT));
-    for (const { slave, ms } of answer.promised) {
-      if (!answers.has(slave)) end = Math.max(end, at + ms * (1 + DRIFT));
+  for (const { reply, at } of replies.values()) {
+    end = Math.max(end, at + reply.promisedAllMs * (1 + DRIFT));
+    for (const { slave, ms } of reply.promised) {
+      if (!replies.has(slave)) end = Math.max(end, at + ms * (1 + DRIFT));
     }
   }
   return end as Instant; // A sum of an instant and a duration.
@@ -250,32 +250,32 @@ function bestResultOf(state: State, partition: Partition, round: FenceRound): Co
   return resultOf(state, partition, { ...round, intention: { ...round.intention, without } });
 }
 
-/** The configuration that follows from the answers; undefined if no slave that answered has all data. */
+/** The configuration that follows from the replies; undefined if no slave that answered has all data. */
 function resultOf(state: State, partition: Partition, round: FenceRound): Configuration | undefined {
-  const effective = effectiveOf(configurationAt(state, partition), round.answers);
+  const effective = effectiveOf(configurationAt(state, partition), round.replies);
   // A slave may have answered, and have returned with an empty store since.
   const full = effective.members.filter(
-    ({ slave, store }) => round.answers.get(slave)?.store === store && isAwaited(state, { slave, store }),
+    ({ slave, store }) => round.replies.get(slave)?.store === store && isAwaited(state, { slave, store }),
   );
   if (full.length === 0) return undefined;
   const members = chooseMembers(full, round.intention);
-  const ownerNonce = (members[0] && round.answers.get(members[0].slave)?.nonce) ?? '';
+  const ownerNonce = (members[0] && round.replies.get(members[0].slave)?.nonce) ?? '';
   return { epoch: round.epoch, members, ownerNonce, ...historyOf(effective) };
 }
 
 /**
  * The newest configuration that any member has adopted. The owner may have added a replica that is not journaled yet.
  */
-function effectiveOf(journaled: Configuration, answers: ReadonlyMap<SlaveId, HeardAnswer>): Configuration {
+function effectiveOf(journaled: Configuration, replies: ReadonlyMap<SlaveId, HeardReply>): Configuration {
   let effective = journaled;
-  for (const { answer } of answers.values())
-    if (answer.adopted.epoch > effective.epoch) effective = answer.adopted;
+  for (const { reply } of replies.values())
+    if (reply.adopted.epoch > effective.epoch) effective = reply.adopted;
   return effective;
 }
 
 /** Abandons a failed fence. The planner finds its intention, and retries under a new epoch. */
 function giveUp(state: State, partition: Partition): void {
   state.fences.delete(partition);
-  state.resting.set(partition, after(state.now, answerTimeoutMsOf(state)));
+  state.resting.set(partition, after(state.now, replyTimeoutMsOf(state)));
   state.mustPlan = true;
 }

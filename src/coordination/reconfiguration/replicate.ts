@@ -15,7 +15,7 @@
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { traits } from '../../common/replication.ts';
 import { type Configuration, type Member, sameMember } from '../../common/view.ts';
-import { selfGovernedStep } from './self-governed.ts';
+import { selfGovernedStep } from './raft-planner.ts';
 import {
   type Intention,
   isLive,

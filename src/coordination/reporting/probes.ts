@@ -30,7 +30,7 @@ import {
 } from './machines.ts';
 import { healthOf, newsOf, wantedReplicas } from './status.ts';
 import { sicknessPhrase } from '../../status/text/sickness-text.ts';
-import { serverName } from '../../status/text/keeping-text.ts';
+import { serverName } from '../../status/text/quorum-text.ts';
 import {
   joined,
   named,

@@ -7,7 +7,7 @@
  * Each part begins with a full snapshot (a picture), so the oldest part can be dropped when it is too old or the
  * recording is too large. Messages are stored as the JSON that is sent.
  */
-import type { Moment } from '../../status/picture.ts';
+import type { PictureUpdate } from '../../status/picture.ts';
 
 const MINUTE_MS = 60_000;
 const KEPT_MS = 15 * MINUTE_MS;
@@ -24,10 +24,10 @@ export interface Message {
 
 export type Edition = keyof Message;
 
-export function messageOf(moment: Moment): Message {
-  const whole = JSON.stringify(moment);
-  const hasEvents = moment.events !== undefined && moment.events.length > 0;
-  return { whole, withoutEvents: hasEvents ? JSON.stringify({ ...moment, events: [] }) : whole };
+export function messageOf(update: PictureUpdate): Message {
+  const whole = JSON.stringify(update);
+  const hasEvents = update.events !== undefined && update.events.length > 0;
+  return { whole, withoutEvents: hasEvents ? JSON.stringify({ ...update, events: [] }) : whole };
 }
 
 interface Part {

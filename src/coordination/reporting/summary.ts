@@ -100,7 +100,7 @@ export function sumResults(state: State, results: ReadonlyMap<Partition, Configu
 const hasAnswered = (state: State, partition: Partition, slave: SlaveId): boolean =>
   traitsOf(state).isSelfGoverned
     ? isAlive(state, slave)
-    : state.fences.get(partition)?.answers.has(slave) === true;
+    : state.fences.get(partition)?.replies.has(slave) === true;
 
 /** Reports the sums that have fallen quiet, or all of them if the cluster has settled. */
 export function tellSums(state: State, isSettled: boolean): void {

@@ -8,7 +8,7 @@ import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { changedUsers } from '../../redis/acl/change.ts';
 import { fullLinesOf } from '../../redis/acl/declared-lines.ts';
 import type { Rules, User } from '../../redis/keyspace/rights.ts';
-import { Mistake } from '../../redis/acl/rules.ts';
+import { RuleProblem } from '../../redis/acl/rules.ts';
 import { sharedRights } from '../../redis/acl/stricter.ts';
 import { DEFAULT_USER, userWith } from '../../redis/acl/user.ts';
 import { linesOf, openUsers, type Users, usersFrom } from '../../redis/acl/users.ts';
@@ -37,7 +37,7 @@ export function usersBy(
   const left = new Map([...openUsers, ...[...inForce].filter(([name]) => !gone.has(name))]);
   if (declared === undefined) return withoutLines(inForce, left);
   const users = changedUsers(left, declared);
-  return users instanceof Mistake ? inForce : users;
+  return users instanceof RuleProblem ? inForce : users;
 }
 
 /**

@@ -18,7 +18,7 @@ import { isFirstStage, moveText, withMove } from './moves.ts';
 import { publish, sharedOf } from './shared-record.ts';
 import { usersText, withConfigured, withUsers } from './users.ts';
 
-const ANSWER_MS = 2_000;
+const REPLY_MS = 2_000;
 
 export function orderSetting(state: State, request: number, order: SharedOrder): void {
   const { users } = state;
@@ -33,7 +33,7 @@ export function orderSetting(state: State, request: number, order: SharedOrder):
     users.orders.set(request, {
       kind: order.kind,
       version: record.version,
-      until: after(state.now, ANSWER_MS),
+      until: after(state.now, REPLY_MS),
       unheard: new Set(slaves.map(({ id }) => id)),
       needsDeadMembers:
         order.kind === 'move' &&

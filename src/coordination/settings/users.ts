@@ -1,13 +1,13 @@
 /** Applies changes to the cluster's users, from ACL commands or from the servers' config files (S1, S4). */
 import { changedUsers, type UsersChange } from '../../redis/acl/change.ts';
-import { Mistake } from '../../redis/acl/rules.ts';
+import { RuleProblem } from '../../redis/acl/rules.ts';
 import type { Users } from '../../redis/acl/users.ts';
 import { supports } from '../../common/feature-version.ts';
-import { note, noteSeldom, type State } from '../state.ts';
+import { note, noteRateLimited, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
 import { afterCommand, loaded, settled } from './declared-users.ts';
 import type { Declarations } from './machine-files.ts';
-import { newsOfUsers } from './users-news.ts';
+import { newsOfUsers } from './users-log.ts';
 import { publish, sharedOf } from './shared-record.ts';
 import { tooEarly } from './too-early.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
@@ -31,12 +31,12 @@ export function withUsers(
   }
   if (
     change.kind === 'set' &&
-    change.words.some((word) => word.startsWith('(')) &&
+    change.words.some((arg) => arg.startsWith('(')) &&
     !supports(view, 'selectors')
   )
     return tooEarly('selectors need');
   const changed = changedUsers(shared.all, change);
-  if (changed instanceof Mistake) return changed.text;
+  if (changed instanceof RuleProblem) return changed.text;
   if (namesDatabases(changed, change) && !supports(view, 'database-rules'))
     return tooEarly('rules about databases need');
   return growthFailureOf(shared.all, changed)?.text ?? { ...shared, all: changed };
@@ -81,4 +81,6 @@ export function usersText(change: UsersChange): string {
 
 /** Logs a failed login as an event. `where` is the server that the client was connected to. */
 export const noteRefusedLogin = (state: State, where: string, who: string): void =>
-  noteSeldom(state, 'login-refused', phrase`${named(where)} refused to log in ${who}`, { level: 'warn' });
+  noteRateLimited(state, 'login-refused', phrase`${named(where)} refused to log in ${who}`, {
+    level: 'warn',
+  });

@@ -5,7 +5,7 @@
  * run atomically in one Lua script, however busy the key is.
  */
 import type { Command } from '../../common/message/console.ts';
-import { isCut, type Text } from '../answers.ts';
+import { isCut, type Text } from '../replies.ts';
 
 export interface Check {
   readonly command: Command;

@@ -1,6 +1,6 @@
 /** The data browser's interface to a collection type: how to read a page of elements, and how to edit an element. */
-import type { Answer, Command } from '../../common/message/console.ts';
-import type { Text } from '../answers.ts';
+import type { ConsoleReply, Command } from '../../common/message/console.ts';
+import type { Text } from '../replies.ts';
 import type { Edit } from './edit.ts';
 
 export const PAGE_ROWS = 50;
@@ -31,7 +31,7 @@ export interface Reader {
    */
   readonly manner?: 'indexed' | 'sparse' | undefined;
   command(from: string, count: number): Command;
-  page(answer: Answer, from: string, count: number): Page;
+  page(reply: ConsoleReply, from: string, count: number): Page;
 }
 
 /** The element that is being edited (`row`), and all rows of its page. */

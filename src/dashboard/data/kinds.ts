@@ -1,6 +1,6 @@
 /** Hashes, lists, sets and sorted sets in the data browser. No command here reads more than a page. */
 import type { Command } from '../../common/message/console.ts';
-import { inGroupsOf, isCut, listOf, scalarOf, startOf, type Text, textsOf, wordOf } from '../answers.ts';
+import { inGroupsOf, isCut, listOf, scalarOf, startOf, type Text, textsOf, argOf } from '../replies.ts';
 import { compareKeys, isPattern } from '../keys.ts';
 import { type Check, type Edit, unchanged, withNeighbours } from './edit.ts';
 import {
@@ -185,11 +185,11 @@ const scan = (command: Command, pattern: string, width: number): Reader => ({
   first: '0',
   manner: pattern === '' ? undefined : 'sparse',
   command: (from, count) => [...command, from, 'MATCH', pattern === '' ? '*' : pattern, 'COUNT', `${count}`],
-  page(answer) {
-    const [cursor, found] = listOf(answer);
+  page(reply) {
+    const [cursor, found] = listOf(reply);
     const rows = inGroupsOf(width, textsOf(found)).map((cells) => ({ cells }));
     rows.sort((a, b) => compareKeys(startOf(a.cells[0]), startOf(b.cells[0])));
-    return { rows, next: cursor === '0' ? undefined : wordOf(cursor) };
+    return { rows, next: cursor === '0' ? undefined : argOf(cursor) };
   },
 });
 
@@ -197,8 +197,8 @@ const range = (command: (from: string, to: string) => Command, width: number, si
   first: '0',
   manner: 'indexed',
   command: (from, count) => command(from, `${Number(from) + count - 1}`),
-  page(answer, from, count) {
-    const rows = inGroupsOf(width, textsOf(answer)).map((cells, at) => ({
+  page(reply, from, count) {
+    const rows = inGroupsOf(width, textsOf(reply)).map((cells, at) => ({
       id: `${Number(from) + at}`,
       cells,
     }));
@@ -210,8 +210,8 @@ const range = (command: (from: string, to: string) => Command, width: number, si
 const lookup = (command: Command, cellsOf: (found: Text) => readonly Text[] | undefined): Reader => ({
   first: '',
   command: () => command,
-  page(answer) {
-    const found = scalarOf(answer);
+  page(reply) {
+    const found = scalarOf(reply);
     const cells = found === undefined ? undefined : cellsOf(found);
     return { rows: cells === undefined ? [] : [{ cells }], next: undefined };
   },

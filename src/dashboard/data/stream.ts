@@ -1,6 +1,6 @@
 /** Streams in the data browser: their entries, the newest first, and their consumer groups. */
-import type { Answer } from '../../common/message/console.ts';
-import { inGroupsOf, isList, listOf, scalarOf, type Text, textsOf, wordOf } from '../answers.ts';
+import type { ConsoleReply } from '../../common/message/console.ts';
+import { inGroupsOf, isList, listOf, scalarOf, type Text, textsOf, argOf } from '../replies.ts';
 import type { Kind } from './kind.ts';
 
 const NEWEST = '+';
@@ -15,10 +15,10 @@ export const stream: Kind = {
   reader: (key, search, size) => ({
     first: search === '' ? NEWEST : search,
     command: (from, count) => ['XREVRANGE', key, from, '-', 'COUNT', `${count}`],
-    page(answer, from, count) {
-      const rows = listOf(answer)
+    page(reply, from, count) {
+      const rows = listOf(reply)
         .map(listOf)
-        .map(([id, pairs]) => ({ id: wordOf(id), cells: textsOf(pairs) }));
+        .map(([id, pairs]) => ({ id: argOf(id), cells: textsOf(pairs) }));
       const isLast = rows.length < count || (from === NEWEST && size <= count);
       return { rows, next: isLast ? undefined : `(${rows.at(-1)?.id ?? ''}` };
     },
@@ -35,7 +35,7 @@ export const timeInId = (id: string): number | undefined =>
 /** The XINFO fields of a group or a consumer. Nil, such as an unknown lag, becomes undefined. */
 export type Info = ReadonlyMap<string, Text | undefined>;
 
-export const infosOf = (answer: Answer): readonly Info[] =>
-  listOf(answer)
+export const infosOf = (reply: ConsoleReply): readonly Info[] =>
+  listOf(reply)
     .filter(isList)
-    .map((pairs) => new Map(inGroupsOf(2, pairs).map(([name, value]) => [wordOf(name), scalarOf(value)])));
+    .map((pairs) => new Map(inGroupsOf(2, pairs).map(([name, value]) => [argOf(name), scalarOf(value)])));

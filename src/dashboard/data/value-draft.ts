@@ -4,7 +4,7 @@
  * Whatever the user did not change is written back byte for byte. So JSON is pretty-printed only if removing the white
  * space again gives the original bytes.
  */
-import { isCut, readableOf, startOf, type Text } from '../answers.ts';
+import { isCut, readableOf, startOf, type Text } from '../replies.ts';
 import { bytesOf, escaped, unescaped } from '../keys.ts';
 
 export interface Draft {

@@ -1,6 +1,6 @@
 /** Sends commands to the cluster, through the server that this page comes from. */
-import type { Answer, Command, ConsoleRequest } from '../../common/message/console.ts';
-import { errorIn } from '../answers.ts';
+import type { ConsoleReply, Command, ConsoleRequest } from '../../common/message/console.ts';
+import { errorIn } from '../replies.ts';
 
 export type Options = Omit<ConsoleRequest, 'commands'>;
 
@@ -17,13 +17,13 @@ export async function fetchJson<T>(path: string, init?: RequestInit): Promise<T>
 export const run = (
   commands: ConsoleRequest['commands'],
   options: Options = {},
-): Promise<readonly Answer[]> =>
+): Promise<readonly ConsoleReply[]> =>
   fetchJson('console', { ...POST, body: JSON.stringify({ ...options, commands }) });
 
 /** Runs one command. Rejects if the reply is an error. */
-export async function runOne(command: Command, options: Options = {}): Promise<Answer> {
-  const [answer = []] = await run([command], options);
-  const error = errorIn(answer);
+export async function runOne(command: Command, options: Options = {}): Promise<ConsoleReply> {
+  const [reply = []] = await run([command], options);
+  const error = errorIn(reply);
   if (error !== undefined) throw new Error(error);
-  return answer;
+  return reply;
 }

@@ -5,7 +5,7 @@ import { diagnose, type Diagnosis } from '../../status/diagnosis/diagnosis.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { countsOf } from '../scene.ts';
 import { timeOfDay } from './clock.ts';
-import type { Live } from './live.ts';
+import type { LiveUpdates } from './live.ts';
 import { useStatus } from './status.ts';
 
 export interface Present {
@@ -22,28 +22,28 @@ const UNKNOWN = {
   tone: 'unknown',
 } as const;
 
-export function usePresent(live: Live): Present {
-  const { film, trouble } = live;
-  const scene = film.latest;
+export function usePresent(live: LiveUpdates): Present {
+  const { sceneHistory, trouble } = live;
+  const scene = sceneHistory.latest;
   const counts = useMemo(() => scene && countsOf(scene), [scene]);
   const isOpen = counts && counts.unavailable + counts.readOnly === 0;
-  const answer = useStatus([scene?.head.state, isOpen, trouble]);
-  const status = trouble === undefined ? answer : undefined;
+  const reply = useStatus([scene?.head.state, isOpen, trouble]);
+  const status = trouble === undefined ? reply : undefined;
   const last = useRef<Status>(undefined);
   last.current = status ?? last.current;
   const diagnosis = useMemo(() => diagnosisOf(status, live), [status, trouble]);
   return { status, lastStatus: last.current, diagnosis };
 }
 
-function diagnosisOf(status: Status | undefined, live: Live): Diagnosis {
-  const { film, trouble } = live;
+function diagnosisOf(status: Status | undefined, live: LiveUpdates): Diagnosis {
+  const { sceneHistory, trouble } = live;
   if (status !== undefined) {
-    const events = film.eventsUntil(Infinity).toReversed();
+    const events = sceneHistory.eventsUntil(Infinity).toReversed();
     const minuteOf = (at: number): string => timeOfDay(at).slice(0, 'hh:mm'.length);
     return diagnose({ status, events, now: live.now(), timeOfDay: minuteOf });
   }
   if (trouble === undefined) return { headline: UNKNOWN, findings: [] };
-  const text = `${trouble} This picture is from ${timeOfDay(film.heardAt)}`;
+  const text = `${trouble} This picture is from ${timeOfDay(sceneHistory.heardAt)}`;
   const advice = 'check that server, or open the dashboard of another one';
   return { headline: UNKNOWN, findings: [{ level: 'error', check: 'reports', text, advice }] };
 }

@@ -4,9 +4,9 @@
  * The stream is closed while the page is hidden, because browsers allow only six connections per server. It reconnects
  * automatically. If no update arrives for a while, the page shows a warning.
  */
-import type { Moment } from '../../status/picture.ts';
-import { Film } from '../film.ts';
-import { sentence } from '../words.ts';
+import type { PictureUpdate } from '../../status/picture.ts';
+import { SceneHistory } from '../scene-history.ts';
+import { sentence } from '../state-text.ts';
 
 /**
  * The minimum silence after which the stream counts as broken. The server sends at least once in each heartbeat window.
@@ -23,8 +23,8 @@ const FRAME_MS = 16;
 
 const UNREACHABLE = 'The server of this page does not answer.';
 
-export class Live {
-  readonly film = new Film();
+export class LiveUpdates {
+  readonly sceneHistory = new SceneHistory();
   /** How far the server's clock is ahead of the browser's. */
   #aheadMs = 0;
   /** Why no updates arrive; undefined while they do. */
@@ -65,9 +65,9 @@ export class Live {
     if (loading !== this.#loading) return;
     this.#loading = undefined;
     if (typeof recording === 'string') return this.#lose(recording);
-    this.film.resume(recording);
+    this.sceneHistory.resume(recording);
     const stream = new EventSource('live');
-    stream.onmessage = ({ data }) => this.#take(JSON.parse(String(data)) as Moment); // From our own server.
+    stream.onmessage = ({ data }) => this.#take(JSON.parse(String(data)) as PictureUpdate); // From our own server.
     this.#stream = stream;
     this.#heardAt = performance.now();
   }
@@ -79,17 +79,17 @@ export class Live {
     this.#stream = undefined;
   }
 
-  #take(moment: Moment): void {
+  #take(update: PictureUpdate): void {
     this.#heardAt = performance.now();
-    this.#aheadMs = moment.at - Date.now();
+    this.#aheadMs = update.at - Date.now();
     this.trouble = undefined;
-    this.film.take(moment);
+    this.sceneHistory.take(update);
     this.#tell();
   }
 
   #check(): void {
     if (document.hidden) return;
-    const failureTimeoutMs = this.film.latest?.settings.windowMs ?? 0;
+    const failureTimeoutMs = this.sceneHistory.latest?.settings.windowMs ?? 0;
     const silentMs = performance.now() - this.#heardAt;
     if (silentMs < Math.max(SILENT_MS, SILENT_TIMEOUTS * failureTimeoutMs)) return;
     if (this.#loading !== undefined) return;
@@ -99,7 +99,7 @@ export class Live {
 
   #lose(why: string): void {
     this.trouble = why;
-    this.film.interrupt();
+    this.sceneHistory.interrupt();
     this.#tell();
   }
 
@@ -114,11 +114,11 @@ export class Live {
 }
 
 /** Fetches the recording, or returns an error message. */
-async function recordingOf(signal: AbortSignal): Promise<readonly Moment[] | string> {
+async function recordingOf(signal: AbortSignal): Promise<readonly PictureUpdate[] | string> {
   try {
     const response = await fetch('recording', { signal });
     if (!response.ok) return sentence((await response.text()).trim());
-    return (await response.json()) as readonly Moment[]; // From our own server.
+    return (await response.json()) as readonly PictureUpdate[]; // From our own server.
   } catch {
     return UNREACHABLE;
   }

@@ -2,10 +2,10 @@
 import { render } from 'preact';
 
 import { App } from '../parts/app.tsx';
-import { Live } from './live.ts';
+import { LiveUpdates } from './live.ts';
 import { prepare } from './theme.ts';
 
 prepare();
-const live = new Live();
+const live = new LiveUpdates();
 live.begin();
 render(<App live={live} />, document.body);

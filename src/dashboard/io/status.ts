@@ -9,7 +9,7 @@ import { fetchJson } from './commands.ts';
 const EVERY_MS = 1_000;
 /** The polling interval grows with the number of slaves, because the status of a large cluster is large. */
 const MS_PER_SLAVE = 50;
-const ANSWER_MS_MAX = 5_000;
+const REPLY_MS_MAX = 5_000;
 
 /**
  * Polls the status, and refetches it at once when an element of `news` changes. Returns undefined at first, and while
@@ -21,7 +21,7 @@ export function useStatus(news: readonly unknown[]): Status | undefined {
     let timer: ReturnType<typeof setTimeout>;
     let isWanted = true;
     const look = async (): Promise<void> => {
-      const signal = AbortSignal.timeout(ANSWER_MS_MAX);
+      const signal = AbortSignal.timeout(REPLY_MS_MAX);
       // Errors are ignored here, because the live stream already shows why the server fails.
       const next = document.hidden
         ? undefined

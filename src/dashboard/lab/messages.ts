@@ -8,7 +8,7 @@
  * The simulation is deterministic: the same setup and user actions (deeds) always give the same run. To change the
  * past, it is run again from the start. All times are simulated milliseconds since the start.
  */
-import type { Moment } from '../../status/picture.ts';
+import type { PictureUpdate } from '../../status/picture.ts';
 
 export interface Setup {
   readonly seed: number;
@@ -46,7 +46,7 @@ export interface Told {
   /** The time that the simulation has reached. */
   readonly at: number;
   /** The coordination server's view of the cluster, as the same updates that a real dashboard receives. */
-  readonly moments: readonly Moment[];
+  readonly moments: readonly PictureUpdate[];
   /**
    * The real state of each server by name, whether the cluster has noticed it or not: `up`, `down`, `paused` or `cut
    * off`.

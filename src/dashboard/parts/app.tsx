@@ -5,9 +5,9 @@ import { isOneRedis } from '../../status/diagnosis/machines.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { Data } from '../data/parts/data.tsx';
 import { type Present, usePresent } from '../io/diagnosis.ts';
-import type { Live } from '../io/live.ts';
-import { useNews } from '../io/news.ts';
-import { usePlaying } from '../io/playing.ts';
+import type { LiveUpdates } from '../io/live.ts';
+import { useUpdates } from '../io/updates.ts';
+import { usePlaying } from '../io/playback.ts';
 import { useTheme } from '../io/theme.ts';
 import { bytesOf } from '../keys.ts';
 import { Clients } from './clients.tsx';
@@ -25,15 +25,16 @@ import { DatabaseChoice } from './widgets.tsx';
 const hasOneList = ({ lastStatus }: ToolsProps['present']): boolean =>
   lastStatus !== undefined && isOneRedis(lastStatus);
 
-export function App({ live }: { readonly live: Live }) {
-  useNews(live);
+export function App({ live }: { readonly live: LiveUpdates }) {
+  useUpdates(live);
   const playing = usePlaying(live);
   const page = usePage();
   const present = usePresent(live);
   const [theme, onScheme] = useTheme();
   const [key, look] = useState('');
-  const { film, trouble } = live;
-  const scene = (playing.isLive ? film.latest : film.sceneAt(playing.at)) ?? film.latest;
+  const { sceneHistory, trouble } = live;
+  const scene =
+    (playing.isLive ? sceneHistory.latest : sceneHistory.sceneAt(playing.at)) ?? sceneHistory.latest;
   if (scene === undefined)
     return (
       <>
@@ -51,10 +52,17 @@ export function App({ live }: { readonly live: Live }) {
       </Header>
       <Banner diagnosis={present.diagnosis} hasWarnings={page === 'ring'} />
       {page === 'ring' ? (
-        <Overview scene={scene} film={film} theme={theme} playing={playing} found={found} present={present} />
+        <Overview
+          scene={scene}
+          sceneHistory={sceneHistory}
+          theme={theme}
+          playing={playing}
+          found={found}
+          present={present}
+        />
       ) : undefined}
       {page === 'statistics' ? <Statistics live={live} isOneList={hasOneList(present)} /> : undefined}
-      <Tools page={page} scene={film.latest ?? scene} theme={theme} present={present} />
+      <Tools page={page} scene={sceneHistory.latest ?? scene} theme={theme} present={present} />
     </>
   );
 }

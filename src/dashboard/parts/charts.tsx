@@ -1,8 +1,8 @@
 /** Commands per second and latency, over the same time as the timeline below them. */
 import { markText, timesIn, topOf } from '../axes.ts';
-import type { Sample } from '../film.ts';
+import type { Sample } from '../scene-history.ts';
 import { timeOfDay } from '../io/clock.ts';
-import { grouped } from '../words.ts';
+import { grouped } from '../state-text.ts';
 
 /** The minimum ranges of the y axes, so that small fluctuations in an idle cluster do not look like spikes. */
 const LEAST = { commands: 10, latencyMs: 2 };

@@ -2,10 +2,10 @@
 import { useState } from 'preact/hooks';
 
 import { bytesText, durationText } from '../../common/text/amounts.ts';
-import { useAnswers } from '../io/servers.ts';
+import { useReplies } from '../io/servers.ts';
 import { shown } from '../keys.ts';
 import { clientsIn, type Fields } from '../server-reports.ts';
-import { amount } from '../words.ts';
+import { amount } from '../state-text.ts';
 import { Filter, ReportPage, Table } from './report-page.tsx';
 
 const SHOWN = 500;
@@ -41,8 +41,8 @@ const cellsOf = (client: Fields): readonly string[] =>
 export function Clients({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState<string>('age');
   const [filter, setFilter] = useState('');
-  const answers = useAnswers(['CLIENT', 'LIST']);
-  const lists = answers.answers.slice(0, isOneList ? 1 : Infinity).map(({ answer }) => clientsIn(answer));
+  const replies = useReplies(['CLIENT', 'LIST']);
+  const lists = replies.replies.slice(0, isOneList ? 1 : Infinity).map(({ reply }) => clientsIn(reply));
   const rows = lists
     .flatMap(({ clients }) => clients)
     .sort((a, b) => Number(b.get(order)) - Number(a.get(order)))
@@ -63,7 +63,7 @@ export function Clients({ isOneList }: { readonly isOneList: boolean }) {
   const isCut = lists.some((list) => list.isCut);
   const found = `${isCut ? 'at least ' : ''}${amount(rows.length, 'connection', 'connections')}`;
   return (
-    <ReportPage title="Clients" found={found} answers={answers} tools={tools}>
+    <ReportPage title="Clients" found={found} replies={replies} tools={tools}>
       <Table label="Clients" headings={COLUMNS.map(([heading]) => heading)}>
         {rows.slice(0, SHOWN).map((cells, row) => (
           <tr key={row}>

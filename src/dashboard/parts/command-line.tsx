@@ -6,14 +6,14 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 
 import type { ConsoleServer } from '../../common/message/console.ts';
 import { messageOf } from '../../common/util/thrown.ts';
-import { answerText, errorIn } from '../answers.ts';
-import { useAsked } from '../io/asking.ts';
+import { replyText, errorIn } from '../replies.ts';
+import { useAsked } from '../io/requests.ts';
 import { type Options, run } from '../io/commands.ts';
 import { findServers } from '../io/servers.ts';
 import { bytesOf, shown } from '../keys.ts';
 import type { Scene } from '../scene.ts';
-import { serverText } from '../words.ts';
-import { Form, Refusal } from './widgets.tsx';
+import { serverText } from '../state-text.ts';
+import { Form, ErrorMessage } from './widgets.tsx';
 
 /** The most lines of history, and the length at which strings in replies are truncated. */
 const LINES_MAX = 100;
@@ -53,14 +53,14 @@ export function CommandLine({ scene, isShown, database, onSelect, children }: Co
   const prompt = `${server ?? ''}${database === 0 ? '' : `[${database}]`}>`;
   const enter = (typed: string): void => {
     const line = { number: (queue.count += 1), prompt, typed };
-    const [, word] = /^select\s+(\d+)$/i.exec(typed) ?? [];
+    const [, arg] = /^select\s+(\d+)$/i.exec(typed) ?? [];
     const selected =
-      word !== undefined && Number(word) < (scene.settings.databases ?? 1) ? Number(word) : undefined;
+      arg !== undefined && Number(arg) < (scene.settings.databases ?? 1) ? Number(arg) : undefined;
     if (selected !== undefined) onSelect(selected);
     setLines((before) => [...before, line].slice(-LINES_MAX));
     // Commands run in the order in which they were typed.
     queue.last = queue.last.then(async () => {
-      const outcome = word === undefined ? await outcomeOf(typed, { database, server }) : selection(selected);
+      const outcome = arg === undefined ? await outcomeOf(typed, { database, server }) : selection(selected);
       setLines((before) => before.map((one) => (one === line ? { ...line, outcome } : one)));
     });
   };
@@ -84,7 +84,7 @@ export function CommandLine({ scene, isShown, database, onSelect, children }: Co
         {children}
         <button onClick={() => setLines([])}>Clear</button>
       </header>
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
       <Terminal lines={lines} prompt={prompt} onEnter={enter} />
     </main>
   );
@@ -107,12 +107,12 @@ const selection = (database: number | undefined): Outcome =>
 async function outcomeOf(typed: string, options: Options): Promise<Outcome> {
   // INFO and the other reports return readable text, which is printed unquoted, as in redis-cli.
   const isText = /^(info|client\s+(list|info)|cluster\s+(info|nodes)|piazza\s+status)\b/i.test(typed);
-  const [answer = []] = await run([bytesOf(typed)], {
+  const [reply = []] = await run([bytesOf(typed)], {
     ...options,
     cutAt: isText ? undefined : STRING_BYTES_MAX,
   }).catch((thrown: unknown) => [{ error: messageOf(thrown) }]);
-  const text = isText && typeof answer === 'string' ? shown(answer.replaceAll('\r', '')) : answerText(answer);
-  return { text, isError: errorIn(answer) !== undefined };
+  const text = isText && typeof reply === 'string' ? shown(reply.replaceAll('\r', '')) : replyText(reply);
+  return { text, isError: errorIn(reply) !== undefined };
 }
 
 interface TerminalProps {
@@ -146,9 +146,9 @@ function Terminal({ lines, prompt, onEnter }: TerminalProps) {
   return (
     <div class="card terminal key">
       <ol aria-live="polite">
-        {lines.map(({ number, prompt: then, typed: words, outcome }) => (
+        {lines.map(({ number, prompt: then, typed: args, outcome }) => (
           <li key={number}>
-            <span class="soft">{then}</span> <b>{words}</b>
+            <span class="soft">{then}</span> <b>{args}</b>
             <pre class={outcome?.isError === true ? 'refusal' : ''} aria-busy={outcome === undefined}>
               {outcome?.text ?? '…'}
             </pre>

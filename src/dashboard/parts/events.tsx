@@ -1,11 +1,11 @@
 /** The incident cards, each of which shows a recent slave failure and the recovery from it, and the event log. */
 import type { ClusterEvent, Shares } from '../../common/message/admin.ts';
 import { counted } from '../../common/text/amounts.ts';
-import type { Wording } from '../../status/text/machine-words.ts';
+import type { Wording } from '../../status/text/wording.ts';
 import { timeOfDay } from '../io/clock.ts';
 import { type Incident, incidentsOf } from '../incidents.ts';
 import { canRebuild, isOpen, type Scene } from '../scene.ts';
-import { listed, seconds } from '../words.ts';
+import { listed, seconds } from '../state-text.ts';
 import { joined, named, type Phrase, phrase, ringText } from '../../common/text/phrase.ts';
 
 interface EventsProps {

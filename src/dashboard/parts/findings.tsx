@@ -1,7 +1,7 @@
 /** The diagnosis: what clients notice, the cause, and what to do. */
 import type { Diagnosis } from '../../status/diagnosis/diagnosis.ts';
 import { type Finding, isProblem } from '../../status/diagnosis/finding.ts';
-import { amount, sentence } from '../words.ts';
+import { amount, sentence } from '../state-text.ts';
 
 interface BannerProps {
   readonly diagnosis: Diagnosis;

@@ -4,7 +4,7 @@
  * This shows the failure detector's rule: a window without a heartbeat, in red, means that the slave is dead. All bars
  * of a colour are one SVG path, because there may be hundreds of slaves.
  */
-import type { Film } from '../film.ts';
+import type { SceneHistory } from '../scene-history.ts';
 
 export const WINDOWS = 34;
 const STEP = 4;
@@ -16,7 +16,7 @@ const NONE = 1.5;
 
 export interface HeartbeatsProps {
   readonly slave: string;
-  readonly windows: ReturnType<Film['windowsUntil']>;
+  readonly windows: ReturnType<SceneHistory['windowsUntil']>;
   /** The expected number of heartbeats per window, which gives a bar its full height. */
   readonly usual: number;
 }

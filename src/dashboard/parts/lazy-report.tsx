@@ -1,9 +1,9 @@
 /** The container of a page whose code is loaded on demand, so that the dashboard opens fast. */
 import { useEffect, useRef } from 'preact/hooks';
 
-import { useAsked } from '../io/asking.ts';
+import { useAsked } from '../io/requests.ts';
 import type { ReportProps } from '../reports/io/entry.tsx';
-import { Refusal } from './widgets.tsx';
+import { ErrorMessage } from './widgets.tsx';
 
 export function LazyReport(props: ReportProps) {
   const place = useRef<HTMLDivElement>(null);
@@ -11,5 +11,5 @@ export function LazyReport(props: ReportProps) {
   useEffect(() => {
     if (place.current) reports?.show(place.current, props);
   });
-  return error === undefined ? <div class="lazy" ref={place} /> : <Refusal text={error} />;
+  return error === undefined ? <div class="lazy" ref={place} /> : <ErrorMessage text={error} />;
 }

@@ -5,13 +5,13 @@ import type { SlaveStatus, Status } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
-import { keepingText } from '../../status/text/keeping-text.ts';
+import { quorumText } from '../../status/text/quorum-text.ts';
 import { safetyText, zoneSafetyText } from '../../status/text/machines-text.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { dateAndTime } from '../io/clock.ts';
 import { addressOf, maxmemoryText, roleText, SERVER_ROLES } from '../machines.ts';
 import type { Scene } from '../scene.ts';
-import { grouped, isNamedAfter, sentence } from '../words.ts';
+import { grouped, isNamedAfter, sentence } from '../state-text.ts';
 import { Findings } from './findings.tsx';
 import { Headings } from './widgets.tsx';
 
@@ -64,7 +64,7 @@ export function Machines({ status, findings, scene, theme }: MachinesProps) {
           </tbody>
         </table>
       </div>
-      {status.journal && !isOneRedis(status) && <p class="soft">{sentence(keepingText(status.journal))}</p>}
+      {status.journal && !isOneRedis(status) && <p class="soft">{sentence(quorumText(status.journal))}</p>}
       <Facts status={status} />
       <Findings findings={findings} />
     </main>

@@ -13,7 +13,7 @@ import {
   paceText,
   sentence,
   stateWord,
-} from '../words.ts';
+} from '../state-text.ts';
 
 interface MiddleProps {
   readonly scene: Scene;

@@ -5,7 +5,7 @@ import { counted } from '../../common/text/amounts.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { runOne } from '../io/commands.ts';
 import { heldOf, type Scene } from '../scene.ts';
-import { grouped } from '../words.ts';
+import { grouped } from '../state-text.ts';
 
 export interface Order {
   readonly kind: 'drain' | 'forget';

@@ -5,12 +5,12 @@
 import { useState } from 'preact/hooks';
 
 import { isLed, isOneRedis } from '../../status/diagnosis/machines.ts';
-import { wordedEvents, wordingOf } from '../../status/text/machine-words.ts';
-import type { Film } from '../film.ts';
+import { wordedEvents, wordingOf } from '../../status/text/wording.ts';
+import type { SceneHistory } from '../scene-history.ts';
 import type { Present } from '../io/diagnosis.ts';
-import type { Playing } from '../io/playing.ts';
+import type { Playing } from '../io/playback.ts';
 import { countsOf, type Scene } from '../scene.ts';
-import { sentence } from '../words.ts';
+import { sentence } from '../state-text.ts';
 import { Charts } from './charts.tsx';
 import { EventLog, Incidents } from './events.tsx';
 import { Replication } from './replication.tsx';
@@ -19,12 +19,12 @@ import { Slaves } from './slaves.tsx';
 import { Timeline } from './timeline.tsx';
 
 interface OverviewProps extends Pick<RingProps, 'scene' | 'theme' | 'found'> {
-  readonly film: Film;
+  readonly sceneHistory: SceneHistory;
   readonly playing: Playing;
   readonly present: Present;
 }
 
-export function Overview({ scene, film, theme, playing, found, present }: OverviewProps) {
+export function Overview({ scene, sceneHistory, theme, playing, found, present }: OverviewProps) {
   const [chosen, onChoose] = useState<string>();
   const [opened, open] = useState<string>();
   const onOpen = (slave: string): void => open(slave === opened ? undefined : slave);
@@ -33,12 +33,32 @@ export function Overview({ scene, film, theme, playing, found, present }: Overvi
   const areMachines = lastStatus !== undefined && isOneRedis(lastStatus);
   if (isLive && scene.slaves.length === 0 && !areMachines)
     return <NoSlaves peerPort={scene.settings.peerPort} />;
-  const { status, headline, isKnown } = shownAt(playing, present, film);
+  const { status, headline, isKnown } = shownAt(playing, present, sceneHistory);
   const from = now - span;
-  const events = film.eventsUntil(at);
+  const events = sceneHistory.eventsUntil(at);
   const worded = wordingOf(lastStatus);
-  const picture = { scene, theme, chosen, onChoose, onOpen, headline, leftMs: leftMsOf(film, scene, at) };
-  const list = { scene, film, at, theme, chosen, onChoose, opened, onOpen, isLive, isKnown, areMachines };
+  const picture = {
+    scene,
+    theme,
+    chosen,
+    onChoose,
+    onOpen,
+    headline,
+    leftMs: leftMsOf(sceneHistory, scene, at),
+  };
+  const list = {
+    scene,
+    sceneHistory,
+    at,
+    theme,
+    chosen,
+    onChoose,
+    opened,
+    onOpen,
+    isLive,
+    isKnown,
+    areMachines,
+  };
   const isRing = scene.settings.partitions > 1;
   return (
     <main class={isKnown ? '' : 'stale'}>
@@ -52,19 +72,19 @@ export function Overview({ scene, film, theme, playing, found, present }: Overvi
           <Incidents
             scene={scene}
             events={events}
-            start={film.start}
+            start={sceneHistory.start}
             onReplay={playing.play}
             worded={worded}
           />
         )}
-        {isRing && <Voters film={film} at={at} />}
+        {isRing && <Voters sceneHistory={sceneHistory} at={at} />}
         {(isKnown || isRing) && <Slaves {...list} />}
         {!isKnown && <p class="soft">The events below end when a leader was last heard.</p>}
         <EventLog events={wordedEvents(events, lastStatus)} />
       </aside>
       <footer>
-        <Charts samples={film.samplesIn(from, at)} from={from} to={now} />
-        <Timeline film={film} playing={playing} worded={worded} />
+        <Charts samples={sceneHistory.samplesIn(from, at)} from={from} to={now} />
+        <Timeline sceneHistory={sceneHistory} playing={playing} worded={worded} />
       </footer>
     </main>
   );
@@ -74,9 +94,9 @@ export function Overview({ scene, film, theme, playing, found, present }: Overvi
  * The status and headline for the time shown. A replay has no status, because the status is not recorded. `isKnown` is
  * false if no leading coordination server was reporting at that time, so that the picture may be stale.
  */
-function shownAt({ isLive, at }: Playing, { status, diagnosis }: Present, film: Film) {
+function shownAt({ isLive, at }: Playing, { status, diagnosis }: Present, sceneHistory: SceneHistory) {
   if (isLive) return { status, headline: diagnosis.headline, isKnown: status !== undefined && isLed(status) };
-  const sample = film.samplesIn(at, at).at(-1);
+  const sample = sceneHistory.samplesIn(at, at).at(-1);
   const isKnown = sample === undefined || sample.commands !== undefined;
   return { status: undefined, headline: isKnown ? undefined : NOT_RECORDED, isKnown };
 }
@@ -87,8 +107,8 @@ const NOT_RECORDED = {
   tone: 'unknown',
 } as const;
 
-function Voters({ film, at }: { readonly film: Film; readonly at: number }) {
-  const journal = film.samplesIn(0, at).at(-1)?.journal;
+function Voters({ sceneHistory, at }: { readonly sceneHistory: SceneHistory; readonly at: number }) {
+  const journal = sceneHistory.samplesIn(0, at).at(-1)?.journal;
   return journal === undefined ? undefined : <p class="soft">{sentence(journal)}</p>;
 }
 
@@ -104,9 +124,9 @@ const NoSlaves = ({ peerPort = 17_000 }: { readonly peerPort: number | undefined
 const PACE_MS = 4_000;
 
 /** Estimates the remaining recovery time from the rate of progress over the last `PACE_MS`. */
-function leftMsOf(film: Film, scene: Scene, at: number): number | undefined {
+function leftMsOf(sceneHistory: SceneHistory, scene: Scene, at: number): number | undefined {
   if (scene.head.state !== 'healing') return undefined;
-  const before = film.sceneAt(at - PACE_MS);
+  const before = sceneHistory.sceneAt(at - PACE_MS);
   const done = countsOf(scene).done;
   const gained = before === undefined ? 0 : done - countsOf(before).done;
   return gained <= 0 ? undefined : (PACE_MS * (scene.settings.partitions - done)) / gained;

@@ -8,7 +8,7 @@ import { type ProcessReport, processReportsOf } from '../../common/message/proce
 import { bytesText } from '../../common/text/amounts.ts';
 import { SICKNESS_TEXTS } from '../../status/text/sickness-text.ts';
 import { hueOf } from '../hues.ts';
-import { amount } from '../words.ts';
+import { amount } from '../state-text.ts';
 import { Safety } from './machines.tsx';
 import { Middle } from './middle.tsx';
 import type { RingProps } from './ring.tsx';

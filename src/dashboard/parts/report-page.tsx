@@ -1,7 +1,7 @@
 /** The shared layout of the pages that send a command to all servers and show the replies. */
-import type { Answers } from '../io/servers.ts';
-import { amount } from '../words.ts';
-import { Headings, Refusal } from './widgets.tsx';
+import type { ServerReplies } from '../io/servers.ts';
+import { amount } from '../state-text.ts';
+import { Headings, ErrorMessage } from './widgets.tsx';
 
 type Children = preact.ComponentChildren;
 
@@ -9,32 +9,32 @@ interface ReportPageProps {
   readonly title: string;
   /** A summary of the results, such as "12 connections". It is shown once a server has answered. */
   readonly found: string;
-  readonly answers: Answers;
+  readonly replies: ServerReplies;
   readonly tools?: Children;
   readonly children: Children;
 }
 
-export const ReportPage = ({ title, found, answers, tools, children }: ReportPageProps) => (
+export const ReportPage = ({ title, found, replies, tools, children }: ReportPageProps) => (
   <main class="page report">
     <header class="tools">
       <h2>
-        {title} <small role="status">{progressText(found, answers)}</small>
+        {title} <small role="status">{progressText(found, replies)}</small>
       </h2>
       <span class="gap" />
       {tools}
-      <button onClick={answers.reload}>Reload</button>
+      <button onClick={replies.reload}>Reload</button>
     </header>
-    {answers.failures.map((text) => (
-      <Refusal key={text} text={text} />
+    {replies.failures.map((text) => (
+      <ErrorMessage key={text} text={text} />
     ))}
     {children}
   </main>
 );
 
-function progressText(found: string, { answers, asked }: Answers): string {
+function progressText(found: string, { replies, asked }: ServerReplies): string {
   if (asked === undefined) return 'loading…';
-  if (answers.length === 0) return 'no server has answered';
-  return asked === 1 ? found : `${found} from ${answers.length} of ${amount(asked, 'server', 'servers')}`;
+  if (replies.length === 0) return 'no server has answered';
+  return asked === 1 ? found : `${found} from ${replies.length} of ${amount(asked, 'server', 'servers')}`;
 }
 
 interface TableProps {

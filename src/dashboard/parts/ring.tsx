@@ -12,7 +12,7 @@ import { isStill } from '../io/theme.ts';
 import { hasHues, type Theme } from '../hues.ts';
 import { type Layout, layoutOf, type Sector, TURN } from '../layout.ts';
 import type { Scene } from '../scene.ts';
-import { placeText, slotsText } from '../words.ts';
+import { placeText, slotsText } from '../state-text.ts';
 import { Middle } from './middle.tsx';
 
 export interface RingProps {

@@ -7,17 +7,17 @@
 import { useMemo, useState } from 'preact/hooks';
 
 import type { PictureSlave } from '../../status/picture.ts';
-import type { Film } from '../film.ts';
+import type { SceneHistory } from '../scene-history.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { timeOfDay } from '../io/clock.ts';
 import { type Held, heldOf, NO_PARTITIONS, type Scene } from '../scene.ts';
-import { grouped, isNamedAfter } from '../words.ts';
+import { grouped, isNamedAfter } from '../state-text.ts';
 import { Heartbeats, WINDOWS } from './heartbeats.tsx';
 import { type Order, OrderDialog } from './order-dialog.tsx';
 
 export interface SlavesProps {
   readonly scene: Scene;
-  readonly film: Film;
+  readonly sceneHistory: SceneHistory;
   /** The time that is shown. */
   readonly at: number;
   readonly theme: Theme;
@@ -38,14 +38,14 @@ export interface SlavesProps {
 const TALL_MAX = 6;
 
 export function Slaves(props: SlavesProps) {
-  const { scene, film, at, isLive, isKnown, areMachines } = props;
+  const { scene, sceneHistory, at, isLive, isKnown, areMachines } = props;
   const { slaves, settings } = scene;
   const held = useMemo(() => heldOf(scene), [scene]);
   const [order, give] = useState<Order>();
   const isLong = slaves.length > TALL_MAX;
   const shown = isLong ? slaves.toSorted((a, b) => rankOf(a) - rankOf(b)) : slaves;
   const most = Math.max(1, ...[...held.values()].map(({ own, copies }) => own + copies));
-  const windows = isKnown ? film.windowsUntil(at, WINDOWS) : [];
+  const windows = isKnown ? sceneHistory.windowsUntil(at, WINDOWS) : [];
   const alive = slaves.filter(({ state }) => state !== 'dead').length;
   const usual = Math.max(1, Math.floor(settings.windowMs / settings.heartbeatMs));
   return (
@@ -136,14 +136,14 @@ function noteOn({ slave, at, areMachines }: SlaveProps): string {
 }
 
 function Details(props: SlaveProps) {
-  const { slave, film, at, onOrder, areMachines, isKnown } = props;
+  const { slave, sceneHistory, at, onOrder, areMachines, isKnown } = props;
   const { id, state, address, pid, zone, ownKeys, previousKeys } = slave;
   const isDead = state === 'dead';
   const keys = areMachines
     ? grouped(ownKeys + previousKeys)
     : `${grouped(ownKeys)} as owner, ${grouped(previousKeys)} as replica`;
   const death = isDead
-    ? film.eventsUntil(at).find((event) => event.kind === 'declared-dead' && event.slave === id)
+    ? sceneHistory.eventsUntil(at).find((event) => event.kind === 'declared-dead' && event.slave === id)
     : undefined;
   return (
     <div class="details">

@@ -1,12 +1,12 @@
 /** The slow commands of all servers in one table. */
 import { useState } from 'preact/hooks';
 
-import { typedText } from '../answers.ts';
+import { typedText } from '../replies.ts';
 import { dateAndTime } from '../io/clock.ts';
-import { useAnswers } from '../io/servers.ts';
+import { useReplies } from '../io/servers.ts';
 import { shown } from '../keys.ts';
 import { briefOf, groupsOf, type Slow, slowLogIn } from '../server-reports.ts';
-import { amount, grouped, serverText } from '../words.ts';
+import { amount, grouped, serverText } from '../state-text.ts';
 import { Filter, ReportPage, Table } from './report-page.tsx';
 
 /** The number of entries to ask for: all that a server keeps. */
@@ -22,8 +22,8 @@ const slowest = (a: Slow, b: Slow): number => b.tookMs - a.tookMs;
 
 const msText = (ms: number): string => `${grouped(Math.round(ms))} ms`;
 
-const textOf = ({ words, client, server }: Entry): string =>
-  [briefOf(words), ...client.map(shown), server].join(' ').toLowerCase();
+const textOf = ({ args, client, server }: Entry): string =>
+  [briefOf(args), ...client.map(shown), server].join(' ').toLowerCase();
 
 /**
  * `isOneList` means that the cluster acts as a single Redis, so any one server's reply has all entries. Otherwise each
@@ -32,11 +32,11 @@ const textOf = ({ words, client, server }: Entry): string =>
 export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState('newest');
   const [filter, setFilter] = useState('');
-  const answers = useAnswers(['SLOWLOG', 'GET', ENTRIES]);
-  const entries = answers.answers
+  const replies = useReplies(['SLOWLOG', 'GET', ENTRIES]);
+  const entries = replies.replies
     .slice(0, isOneList ? 1 : Infinity)
-    .flatMap(({ server, answer }) =>
-      slowLogIn(answer).map((slow) => ({ ...slow, server: isOneList ? '' : serverText(server) })),
+    .flatMap(({ server, reply }) =>
+      slowLogIn(reply).map((slow) => ({ ...slow, server: isOneList ? '' : serverText(server) })),
     )
     .filter((entry) => textOf(entry).includes(filter))
     .sort(order === 'newest' ? newest : slowest);
@@ -54,7 +54,7 @@ export function SlowLog({ isOneList }: { readonly isOneList: boolean }) {
     <ReportPage
       title="Slow log"
       found={amount(entries.length, 'command', 'commands')}
-      answers={answers}
+      replies={replies}
       tools={tools}
     >
       {order === 'grouped' ? (
@@ -94,7 +94,7 @@ const Groups = ({ entries }: { readonly entries: readonly Slow[] }) => (
   </Table>
 );
 
-function Line({ entry: { at, tookMs, words, client, server } }: { readonly entry: Entry }) {
+function Line({ entry: { at, tookMs, args, client, server } }: { readonly entry: Entry }) {
   const [isOpen, open] = useState(false);
   const [address = '', name = ''] = client;
   return (
@@ -105,7 +105,7 @@ function Line({ entry: { at, tookMs, words, client, server } }: { readonly entry
       </td>
       <td class="key wide">
         <button aria-expanded={isOpen} onClick={() => open(!isOpen)}>
-          <bdi>{isOpen ? words.map(typedText).join(' ') : briefOf(words)}</bdi>
+          <bdi>{isOpen ? args.map(typedText).join(' ') : briefOf(args)}</bdi>
         </button>
       </td>
       <td>

@@ -1,12 +1,12 @@
 /** The Statistics page: charts of the last minutes, and the servers' command and error counters. */
-import type { Answer } from '../../common/message/console.ts';
+import type { ConsoleReply } from '../../common/message/console.ts';
 import type { Trend } from '../../status/picture.ts';
-import { FILM_MS } from '../film.ts';
-import type { Live } from '../io/live.ts';
-import { useAnswers } from '../io/servers.ts';
+import { FILM_MS } from '../scene-history.ts';
+import type { LiveUpdates } from '../io/live.ts';
+import { useReplies } from '../io/servers.ts';
 import { shown } from '../keys.ts';
 import { type Statistic, statisticsIn } from '../server-reports.ts';
-import { grouped } from '../words.ts';
+import { grouped } from '../state-text.ts';
 import { Chart } from './charts.tsx';
 import { ReportPage, Table } from './report-page.tsx';
 
@@ -22,17 +22,15 @@ const CHARTS: readonly (readonly [label: string, figure: keyof Trend, least: num
 const SPAN_MS_MIN = 120_000;
 
 /** `isOneList` means that the cluster acts as a single Redis, so any one server's reply has the cluster's totals. */
-export function Statistics({ live, isOneList }: { readonly live: Live; readonly isOneList: boolean }) {
-  const answers = useAnswers(['INFO', 'commandstats', 'errorstats']);
-  const infosOf = (isSlave: boolean): readonly Answer[] =>
-    answers.answers.flatMap(({ server, answer }) =>
-      (server.slave !== undefined) === isSlave ? [answer] : [],
-    );
+export function Statistics({ live, isOneList }: { readonly live: LiveUpdates; readonly isOneList: boolean }) {
+  const replies = useReplies(['INFO', 'commandstats', 'errorstats']);
+  const infosOf = (isSlave: boolean): readonly ConsoleReply[] =>
+    replies.replies.flatMap(({ server, reply }) => ((server.slave !== undefined) === isSlave ? [reply] : []));
   // Gateways and slaves are shown separately, because both count a forwarded command.
   const gateways = infosOf(false);
   const slaves = infosOf(true).slice(0, isOneList ? 1 : Infinity);
   return (
-    <ReportPage title="Statistics" found="commands and errors" answers={answers}>
+    <ReportPage title="Statistics" found="commands and errors" replies={replies}>
       <Trends live={live} />
       {gateways.length > 0 && (
         <>
@@ -47,10 +45,10 @@ export function Statistics({ live, isOneList }: { readonly live: Live; readonly 
   );
 }
 
-function Trends({ live }: { readonly live: Live }) {
+function Trends({ live }: { readonly live: LiveUpdates }) {
   const to = live.now();
-  const from = Math.max(to - FILM_MS, Math.min(live.film.start, to - SPAN_MS_MIN));
-  const samples = live.film.samplesIn(from, to);
+  const from = Math.max(to - FILM_MS, Math.min(live.sceneHistory.start, to - SPAN_MS_MIN));
+  const samples = live.sceneHistory.samplesIn(from, to);
   return (
     <div class="charts">
       {CHARTS.map(([label, figure, least]) => {
@@ -77,7 +75,7 @@ function Trends({ live }: { readonly live: Live }) {
 const sortedBy = (field: string, rows: readonly Statistic[]): readonly Statistic[] =>
   rows.toSorted((a, b) => b.sumOf(field) - a.sumOf(field));
 
-const Counts = ({ infos }: { readonly infos: readonly Answer[] }) => (
+const Counts = ({ infos }: { readonly infos: readonly ConsoleReply[] }) => (
   <div class="counts">
     <Table label="Commands" headings={['Command', 'Calls', 'Total ms', 'Mean ms', 'Rejected', 'Failed']}>
       {sortedBy('usec', statisticsIn(infos, 'cmdstat_')).map(({ name, sumOf }) => (

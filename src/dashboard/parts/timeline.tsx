@@ -1,14 +1,14 @@
 /** The timeline: the cluster's past states, the deaths of slaves, and a slider that goes back in time. */
 import type { ClusterEvent } from '../../common/message/admin.ts';
 import { durationText } from '../../common/text/amounts.ts';
-import type { Wording } from '../../status/text/machine-words.ts';
-import type { Film } from '../film.ts';
-import { type Playing, SPANS } from '../io/playing.ts';
-import { seconds } from '../words.ts';
+import type { Wording } from '../../status/text/wording.ts';
+import type { SceneHistory } from '../scene-history.ts';
+import { type Playing, SPANS } from '../io/playback.ts';
+import { seconds } from '../state-text.ts';
 import { named } from '../../common/text/phrase.ts';
 
 export interface TimelineProps {
-  readonly film: Film;
+  readonly sceneHistory: SceneHistory;
   readonly playing: Playing;
   readonly worded: Wording;
 }
@@ -19,13 +19,13 @@ const APART = 0.08;
 /** A label that begins beyond this fraction of the timeline would be cut off. */
 const LATE = 0.92;
 
-export function Timeline({ film, playing, worded }: TimelineProps) {
+export function Timeline({ sceneHistory, playing, worded }: TimelineProps) {
   const { at, now, span, isLive, isSlow } = playing;
   const from = now - span;
   const part = (time: number): number => Math.min(1, Math.max(0, (time - from) / span));
   const percent = (time: number): string => `${(100 * part(time)).toFixed(2)}%`;
-  const states = film.states();
-  const deaths = film
+  const states = sceneHistory.states();
+  const deaths = sceneHistory
     .eventsUntil(now)
     .filter((event) => event.kind === 'declared-dead' && event.at > from)
     .reverse();

@@ -1,9 +1,9 @@
 /** Shows who is logged in at which server, with a button to log out. */
 import { LOGGED_OUT, type Visitor } from '../../common/message/console.ts';
-import { useAction, useAsked } from '../io/asking.ts';
+import { useAction, useAsked } from '../io/requests.ts';
 import { fetchJson, POST } from '../io/commands.ts';
 import { shown } from '../keys.ts';
-import { Refusal } from './widgets.tsx';
+import { ErrorMessage } from './widgets.tsx';
 
 /** `isReached` says whether the server is reachable. The login is fetched again whenever that changes. */
 export function VisitorNote({ isReached }: { readonly isReached: boolean }) {
@@ -18,7 +18,7 @@ export function VisitorNote({ isReached }: { readonly isReached: boolean }) {
         {visitor.server === undefined ? '' : ` at ${visitor.server}`}
       </small>
       {visitor.hasLogin && <button onClick={() => start(logOut)}>Log out</button>}
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
     </p>
   );
 }

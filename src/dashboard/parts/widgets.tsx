@@ -3,9 +3,9 @@ import { useEffect, useRef } from 'preact/hooks';
 
 import type { Status } from '../../common/message/admin.ts';
 import { keysByDatabase } from '../machines.ts';
-import { grouped } from '../words.ts';
+import { grouped } from '../state-text.ts';
 
-export const Refusal = ({ text }: { readonly text: string | undefined }) =>
+export const ErrorMessage = ({ text }: { readonly text: string | undefined }) =>
   text === undefined ? undefined : <output class="refusal">{text}</output>;
 
 export const Headings = ({ names }: { readonly names: readonly string[] }) => (

@@ -1,6 +1,6 @@
 /** Parses the replies of FT.SEARCH and FT.INFO for display. */
-import type { Answer } from '../../common/message/console.ts';
-import { inGroupsOf, isCut, listOf, readableOf, scalarOf, shownText, wordOf } from '../answers.ts';
+import type { ConsoleReply } from '../../common/message/console.ts';
+import { inGroupsOf, isCut, listOf, readableOf, scalarOf, shownText, argOf } from '../replies.ts';
 
 export interface Results {
   readonly total: number;
@@ -14,35 +14,35 @@ export interface Hit {
 }
 
 /** Reads the reply to a search WITHSCORES. */
-export function resultsIn(answer: Answer): Results {
-  const [total, ...rest] = listOf(answer);
+export function resultsIn(reply: ConsoleReply): Results {
+  const [total, ...rest] = listOf(reply);
   const hits = inGroupsOf(3, rest)
     .filter(({ length }) => length === 3)
     .map(([key, score, fields]) => ({
       key: nameOf(key),
-      score: Number(wordOf(score)),
+      score: Number(argOf(score)),
       content: inGroupsOf(2, listOf(fields)).map(fieldText).join('\n'),
     }));
-  return { total: Number(wordOf(total)), hits };
+  return { total: Number(argOf(total)), hits };
 }
 
 /** The index's fields from an FT.INFO reply, each formatted as `@name TYPE`. */
-export const schemaIn = (info: Answer): readonly string[] =>
+export const schemaIn = (info: ConsoleReply): readonly string[] =>
   listOf(memberOf(info, 'attributes')).map(
-    (field) => `@${nameOf(memberOf(field, 'attribute'))} ${wordOf(memberOf(field, 'type'))}`,
+    (field) => `@${nameOf(memberOf(field, 'attribute'))} ${argOf(memberOf(field, 'type'))}`,
   );
 
-const memberOf = (pairs: Answer, name: string): Answer | undefined =>
-  inGroupsOf(2, listOf(pairs)).find(([one]) => wordOf(one) === name)?.[1];
+const memberOf = (pairs: ConsoleReply, name: string): ConsoleReply | undefined =>
+  inGroupsOf(2, listOf(pairs)).find(([one]) => argOf(one) === name)?.[1];
 
-const nameOf = (answer: Answer | undefined): string => shownText(scalarOf(answer) ?? '');
+const nameOf = (reply: ConsoleReply | undefined): string => shownText(scalarOf(reply) ?? '');
 
 /**
  * Formats one field of a result. A binary value, such as a vector, is shown only by its size, because its bytes are
  * unreadable and would push the following fields out of view.
  */
-function fieldText([name, answer]: readonly Answer[]): string {
-  const value = scalarOf(answer) ?? '';
+function fieldText([name, reply]: readonly ConsoleReply[]): string {
+  const value = scalarOf(reply) ?? '';
   const readable = readableOf(value)?.concat(isCut(value) ? '…' : '');
   const text = readable ?? `(${isCut(value) ? value.bytes : value.length} bytes)`;
   return name === '$' ? text : `${nameOf(name)}: ${text}`;

@@ -9,8 +9,8 @@ import { type CrossSlot, withoutPorts } from '../../common/message/cross-slot.ts
 import { quoted } from '../../common/text/quoted.ts';
 import { after, type Instant, NEVER } from '../../common/time.ts';
 import { crossSlot, nonLocalKey, textOf } from '../../redis/resp/errors.ts';
-import { commandIn } from '../../redis/resp/piazza/carried.ts';
-import type { Caller } from '../../redis/frontend/info/command-figures.ts';
+import { commandIn } from '../../redis/resp/piazza/wrapped.ts';
+import type { Caller } from '../../redis/frontend/info/command-stats.ts';
 
 const PERIOD_MS = 60_000;
 const TOLD_MAX = 10;

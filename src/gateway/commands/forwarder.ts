@@ -6,12 +6,12 @@ import { crossSlot } from '../../redis/resp/errors.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { fault } from '../../common/fault.ts';
 import { type Feature, versionHas, featureVersionOf, supports } from '../../common/feature-version.ts';
-import type { Numbered } from '../../common/util/numbered.ts';
+import type { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
 import { Failure } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import type { Request } from '../../redis/resp/request.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
-import { isScript } from '../../redis/frontend/scripting/script-words.ts';
+import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import {
   type Client,
   type DispatcherConnection as Connection,
@@ -21,27 +21,35 @@ import {
 } from '../../redis/frontend/session/dispatcher.ts';
 import type { OwnerStep, Queued } from '../../redis/frontend/transactions/transaction.ts';
 import type { View } from '../../common/view.ts';
-import type { PassingOn } from '../carried.ts';
+import type { PassingOn } from '../wrapped-commands.ts';
 import type { Asker } from '../direct/direct.ts';
-import { type Hearing } from './hearing.ts';
+import { type NotificationOrder } from './notification-order.ts';
 import { type HeldWrites } from './held-writes.ts';
-import { isWrite, naming, refusalOfEarlier, route, type Routed, routedIn, routeStep } from '../route.ts';
-import { type LongAnswers } from '../long-answers.ts';
+import {
+  isWrite,
+  naming,
+  refusalOfEarlier,
+  routeCommand,
+  type Routed,
+  routedIn,
+  routeStep,
+} from '../routing.ts';
+import { type LongReplies } from '../long-replies.ts';
 import { allByName, byName, inNameOf, type Known, placeOf } from '../scripts.ts';
-import { type TicketWrapper, forTransaction, onlyAnswer, withNulls } from './tickets.ts';
-import { type Way } from '../direct/way.ts';
+import { type TicketWrapper, forTransaction, onlyReply, withNulls } from './tickets.ts';
+import { type Route } from '../direct/route.ts';
 
-export type Words = readonly (Buffer | string)[];
+export type Args = readonly (Buffer | string)[];
 
 interface ForwarderDeps {
   readonly options: DispatcherOptions & { readonly partitions: number; readonly isStandalone?: boolean };
   readonly dispatcher: Pick<Dispatcher<Client>, 'scripts' | 'accounts' | 'databases' | 'reserveMessages'>;
-  readonly hearing: Hearing;
+  readonly notificationOrder: NotificationOrder;
   readonly machine: HeldWrites;
-  readonly tickets: Numbered<Ticket>;
+  readonly tickets: SequenceBuffer<Ticket>;
   /** Each client's command path (direct or forwarded), by client id. */
-  readonly ways: ReadonlyMap<number, Way>;
-  readonly longAnswers: LongAnswers;
+  readonly routes: ReadonlyMap<number, Route>;
+  readonly longReplies: LongReplies;
   view(): View | undefined;
 }
 
@@ -75,7 +83,7 @@ export class Forwarder {
   }
 
   get #scripts(): Known {
-    return { book: this.#deps.dispatcher.scripts, needsTexts: this.lacks('named-scripts') };
+    return { scriptCache: this.#deps.dispatcher.scripts, needsTexts: this.lacks('named-scripts') };
   }
 
   /**
@@ -84,7 +92,7 @@ export class Forwarder {
   forward(connection: Asker, routed: Routed | Failure, wrap?: TicketWrapper, isOfScript = false): void {
     if (routed instanceof Failure) return connection.reply(routed);
     const deferred = connection.defer();
-    const ticket = this.#deps.ways.get(connection.id)?.forwarded(routed, deferred) ?? deferred;
+    const ticket = this.#deps.routes.get(connection.id)?.forwarded(routed, deferred) ?? deferred;
     const answered = wrap === undefined ? ticket : wrap(ticket);
     if (this.isStopping) return answered.answer(stopping);
     const command = this.routedFor(connection, routed);
@@ -92,7 +100,7 @@ export class Forwarder {
     if (refusal !== undefined) return answered.answer(refusal);
     const reports = command.kind === 'split' ? command.parts.length : 1;
     this.#deps.tickets.add(
-      this.#deps.hearing.reported(
+      this.#deps.notificationOrder.reported(
         { mark: connection.mark, reports, isScript: isOfScript },
         isWrite(command),
         answered,
@@ -116,9 +124,9 @@ export class Forwarder {
    * Encodes a command whose reply differs in RESP3. Slaves answer in RESP2 unless asked for RESP3, which earlier
    * versions do not support.
    */
-  shaped({ protocol }: Pick<Connection, 'protocol'>, words: Words): Buffer {
+  shaped({ protocol }: Pick<Connection, 'protocol'>, args: Args): Buffer {
     const isAsked = protocol === 3 && versionHas(featureVersionOf(this.#deps.view()), 'resp3-replies');
-    return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...words] : words);
+    return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...args] : args);
   }
 
   /**
@@ -132,11 +140,11 @@ export class Forwarder {
     return { args, raw: this.shaped(connection, [...as, ...args]) };
   }
 
-  command(connection: Asker, way: Way | undefined, spec: CommandSpec, request: Request): void {
-    const step = way?.transactionFor({ spec, args: request.args, database: connection.database });
+  command(connection: Asker, route: Route | undefined, spec: CommandSpec, request: Request): void {
+    const step = route?.transactionFor({ spec, args: request.args, database: connection.database });
     if (step === undefined) return this.#onKeys(connection, spec, request);
     this.#onStep(connection, step, (ticket) =>
-      onlyAnswer(connection.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
+      onlyReply(connection.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
     );
   }
 
@@ -149,22 +157,22 @@ export class Forwarder {
       this.supports('cross-slot-commands') &&
       spec.splits !== undefined;
     const whole = isWhole ? { ...spec, splits: undefined } : spec;
-    const routed = route(this.#deps.tickets.next, whole, command, this.#deps.options.partitions);
+    const routed = routeCommand(this.#deps.tickets.next, whole, command, this.#deps.options.partitions);
     const hasNulls = spec.splits === 'mget' && connection.protocol === 3;
     const isLong = spec.lists && !(routed instanceof Failure);
     const wrap = isLong ? this.#gathered(connection, routed) : undefined;
     this.forward(connection, routed, hasNulls ? withNulls : wrap);
   }
 
-  /** Wraps a ticket so that an answer that comes in parts is reassembled. */
+  /** Wraps a ticket so that a reply that comes in parts is reassembled. */
   #gathered(connection: Asker, routed: Routed): TicketWrapper {
     const { id: client, protocol } = connection;
-    const encode = (words: Words): Buffer => this.shaped({ protocol }, words);
+    const encode = (args: Args): Buffer => this.shaped({ protocol }, args);
     const command = this.routedFor(connection, routed);
     return (ticket) => {
-      const next = connection.nextAnswer;
-      const isLatest = (): boolean => connection.nextAnswer === next;
-      return this.#deps.longAnswers.whole({ client, command, isLatest, encode }, ticket);
+      const next = connection.nextReply;
+      const isLatest = (): boolean => connection.nextReply === next;
+      return this.#deps.longReplies.whole({ client, command, isLatest, encode }, ticket);
     };
   }
 
@@ -181,7 +189,7 @@ export class Forwarder {
     const as = findsKeys ? inNameOf(connection.user, this.#deps.dispatcher.accounts.names) : [];
     const encode =
       findsKeys || done.some(({ spec }) => spec.shaped)
-        ? (words: Words): Buffer => this.shaped(connection, [...as, ...words])
+        ? (args: Args): Buffer => this.shaped(connection, [...as, ...args])
         : encodeCommand;
     const told = step.kind === 'execute' ? { ...step, commands: done } : step;
     const encoding = { encode, isPacked: this.supports('packed-transactions') };
@@ -216,7 +224,12 @@ export class Forwarder {
       ...head,
       ...args,
     ]);
-    const routed = route(this.#deps.tickets.next, command.spec, { args, raw, keys: place.keys }, partitions);
+    const routed = routeCommand(
+      this.#deps.tickets.next,
+      command.spec,
+      { args, raw, keys: place.keys },
+      partitions,
+    );
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
     this.forward(connection, isSplit ? split : naming(named.scripts, routed), wrap, true);
   }

@@ -2,7 +2,7 @@
 import type { Key, SlaveId } from '../../common/ids.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Happening } from '../../common/runner.ts';
+import type { UntimedInput } from '../../common/runner.ts';
 import type { Answerer } from '../../redis/commands/cluster/cluster-commands.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
@@ -37,9 +37,9 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 export interface GatewayHost {
   readonly relay: ChangeRelay;
   /** Passes an input to the gateway's state machine. */
-  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'tell' }>>): void;
-  /** Answers `PIAZZA word …`. */
-  admin(connection: Connection, word: Buffer, args: readonly Buffer[]): void;
+  feed(input: UntimedInput<Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'tell' }>>): void;
+  /** Answers `PIAZZA subcommand …`. */
+  admin(connection: Connection, arg: Buffer, args: readonly Buffer[]): void;
   /** The gateway's address for CLUSTER NODES. */
   address(): Omit<Answerer & { readonly kind: 'gateway' }, 'kind'>;
   /** Answers CLUSTER … and KEYRANGE, if the gateway is part of a slave and appears to clients as that slave. */

@@ -4,8 +4,8 @@
  *
  * Invariant: each client's inputs reach the state machine in their original order.
  */
-import { Wave, WAVE_WRITES_MAX, type WaveOptions, Writer } from '../../common/wave.ts';
-import { isWrite } from '../route.ts';
+import { Wave, WAVE_WRITES_MAX, type WaveOptions, WaveClient } from '../../common/wave.ts';
+import { isWrite } from '../routing.ts';
 import type { GatewayHost } from './gateway-host.ts';
 
 type Input = Parameters<GatewayHost['feed']>[0];
@@ -15,7 +15,7 @@ export class HeldWrites {
   readonly #clock: WaveOptions['clock'];
   readonly #wave: Wave;
   /** The clients that have written, by connection id. */
-  readonly #writers = new Map<number, Writer>();
+  readonly #writers = new Map<number, WaveClient>();
   #held: Input[] = [];
   #heldWrites = 0;
   #isReleasing = false;
@@ -62,10 +62,10 @@ export class HeldWrites {
     if (!mayWait || this.#heldWrites >= WAVE_WRITES_MAX || !this.#wave.mustWait(now)) this.release();
   }
 
-  #writerOf(client: number): Writer {
+  #writerOf(client: number): WaveClient {
     const known = this.#writers.get(client);
     if (known !== undefined) return known;
-    const writer = new Writer();
+    const writer = new WaveClient();
     this.#writers.set(client, writer);
     return writer;
   }

@@ -1,7 +1,7 @@
 /**
  * The gateway's blocked clients, which wait at the owners of their keys (protocol, W13 to W15).
  *
- * The gateway sends the owner these commands (`redis/frontend/blocking/link-words.ts`): BLOCK starts a wait, UNBLOCK
+ * The gateway sends the owner these commands (`redis/frontend/blocking/link-messages.ts`): BLOCK starts a wait, UNBLOCK
  * cancels it, and UNBLOCKALL cancels all waits. An owner that serves a wait sends a numbered reply, a *delivery*.
  * DELIVERED asks for the last delivery's number, which shows whether any delivery is missing.
  *
@@ -19,17 +19,17 @@ import { isLostPartition, uncertain } from '../../common/fault.ts';
 import type { Partition } from '../../common/ids.ts';
 import { Failure, isList, NO_LIST, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
-import { decodeNotice, deliveredIn, type Notice } from '../../redis/frontend/blocking/link-words.ts';
-import { firstAnswerOf, type Wait } from '../../redis/frontend/blocking/wait.ts';
-import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import { decodeNotice, deliveredIn, type Notice } from '../../redis/frontend/blocking/link-messages.ts';
+import { firstReplyOf, type Wait } from '../../redis/frontend/blocking/wait.ts';
+import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { isUncertain } from '../refusal.ts';
 
 export interface WaitsHost {
   readonly clock: Pick<Clock, 'after'>;
   /** Sends `PIAZZA …` as a numbered write, behind everything that was sent to the partition before. */
-  write(partition: Partition, words: readonly string[], hear: (reply: Reply) => void): void;
+  write(partition: Partition, args: readonly string[], hear: (reply: Reply) => void): void;
   /** Sends `PIAZZA …` at once, without a guarantee of delivery. */
-  tell(partition: Partition, words: readonly string[]): void;
+  tell(partition: Partition, args: readonly string[]): void;
   /** Wakes the commands that wait for a search index. */
   onIndexed(): void;
 }
@@ -116,7 +116,7 @@ export class OwnerWaits {
       if (open.ending !== undefined) outcome.answer(open.ending);
       else if (open.isWithdrawn && waits.open.has(id)) this.#unblock(waits, id, open);
     };
-    send(id, firstAnswerOf({ since: wait.since, blocked, outcome }));
+    send(id, firstReplyOf({ since: wait.since, blocked, outcome }));
     return () => this.#withdraw(waits, id);
   }
 

@@ -5,16 +5,16 @@
 import { SIGN } from '../../redis/resp/sign.ts';
 import { usersErrorIn } from '../../redis/resp/users-errors.ts';
 import { causeOf, type UncertainReason } from '../../common/fault.ts';
-import { Numbered } from '../../common/util/numbered.ts';
+import { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
 import { Failure, NO_LIST } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
 import type { Forward } from '../state.ts';
 import { after } from './tickets.ts';
 import { publicCodeOf, usersCodeOf } from '../../common/text/error-codes.ts';
 
-export type Answer = Pick<Forward, 'request' | 'client' | 'write' | 'raw' | 'reply'> &
+export type ForwardedReply = Pick<Forward, 'request' | 'client' | 'write' | 'raw' | 'reply'> &
   Partial<Pick<Forward, 'lane'>>;
 
 const BULK = 0x24;
@@ -25,14 +25,14 @@ const NULL_BYTES = '$-1\r\n'.length;
 export class PendingReplies {
   /** The number of error replies from slaves, by error code. */
   readonly errors = new Map<string, number>();
-  readonly tickets = new Numbered<Ticket>();
+  readonly tickets = new SequenceBuffer<Ticket>();
   readonly #host: Pick<GatewayHost, 'uncertain'>;
 
   constructor(host: Pick<GatewayHost, 'uncertain'>) {
     this.#host = host;
   }
 
-  answer({ request, raw, reply, lane }: Answer): void {
+  answer({ request, raw, reply, lane }: ForwardedReply): void {
     const ticket = this.tickets.take(request);
     if (ticket === undefined) return;
     if (raw === undefined) return ticket.answer(reply);
@@ -43,7 +43,7 @@ export class PendingReplies {
     else ticket.answerRaw(raw);
   }
 
-  #fail(ticket: Ticket, raw: Buffer, lane: Answer['lane']): void {
+  #fail(ticket: Ticket, raw: Buffer, lane: ForwardedReply['lane']): void {
     this.count(publicCodeOf(codeOf(raw)), causeIn(raw), lane);
     ticket.answerRaw(namingCause(raw));
   }
@@ -62,7 +62,7 @@ export class PendingReplies {
     }, ticket);
   }
 
-  count(code: string, cause: UncertainReason | undefined, lane?: Answer['lane']): void {
+  count(code: string, cause: UncertainReason | undefined, lane?: ForwardedReply['lane']): void {
     this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
     if (cause !== undefined)
       this.#host.uncertain?.({ cause, partition: lane?.partition, epoch: lane?.epoch });

@@ -6,7 +6,7 @@ import { databasesWithKeys, type ScatterGather } from '../../redis/commands/scat
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
 import { noView, syntaxError, textOf, wrongArity } from '../../redis/resp/errors.ts';
-import { isWord } from '../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import { checkCommand } from '../../redis/commands/check.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { fault } from '../../common/fault.ts';
@@ -16,7 +16,7 @@ import type { View } from '../../common/view.ts';
 import { Failure } from '../../common/reply.ts';
 import { mismatchText } from '../../common/move.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
-import { isScript } from '../../redis/frontend/scripting/script-words.ts';
+import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import type {
   DispatcherConnection as Connection,
   DispatcherOptions,
@@ -24,9 +24,9 @@ import type {
 import { readOnlyReplica } from '../../redis/frontend/session/standalone.ts';
 import type { Queued } from '../../redis/frontend/transactions/transaction.ts';
 import { isLibrariesChange } from '../../redis/frontend/session/functions.ts';
-import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../carried.ts';
+import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../wrapped-commands.ts';
 import type { GatewayHost } from './gateway-host.ts';
-import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
+import { routeCommand, type Routed, routeScan, routeSnapshot } from '../routing.ts';
 import type { TicketWrapper } from './tickets.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Request } from '../../redis/resp/request.ts';
@@ -38,7 +38,7 @@ import type { Request } from '../../redis/resp/request.ts';
 const LEADER_BYTES_MAX = 1 << 20;
 
 /** The overhead that is counted for each argument. */
-const WORD_BYTES = 32;
+const ARG_BYTES = 32;
 
 const tooLongForLeader = fault('LIMIT', 'the arguments of this PIAZZA command must not exceed 1 MiB');
 
@@ -56,7 +56,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
 
 type Options = Pick<DispatcherOptions, 'clock' | 'dataset'> & { readonly partitions: number };
 
-export class PiazzaCommands {
+export class GatewayPiazzaCommands {
   readonly #router: Router;
   readonly #options: Options;
 
@@ -70,9 +70,9 @@ export class PiazzaCommands {
       else this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
     },
     snapshot: (connection, args) => {
-      const [, word = EMPTY, step = EMPTY] = args;
+      const [, arg = EMPTY, step = EMPTY] = args;
       // SNAPSHOT DONE goes to the leader, which records that a backup is complete.
-      if (isWord(step, 'done')) this.#toLeader(connection, word, args);
+      if (isKeyword(step, 'done')) this.#toLeader(connection, arg, args);
       else
         this.#router.forward(
           connection,
@@ -83,11 +83,11 @@ export class PiazzaCommands {
     apply: (connection, args) =>
       this.#toOwner(connection, args, batchIn(args.slice(2), this.#options.partitions)),
     move: (connection, args) => {
-      const [, word = EMPTY, step = EMPTY] = args;
-      if (isWord(step, 'clear'))
+      const [, arg = EMPTY, step = EMPTY] = args;
+      if (isKeyword(step, 'clear'))
         this.#toOwner(connection, args, clearingIn(args.slice(2), this.#options.partitions));
-      else if (isWord(step, 'function')) this.#changeLibraries(connection, args.slice(2));
-      else this.#toLeader(connection, word, args);
+      else if (isKeyword(step, 'function')) this.#changeLibraries(connection, args.slice(2));
+      else this.#toLeader(connection, arg, args);
     },
     keyspace: (connection, args) => {
       if (args.length !== 2) connection.reply(wrongArity('piazza|keyspace'));
@@ -108,25 +108,25 @@ export class PiazzaCommands {
     this.#options = options;
   }
 
-  take(connection: Connection, word: Buffer, args: readonly Buffer[]): void {
-    const row = piazzaSubcommandOf(word);
+  take(connection: Connection, arg: Buffer, args: readonly Buffer[]): void {
+    const row = piazzaSubcommandOf(arg);
     if (isHandledAt(row, 'gateway')) this.#handlers[row.name](connection, args);
-    else this.#toLeader(connection, word, args);
+    else this.#toLeader(connection, arg, args);
   }
 
-  #toLeader(connection: Connection, word: Buffer, args: readonly Buffer[]): void {
-    const bytes = args.reduce((sum, { length }) => sum + length + WORD_BYTES, 0);
+  #toLeader(connection: Connection, arg: Buffer, args: readonly Buffer[]): void {
+    const bytes = args.reduce((sum, { length }) => sum + length + ARG_BYTES, 0);
     if (bytes > LEADER_BYTES_MAX) connection.reply(tooLongForLeader);
-    else this.#router.admin(connection, word, args);
+    else this.#router.admin(connection, arg, args);
   }
 
   /** Handles `PIAZZA ARCHIVE`, the requests of the continuous backup tool (`common/message/archive.ts`). */
   #archive(connection: Connection, args: readonly Buffer[]): void {
-    const [, word = EMPTY, step = EMPTY, name] = args;
+    const [, arg = EMPTY, step = EMPTY, name] = args;
     const view = this.#router.view();
-    if (isWord(step, 'view'))
+    if (isKeyword(step, 'view'))
       return connection.reply(view ? Buffer.from(JSON.stringify(archiveViewOf(view))) : noView);
-    if (!isWord(step, 'read') && !isWord(step, 'more')) return this.#toLeader(connection, word, args);
+    if (!isKeyword(step, 'read') && !isKeyword(step, 'more')) return this.#toLeader(connection, arg, args);
     if (!isName(textOf(name))) return connection.reply(syntaxError);
     this.#router.forward(connection, {
       kind: 'part',
@@ -137,11 +137,7 @@ export class PiazzaCommands {
   }
 
   /** Forwards a write that belongs to a live migration (a "move") to the partition's owner. */
-  #toOwner(
-    connection: Connection,
-    words: readonly Buffer[],
-    place: Pick<Batch, 'partition'> | Failure,
-  ): void {
+  #toOwner(connection: Connection, args: readonly Buffer[], place: Pick<Batch, 'partition'> | Failure): void {
     if (place instanceof Failure) return connection.reply(place);
     if (connection.isForReads) return connection.reply(readOnlyReplica);
     const request = this.#router.nextRequest();
@@ -151,7 +147,7 @@ export class PiazzaCommands {
       request,
       write: true,
       partition,
-      bytes: encodeCommand(words),
+      bytes: encodeCommand(args),
     });
   }
 
@@ -159,8 +155,8 @@ export class PiazzaCommands {
    * Handles `PIAZZA MOVE FUNCTION id LOAD …` and the like. A live migration changes function libraries this way,
    * because plain FUNCTION changes are refused while it runs.
    */
-  #changeLibraries(connection: Connection, [name = EMPTY, word, ...rest]: readonly Buffer[]): void {
-    const id = textOf(word);
+  #changeLibraries(connection: Connection, [name = EMPTY, arg, ...rest]: readonly Buffer[]): void {
+    const id = textOf(arg);
     const args = [name, ...rest];
     const { move } = this.#options.dataset;
     const checked = checkCommand(args);
@@ -172,17 +168,17 @@ export class PiazzaCommands {
   }
 
   /** Forwards `PIAZZA TRACE` or `PIAZZA ONCE` unchanged, in order with the client's other commands. */
-  #passOn(connection: Connection, words: readonly Buffer[], carried: Carried | Failure): void {
+  #passOn(connection: Connection, argv: readonly Buffer[], carried: Carried | Failure): void {
     if (carried instanceof Failure) return connection.reply(carried);
     const { command, split, wrap } = carried;
     const { spec, args } = command;
     if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
     if (isScript(spec)) {
-      const head = words.slice(0, words.length - args.length);
+      const head = argv.slice(0, argv.length - args.length);
       return this.#router.onScript(connection, head, command, carried);
     }
-    const { raw } = this.#router.encodedFor(connection, spec, { args: words, raw: encodeCommand(words) });
-    const routed = route(this.#router.nextRequest(), spec, { args, raw }, this.#options.partitions);
+    const { raw } = this.#router.encodedFor(connection, spec, { args: argv, raw: encodeCommand(argv) });
+    const routed = routeCommand(this.#router.nextRequest(), spec, { args, raw }, this.#options.partitions);
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
     this.#router.forward(connection, isSplit ? split : routed, wrap);
   }

@@ -4,14 +4,14 @@
  */
 import type { ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
-import { commandOf } from '../scatter-gather/questions.ts';
-import type { Routed } from '../route.ts';
+import { commandOf } from '../scatter-gather/subrequests.ts';
+import type { Routed } from '../routing.ts';
 
 /** What scatter-gather commands need from the gateway. */
 export interface ScatterGatherHost {
-  /** Registers a ticket for the answer to a subrequest, and returns the subrequest's number. */
+  /** Registers a ticket for the reply to a subrequest, and returns the subrequest's number. */
   expect(ticket: Ticket): number;
   ask(client: number, commands: readonly Routed[]): void;
   isConnected(client: number): boolean;
@@ -23,7 +23,7 @@ export interface Running {
   readonly ticket: Ticket;
 }
 
-/** Sends the scatter-gather command's next subrequests, or gives the client its answer. */
+/** Sends the scatter-gather command's next subrequests, or gives the client its reply. */
 export function runScatterGather(
   host: ScatterGatherHost,
   running: Running,

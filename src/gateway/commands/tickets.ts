@@ -2,7 +2,7 @@
 import { usersErrorIn } from '../../redis/resp/users-errors.ts';
 import type { Finish } from '../../redis/frontend/session/dispatcher.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Ticket } from '../../redis/resp/answer-queue.ts';
+import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { withEncodedElements } from '../../redis/resp/encoded-elements.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import type { Protocol } from '../../redis/resp/writer.ts';
@@ -42,7 +42,7 @@ const ONE = '*1\r\n';
  * Unwraps the reply to a single command that was sent as a transaction. An error of the transaction passes unchanged.
  * The wire does not tell the origin of an error inside the reply, so a script's counts as a user's.
  */
-export const onlyAnswer = (ticket: Ticket, isScript = false): Ticket => ({
+export const onlyReply = (ticket: Ticket, isScript = false): Ticket => ({
   answer: (reply) => ticket.answer(reply),
   answerRaw: (raw) => {
     if (raw[0] !== ARRAY) return ticket.answerRaw(raw);

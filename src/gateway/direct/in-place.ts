@@ -20,7 +20,7 @@ export class InPlace {
     const set = commandOf(Buffer.from('set'));
     invariant(set !== undefined, 'SET is a command');
     this.#dispatcher = dispatcher;
-    this.#reads = slave.readsFor(dispatcher.figures);
+    this.#reads = slave.readsFor(dispatcher.stats);
     this.#set = set;
   }
 
@@ -35,7 +35,7 @@ export class InPlace {
 
   take(connection: Connection, input: Input): boolean {
     const client = this.#dispatcher.passing(connection);
-    const direct = client?.way?.direct;
+    const direct = client?.route?.direct;
     if (client === undefined || direct === undefined) return false;
     return direct.takeInPlace(input, this.#set, (args, size) => {
       connection.accept(args, size);

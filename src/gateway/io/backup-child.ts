@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 import type { Address } from '../../common/address.ts';
 import { messageOf } from '../../common/util/thrown.ts';
-import type { Family } from '../../redis/rdb/opening.ts';
+import type { Family } from '../../redis/rdb/header.ts';
 import type { OwnLogin } from '../../redis/acl/io/passwords.ts';
 
 /** The number of trailing characters of the process's standard error that are kept for the error message. */

@@ -9,7 +9,7 @@ import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { type ChangeEvents, ChangeFeed } from '../change-feed.ts';
 import type { DialAddress } from '../dial-list.ts';
-import { CHANGES_GREETING } from '../listening.ts';
+import { CHANGES_GREETING } from '../change-subscription.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 export class ChangeLinks {

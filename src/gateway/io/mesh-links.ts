@@ -22,7 +22,7 @@ import { CONNECTION_REFUSED } from '../../redis/resp/io/client-connection.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import { meshGreetingOf, notThatServer, WELCOME } from '../../redis/frontend/pubsub/accepted-link.ts';
-import { frameIn, wordsOfFrame } from '../../redis/mesh/frames.ts';
+import { frameIn, argsOfFrame } from '../../redis/mesh/frames.ts';
 import { GATEWAY_TIMEOUT_MS, type Link } from '../../redis/mesh/mesh.ts';
 import { PubSub, type PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
 import { dialListOf, type DialAddress } from '../dial-list.ts';
@@ -53,7 +53,7 @@ const GATEWAY = 'gateway:';
 export const meshNameOfSlave = (id: SlaveId, nonce: string): string => `${id}/${nonce}`;
 export const meshNameOfGateway = (nonce: string): string => `${GATEWAY}${nonce}`;
 
-export interface MeshLinksOptions extends Pick<PubSubOptions, 'book' | 'settings'> {
+export interface MeshLinksOptions extends Pick<PubSubOptions, 'scriptCache' | 'settings'> {
   readonly name: string;
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
@@ -75,12 +75,12 @@ export class MeshLinks {
   #gateways: ReadonlyMap<string, Address> = new Map();
   #isClosed = false;
 
-  constructor({ name, book, settings, secret, log, gateways, busyAt }: MeshLinksOptions) {
+  constructor({ name, scriptCache, settings, secret, log, gateways, busyAt }: MeshLinksOptions) {
     this.#name = name;
     this.#gatewaysExpected = gateways;
     this.pubsub = new PubSub({
       name,
-      book,
+      scriptCache,
       settings,
       log,
       after: (ms, then) => idleClock.after(ms, then),
@@ -92,7 +92,7 @@ export class MeshLinks {
     idleClock.after(VIEW_MS_MAX, () => this.pubsub.expectNoMore());
     this.#connections = new SlaveConnections<string>((peer) => meshGreetingOf(name, peer), secret, {
       keepAliveMs: KEEP_ALIVE_MS,
-      opened: (peer, answer) => this.#onOpened(peer, answer),
+      opened: (peer, reply) => this.#onOpened(peer, reply),
       replies: (peer, replies) => {
         for (const raw of replies) this.#onFrame(peer, raw);
       },
@@ -152,14 +152,14 @@ export class MeshLinks {
     this.pubsub.mesh.follow(new Map([...places.keys()].map((name) => [name, timeoutMsOf(name)])));
   }
 
-  #onOpened(peer: string, answer: Buffer): void {
-    const reply = decodeReply(answer);
+  #onOpened(peer: string, encoded: Buffer): void {
+    const reply = decodeReply(encoded);
     if (!(reply instanceof Simple) || reply.text !== WELCOME.text) {
       this.#earlier.add(peer);
       return this.#dial();
     }
     const link: Link = {
-      send: (frame) => this.#connections.sendNow(peer, encodeCommand(wordsOfFrame(frame))),
+      send: (frame) => this.#connections.sendNow(peer, encodeCommand(argsOfFrame(frame))),
       close: () => this.#connections.drop(peer, 'it is dropped from the mesh'),
     };
     this.#links.set(peer, link);
@@ -169,8 +169,8 @@ export class MeshLinks {
   #onFrame(peer: string, raw: Buffer): void {
     const link = this.#links.get(peer);
     if (link === undefined) return;
-    const words = decodeReply(raw);
-    const frame = isList(words) && words.every((word) => Buffer.isBuffer(word)) ? frameIn(words) : undefined;
+    const args = decodeReply(raw);
+    const frame = isList(args) && args.every((arg) => Buffer.isBuffer(arg)) ? frameIn(args) : undefined;
     if (frame === undefined) this.#connections.drop(peer, 'it sent an invalid frame');
     else this.pubsub.mesh.heard(peer, link, frame);
   }

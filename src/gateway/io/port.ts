@@ -154,7 +154,7 @@ export interface GatewayCounters {
 }
 
 /** The statistics of the thread that serves the client port. In `piazza-server`, that is the main thread. */
-export interface OwnFigures {
+export interface OwnStats {
   /** The id of the slave in this process. Undefined in a coordination server. */
   readonly slave: SlaveId | undefined;
   readonly usage: Usage;

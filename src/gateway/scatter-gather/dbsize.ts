@@ -7,7 +7,7 @@
  * While partitions change owner, asking each owner may count a partition twice, or not at all. The gateway detects
  * this: replicas refuse to count while they are fenced (`countOwned` in `slave/serving/reads/scan.ts`), and otherwise
  * the cluster view shows the change. The gateway then sends one request per partition, which waits for the new owner
- * like any other command. This costs more, but works even if owners keep changing. If a partition is lost, the answer
+ * like any other command. This costs more, but works even if owners keep changing. If a partition is lost, the reply
  * is an error (W6).
  *
  * A gateway in the leading coordination server learns of a new owner before any slave does. Other gateways may learn of
@@ -19,7 +19,7 @@ import { uncertainCauses } from '../../common/fault.ts';
 import type { Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
-import { commandOf } from './questions.ts';
+import { commandOf } from './subrequests.ts';
 import { answer, lostPartition, reenter, send } from '../lane.ts';
 import { newMerge } from './merge.ts';
 import { failure, isError, refusalOf, TOO_MANY } from '../refusal.ts';
@@ -91,8 +91,8 @@ export function onCount(state: State, part: Forward, raw: Buffer, now: Instant):
   if (merge?.form.kind !== 'dbsize' || answered) return;
   const { whole, form, failed } = merge;
   const error = failed ?? (isError(raw) ? raw : undefined);
-  const isAnswer = error === undefined ? form.moves === state.moves : refusalOf(error, false) === undefined;
-  if (merge.pending > 1 || isAnswer || !canCountEach(state)) return answer(state, part, raw);
+  const isReply = error === undefined ? form.moves === state.moves : refusalOf(error, false) === undefined;
+  if (merge.pending > 1 || isReply || !canCountEach(state)) return answer(state, part, raw);
   // `state.live` is not decremented: the whole command takes the place of its last subrequest among the unanswered
   // commands.
   part.answered = true;

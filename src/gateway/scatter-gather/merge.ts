@@ -1,9 +1,9 @@
 /**
- * Merging: combines the answers of a command's parts into one.
+ * Merging: combines the replies of a command's parts into one.
  *
  * A command with keys in several slots is sent as one part for each slot, since a slave accepts only one slot in a
  * command. The parts take effect one by one. (Redis Cluster does the same with clients that split commands.) But the
- * answer must be exact:
+ * reply must be exact:
  *
  *    MGET a b c  ──► [a c] to one slot, [b] to another ──► the values, each at its place
  *    DEL  a b c  ──► the same                          ──► the sum
@@ -92,7 +92,7 @@ function conclude(merge: Merge): void {
 
 const replyOf = ({ form, sum, values }: Merge): Reply => (form.kind === 'values' ? values : sum);
 
-/** The key count of a database, from a partition's answer, which has `[database, keys]` for each non-empty database. */
+/** The key count of a database, from a partition's reply, which has `[database, keys]` for each non-empty database. */
 function keysIn(raw: Buffer, database: number): number | undefined {
   const all = decodeReply(raw);
   if (!Array.isArray(all)) return undefined;

@@ -7,7 +7,7 @@
 import { EMPTY } from '../../common/util/empty.ts';
 import { key, type Partition, type Slot } from '../../common/ids.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
-import { bulkBytes, headerBytes, putCount, putWord } from '../../redis/resp/writer.ts';
+import { bulkBytes, headerBytes, putCount, putArg } from '../../redis/resp/writer.ts';
 
 export interface RoutedPart {
   readonly partition: Partition;
@@ -26,8 +26,8 @@ interface SlotPart {
 }
 
 /** The slot of each key. `args[0]` is the command's name, and `last` is the last key's index, counted from the end. */
-export const slotsOfWords = (args: readonly Buffer[], last = -1): readonly Slot[] =>
-  args.slice(1, args.length + last + 1).map((word) => slotOf(key(word)));
+export const slotsOfArgs = (args: readonly Buffer[], last = -1): readonly Slot[] =>
+  args.slice(1, args.length + last + 1).map((arg) => slotOf(key(arg)));
 
 /** Builds one command per slot. Arguments after the keys, such as the path of `JSON.MGET`, are repeated in each. */
 export function split(
@@ -45,12 +45,12 @@ export function split(
     return part;
   });
   const bytes = begun(args[0] ?? EMPTY, [...bySlot.values()], tail);
-  parts.forEach((part, place) => (part.at = putWord(bytes, part.at, args[place + 1] ?? EMPTY)));
+  parts.forEach((part, place) => (part.at = putArg(bytes, part.at, args[place + 1] ?? EMPTY)));
   return Array.from(bySlot, ([slot, { places, from, at }]) => ({
     partition: partitionOf(slot, partitions),
     bytes: bytes.subarray(
       from,
-      tail.reduce((end, word) => putWord(bytes, end, word), at),
+      tail.reduce((end, arg) => putArg(bytes, end, arg), at),
     ),
     places,
   }));
@@ -58,15 +58,15 @@ export function split(
 
 /** Allocates one buffer for all parts, and writes each part's header and command name. */
 function begun(name: Buffer, parts: readonly SlotPart[], tail: readonly Buffer[]): Buffer {
-  const wordsBeside = 1 + tail.length;
+  const argsBeside = 1 + tail.length;
   const bytesBeside = [name, ...tail].reduce((sum, { length }) => sum + bulkBytes(length), 0);
   let end = 0;
   for (const part of parts) {
     part.from = end;
-    end += headerBytes(wordsBeside + part.places.length) + bytesBeside + part.length;
+    end += headerBytes(argsBeside + part.places.length) + bytesBeside + part.length;
   }
   const bytes = Buffer.alloc(end);
   for (const part of parts)
-    part.at = putWord(bytes, putCount(bytes, part.from, wordsBeside + part.places.length), name);
+    part.at = putArg(bytes, putCount(bytes, part.from, argsBeside + part.places.length), name);
   return bytes;
 }

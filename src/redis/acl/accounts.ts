@@ -13,10 +13,10 @@ import { echoing, textOf } from '../resp/errors.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { quoted } from '../../common/text/quoted.ts';
 import { Failure } from '../../common/reply.ts';
-import { AccessLog, type Refused } from './access-log.ts';
+import { AclLog, type Refused } from './acl-log.ts';
 import { type Denial, denialText, refusalOf } from './permission.ts';
 import type { Place } from './databases.ts';
-import { LoginBrake } from './login-brake.ts';
+import { LoginThrottle } from './login-throttle.ts';
 import type { Hash } from './rules.ts';
 import type { User } from '../keyspace/rights.ts';
 import { DEFAULT_USER, SERVER } from './user.ts';
@@ -78,9 +78,9 @@ interface Login {
 }
 
 export class Accounts {
-  readonly log = new AccessLog();
+  readonly log = new AclLog();
   readonly passwords: Passwords;
-  readonly brake: LoginBrake;
+  readonly throttle: LoginThrottle;
   readonly isProtected: boolean;
   readonly names: CommandNames;
   readonly hasAllChannels: boolean;
@@ -104,7 +104,7 @@ export class Accounts {
   }: AccountsOptions) {
     this.#users = mayHavePassword ? usersFrom([BEFORE_JOINING]) : openUsers;
     this.passwords = passwords;
-    this.brake = new LoginBrake(passwords.hash, passwords.random(32));
+    this.throttle = new LoginThrottle(passwords.hash, passwords.random(32));
     this.isProtected = isProtected;
     this.#onRefused = onRefused;
     this.names = new CommandNames(renames);
@@ -195,7 +195,7 @@ export class Accounts {
       return 'accepted';
     }
     const host = hostIn(client.remoteAddress);
-    this.brake.noteFailure(host, { name, hash, rules: this.#users.get(name) }, nowMs);
+    this.throttle.noteFailure(host, { name, hash, rules: this.#users.get(name) }, nowMs);
     this.#onRefused(`${quoted(Buffer.from(name.slice(0, NAME_SHOWN_MAX), 'latin1'))} from ${host}`);
     return 'wrong';
   }

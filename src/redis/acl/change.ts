@@ -8,7 +8,7 @@ import { echoing, textOf } from '../resp/errors.ts';
 import type { DeclaredLines } from '../../common/message/servers.ts';
 import { Failure } from '../../common/reply.ts';
 import { fullLinesOf } from './declared-lines.ts';
-import { Mistake } from './rules.ts';
+import { RuleProblem } from './rules.ts';
 import { HASHED, type Users, usersFrom, withoutUsers, withUser } from './users.ts';
 import type { Accounts } from './accounts.ts';
 import { orMemoryFailure } from '../../common/memory/drawing.ts';
@@ -34,18 +34,18 @@ export type UsersRequest = SingleChange | { readonly kind: 'load' | 'save' };
 
 /** The request in `ACL SETUSER …`, `DELUSER …`, `LOAD` or `SAVE`. */
 export function usersRequestIn(args: readonly Buffer[], accounts: Accounts): UsersRequest | Failure {
-  const [, , ...words] = args.map((word) => word.toString('latin1'));
+  const [, , ...texts] = args.map((arg) => arg.toString('latin1'));
   const kind = textOf(args[1]).toLowerCase();
   if (kind === 'load' || kind === 'save') return { kind };
   const { users, passwords, hasAllChannels } = accounts;
-  const [name = '', ...rules] = words;
+  const [name = '', ...rules] = texts;
   const changed =
     kind === 'deluser'
-      ? withoutUsers(users, words)
+      ? withoutUsers(users, texts)
       : orMemoryFailure(() => withUser(users, name, rules, { hash: passwords.hash, hasAllChannels }));
   if (changed instanceof Failure) return changed;
-  if (changed instanceof Mistake) return echoing(`ERR ${changed.text}`);
-  if (kind === 'deluser') return { kind: 'delete', names: words };
+  if (changed instanceof RuleProblem) return echoing(`ERR ${changed.text}`);
+  if (kind === 'deluser') return { kind: 'delete', names: texts };
   const failure = growthFailureOf(users, changed);
   if (failure !== undefined) return failure;
   const hashed = rules.map((rule) => withoutPassword(rule, passwords.hash));
@@ -60,7 +60,7 @@ const withoutPassword = (rule: string, hash: (password: string) => string): stri
 export const notHere = new Failure('ERR users can only be changed at the coordination server');
 
 /** Applies a change, whose passwords must already be hashed. */
-export function changedUsers(users: Users, change: UsersChange): Users | Mistake {
+export function changedUsers(users: Users, change: UsersChange): Users | RuleProblem {
   switch (change.kind) {
     case 'set':
       return withUser(users, change.name, change.words, { ...HASHED, hasAllChannels: change.hasAllChannels });

@@ -9,7 +9,7 @@ import { addTo } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { isOfModule } from '../commands/refused.ts';
 import type { CommandRules } from '../keyspace/rights.ts';
-import { powers, powersIn, powersNamed, CATEGORIES } from './powers.ts';
+import { categoriesByCommand, commandsIn, commandsNamed, CATEGORIES } from './acl-categories.ts';
 import { draw } from '../../common/memory/drawing.ts';
 
 export const ALL: CommandRules = ['+@all'];
@@ -61,15 +61,15 @@ function withdraw(name: string, allowed: Set<string>, firstArguments: Map<string
 export const commandIn = (name: string): string => name.split('|', 1)[0] ?? '';
 
 function meantBy(target: string): readonly string[] {
-  if (target === '@all') return [...powers.keys()];
-  if (target.startsWith('@')) return powersIn(target.slice(1));
-  return isFirstArgument(target) ? [target] : powersNamed(target);
+  if (target === '@all') return [...categoriesByCommand.keys()];
+  if (target.startsWith('@')) return commandsIn(target.slice(1));
+  return isFirstArgument(target) ? [target] : commandsNamed(target);
 }
 
 /** Whether the target, like `select|0`, names a first argument of a command that has no subcommands. */
 function isFirstArgument(target: string): boolean {
   const [command = '', argument] = target.split('|');
-  return argument !== undefined && powersNamed(command).length === 1;
+  return argument !== undefined && commandsNamed(command).length === 1;
 }
 
 export type Trouble = 'unknown' | 'syntax' | 'too-deep';
@@ -131,12 +131,12 @@ export class CommandRulesDraft {
     const target = rule.slice(1);
     if (target.startsWith('@')) return false;
     if (isFirstArgument(target)) return !target.startsWith('ft.') && this.#allows(commandIn(target));
-    return powersNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
+    return commandsNamed(target).every((name) => this.#allows(name) === rule.startsWith('+'));
   }
 
   /** Whether the rules so far allow a command or subcommand. The last matching rule wins. */
   #allows(name: string): boolean {
-    const categories = (powers.get(name) ?? []).map((category) => `@${category}`);
+    const categories = (categoriesByCommand.get(name) ?? []).map((category) => `@${category}`);
     let last: Placed | undefined;
     for (const target of ['@all', commandIn(name), name, ...categories]) {
       const found = this.#rules.get(target);
@@ -152,15 +152,16 @@ export class CommandRulesDraft {
  */
 const OF_JSON = 'json.';
 
-const isCommand = (name: string): boolean => powers.has(name) || isOfModule(name) || name.startsWith(OF_JSON);
+const isCommand = (name: string): boolean =>
+  categoriesByCommand.has(name) || isOfModule(name) || name.startsWith(OF_JSON);
 
 function troubleWith(rule: string): Trouble | undefined {
   const target = rule.slice(1);
   if (target.startsWith('@')) return isCategory(target.slice(1)) ? undefined : 'unknown';
   if (isCommand(target)) return undefined;
   const [command = '', argument, ...more] = target.split('|');
-  if (!powers.has(command) || rule.startsWith('-')) return 'unknown';
-  if (more.length > 0) return powers.has(`${command}|${argument}`) ? 'too-deep' : 'unknown';
+  if (!categoriesByCommand.has(command) || rule.startsWith('-')) return 'unknown';
+  if (more.length > 0) return categoriesByCommand.has(`${command}|${argument}`) ? 'too-deep' : 'unknown';
   if (argument === '') return 'syntax';
   return isFirstArgument(target) ? undefined : 'unknown';
 }

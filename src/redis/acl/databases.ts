@@ -1,8 +1,8 @@
 /** Checks Valkey's database ACL rules (`db=1,2`, `alldbs`, `resetdbs`) against the databases that a command uses. */
 import { EMPTY } from '../../common/util/empty.ts';
-import { isNoKey } from '../commands/facts.ts';
+import { isNoKey } from '../commands/command-metadata.ts';
 import { integerOf } from '../resp/parse/integer.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 import { piazzaSubcommands } from '../resp/piazza/subcommands.ts';
 import { type CommandSpec, nameOf, specIn } from '../commands/registry.ts';
 import { hasDatabase, type Selector } from '../keyspace/rights.ts';
@@ -30,7 +30,7 @@ const ON_DATA = ['@keyspace', '@read', '@write'];
 
 /** `CLIENT TRACKING ON BCAST` reports all keys that change, whoever has read them. */
 export const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =>
-  name === 'client|tracking' && args.some((word) => isWord(word, 'bcast'));
+  name === 'client|tracking' && args.some((arg) => isKeyword(arg, 'bcast'));
 
 /**
  * Returns undefined if the selector allows every database that the command uses. Otherwise returns the argument that
@@ -44,7 +44,7 @@ export function lackingOf(
 ): string | undefined {
   if (selector.databases === undefined) return undefined;
   const name = nameOf(spec, args);
-  const lacking = namedBy(name, args).find((word) => isLacking(selector, word, place));
+  const lacking = namedBy(name, args).find((arg) => isLacking(selector, arg, place));
   if (lacking !== undefined) return lacking.toString('latin1');
   if (followsAllKeys(name, args)) return hasAll(selector, place) ? undefined : name;
   if (name !== 'swapdb' && isOnData(specIn(spec, args)) && !ON_ALL_DATABASES.has(name))
@@ -72,8 +72,8 @@ function hasAll({ databases }: Selector, place: Place): boolean {
 }
 
 /** Whether the argument names a forbidden database. An invalid number is left for the command to refuse. */
-function isLacking(selector: Selector, word: Buffer, { databases = Infinity }: Place): boolean {
-  const number = integerOf(word);
+function isLacking(selector: Selector, arg: Buffer, { databases = Infinity }: Place): boolean {
+  const number = integerOf(arg);
   if (typeof number !== 'number' || number < 0 || number >= Math.max(1, databases)) return false;
   return !hasDatabase(selector, number);
 }
@@ -81,5 +81,5 @@ function isLacking(selector: Selector, word: Buffer, { databases = Infinity }: P
 function namedBy(name: string, args: readonly Buffer[]): readonly Buffer[] {
   if (name === 'select' || name === 'swapdb') return args.slice(1);
   if (name === 'move') return args.slice(2);
-  return name === 'copy' ? args.filter((_, at) => at > 3 && isWord(args[at - 1] ?? EMPTY, 'db')) : [];
+  return name === 'copy' ? args.filter((_, at) => at > 3 && isKeyword(args[at - 1] ?? EMPTY, 'db')) : [];
 }

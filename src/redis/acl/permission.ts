@@ -1,16 +1,16 @@
 /** Whether a user may run a command with these arguments: the command itself, its databases, keys and channels. */
 import { foundBy } from '../commands/check.ts';
-import type { KeySearch } from '../commands/facts.ts';
+import type { KeySearch } from '../commands/command-metadata.ts';
 import { matchesExactly } from '../../common/glob/glob.ts';
 import { piazzaSubcommands } from '../resp/piazza/subcommands.ts';
 import { type CommandSpec, nameOf, specIn } from '../commands/registry.ts';
 import { sortOptionsOf } from '../commands/generic/sort-options.ts';
 import { ArgumentParser } from '../resp/parse/argument-parser.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 import { key } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { followsAllKeys, hasDatabasesFor, lackingOf, type Place } from './databases.ts';
-import { isAbsent } from './powers.ts';
+import { isAbsent } from './acl-categories.ts';
 import { type Grant, mayRun, mayUse, type Use, type User } from '../keyspace/rights.ts';
 import { hasEveryChannel, hasEveryKey } from './user.ts';
 
@@ -81,7 +81,7 @@ function denialBy(
 }
 
 const setsSearch = (name: string, [, action]: readonly Buffer[]): boolean =>
-  name === 'ft.config' && action !== undefined && isWord(action, 'set');
+  name === 'ft.config' && action !== undefined && isKeyword(action, 'set');
 
 /**
  * FT.CONFIG SET changes what everybody finds. `+@search` alone must not allow it to a user who may not write, while
@@ -110,8 +110,8 @@ function isNearer(denial: Denial, other: Denial, args: readonly Buffer[]): boole
 /** Like `denialOf`, for a command that Redis has and Piazza does not. */
 export function denialOfAbsent(user: User, args: readonly Buffer[]): Denial | undefined {
   if (user.mayDoAll) return undefined;
-  const [name = '', word = ''] = args.slice(0, 2).map((arg) => arg.toString('latin1').toLowerCase());
-  const found = [`${name}|${word}`, name].find(isAbsent);
+  const [name = '', arg = ''] = args.slice(0, 2).map((arg) => arg.toString('latin1').toLowerCase());
+  const found = [`${name}|${arg}`, name].find(isAbsent);
   return found === undefined || user.grants.some((grant) => isAllowed(grant, found, args))
     ? undefined
     : { reason: 'command', object: found };
@@ -184,7 +184,7 @@ function onlyGets(args: readonly Buffer[]): boolean {
 function comparesOrReturns(name: string, args: readonly Buffer[]): boolean | undefined {
   if (name === 'delex' || name === 'delifeq') return args.length > 2;
   if (name !== 'set') return undefined;
-  return args.slice(3).some((word) => ['get', 'ifeq', 'ifne'].some((option) => isWord(word, option)));
+  return args.slice(3).some((arg) => ['get', 'ifeq', 'ifne'].some((option) => isKeyword(arg, option)));
 }
 
 /** SORT's BY and GET patterns can read any key. So, as in Redis, they require read access to all keys. */

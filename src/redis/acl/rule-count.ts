@@ -12,21 +12,20 @@ export const countOf = (rules: Rules): number =>
     rules.passwords.length,
   );
 
-export const hasTooManyRules = (words: readonly string[]): boolean =>
-  placeOfExcess(words, (rule) => Math.max(1, databasesIn(rule))) >= 0;
+export const hasTooManyRules = (args: readonly string[]): boolean =>
+  placeOfExcess(args, (rule) => Math.max(1, databasesIn(rule))) >= 0;
 
 /** The index of the argument at which the `db=` lists exceed the limit, or -1. */
-export const placeOfTooManyDatabases = (words: readonly string[]): number =>
-  placeOfExcess(words, databasesIn);
+export const placeOfTooManyDatabases = (args: readonly string[]): number => placeOfExcess(args, databasesIn);
 
-function placeOfExcess(words: readonly string[], weightOf: (rule: string) => number): number {
+function placeOfExcess(args: readonly string[], weightOf: (rule: string) => number): number {
   let sum = 0;
-  return words.findIndex((word) => rulesIn(word).some((rule) => (sum += weightOf(rule)) > RULES_MAX));
+  return args.findIndex((arg) => rulesIn(arg).some((rule) => (sum += weightOf(rule)) > RULES_MAX));
 }
 
 /** Splits an argument into rules. Whitespace separates a selector's rules, but is literal in a password. */
-const rulesIn = (word: string): readonly string[] =>
-  /^[<>]/.test(word) ? [word] : word.split(/[ \t-\r]+/, RULES_MAX + 1);
+const rulesIn = (arg: string): readonly string[] =>
+  /^[<>]/.test(arg) ? [arg] : arg.split(/[ \t-\r]+/, RULES_MAX + 1);
 
 const databasesIn = (rule: string): number =>
   /^\(?db=/i.test(rule) ? rule.split(',', RULES_MAX + 1).length : 0;

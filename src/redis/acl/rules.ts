@@ -1,5 +1,5 @@
 /**
- * Parses ACL rules ("words") from `ACL SETUSER` or an ACL file, and applies them to a user in order.
+ * Parses ACL rules from `ACL SETUSER` or an ACL file, and applies them to a user in order.
  *
  *     on off                      whether anybody can log in as this user
  *     >password <password         adds or removes a password; #hash !hash do the same with its SHA-256
@@ -21,8 +21,8 @@ import type { KeyPattern, Rules } from '../keyspace/rights.ts';
 import { placeOfTooManyDatabases, RULES_MAX } from './rule-count.ts';
 import { EVERY_CHANNEL, EVERY_KEY, hasEveryKey, NO_RULES } from './user.ts';
 
-/** Why a word was refused. */
-export class Mistake {
+/** Why an argument was refused. */
+export class RuleProblem {
   readonly text: string;
 
   constructor(text: string) {
@@ -42,22 +42,22 @@ export interface Reading {
   readonly dropsIdleRules?: boolean;
 }
 
-const syntax = new Mistake('Syntax error');
-const unknown = new Mistake('Unknown command or category name in ACL');
-const tooDeep = new Mistake('Allowing first-arg of a subcommand is not supported');
-const needlessKeys = new Mistake(
+const syntax = new RuleProblem('Syntax error');
+const unknown = new RuleProblem('Unknown command or category name in ACL');
+const tooDeep = new RuleProblem('Allowing first-arg of a subcommand is not supported');
+const needlessKeys = new RuleProblem(
   "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. Try 'resetkeys' to start with an empty list of patterns",
 );
-const needlessChannels = new Mistake(
+const needlessChannels = new RuleProblem(
   "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not have any effect. Try 'resetchannels' to start with an empty list of channels",
 );
-const noSuchDatabase = new Mistake('The provided database ID is out of range');
-const noSuchPassword = new Mistake('The password you are trying to remove from the user does not exist');
-const badHash = new Mistake(
+const noSuchDatabase = new RuleProblem('The provided database ID is out of range');
+const noSuchPassword = new RuleProblem('The password you are trying to remove from the user does not exist');
+const badHash = new RuleProblem(
   'The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters',
 );
 
-const TROUBLES: Readonly<Record<Trouble, Mistake>> = { unknown, syntax, 'too-deep': tooDeep };
+const TROUBLES: Readonly<Record<Trouble, RuleProblem>> = { unknown, syntax, 'too-deep': tooDeep };
 
 type Switch<Draft> = (draft: Draft) => undefined;
 
@@ -86,7 +86,7 @@ const USER_SWITCHES = new Map<string, Switch<RulesDraft>>([
 
 /** The handlers of rules, by first character. A handler that returns a mistake has changed nothing. */
 const SELECTOR_CHANGES: Readonly<
-  Record<string, (draft: SelectorDraft, rest: string, reading?: Reading) => Mistake | undefined>
+  Record<string, (draft: SelectorDraft, rest: string, reading?: Reading) => RuleProblem | undefined>
 > = {
   '~': (draft, glob) => addKeys(draft, { glob, mayRead: true, mayWrite: true }),
   '%': (draft, rest) => addKeys(draft, patternIn(rest)),
@@ -96,7 +96,7 @@ const SELECTOR_CHANGES: Readonly<
 };
 
 const USER_CHANGES: Readonly<
-  Record<string, (draft: RulesDraft, rest: string, reading: Reading) => Mistake | undefined>
+  Record<string, (draft: RulesDraft, rest: string, reading: Reading) => RuleProblem | undefined>
 > = {
   '>': (draft, password, { hash }) => draft.addPassword(hash(password)),
   '#': (draft, hash) => (isHash(hash) ? draft.addPassword(hash) : badHash),
@@ -110,99 +110,105 @@ export const firstRulesOf = ({ hasAllChannels }: Reading): Rules =>
   hasAllChannels === true ? { ...NO_RULES, channels: EVERY_CHANNEL } : NO_RULES;
 
 /** A parse error, with the rule that caused it. */
-export class WrongWord {
-  readonly word: string;
-  /** The word's index. A selector counts as one word. */
+export class InvalidRule {
+  readonly arg: string;
+  /** The argument's index. A selector counts as one argument. */
   readonly place: number;
-  readonly mistake: Mistake;
+  readonly mistake: RuleProblem;
 
-  constructor(word: string, place: number, mistake: Mistake) {
-    this.word = word;
+  constructor(arg: string, place: number, mistake: RuleProblem) {
+    this.arg = arg;
     this.place = place;
     this.mistake = mistake;
   }
 }
 
-export const tooMany = new Mistake(`A user can have at most ${RULES_MAX} rules`);
-export const unmatched = new Mistake('Unmatched parenthesis in acl selector');
+export const tooMany = new RuleProblem(`A user can have at most ${RULES_MAX} rules`);
+export const unmatched = new RuleProblem('Unmatched parenthesis in acl selector');
 
-/** Applies all rules in order. A selector may span several words. */
-export function changedByAll(before: Rules, words: readonly string[], reading: Reading): Rules | WrongWord {
-  const joined = withSelectorsJoined(words);
-  if (joined instanceof WrongWord) return joined;
+/** Applies all rules in order. A selector may span several arguments. */
+export function changedByAll(before: Rules, args: readonly string[], reading: Reading): Rules | InvalidRule {
+  const joined = withSelectorsJoined(args);
+  if (joined instanceof InvalidRule) return joined;
   const excess = placeOfTooManyDatabases(joined);
-  if (excess >= 0) return new WrongWord('db=…', excess, tooMany);
+  if (excess >= 0) return new InvalidRule('db=…', excess, tooMany);
   const draft = new RulesDraft(before);
-  for (const [place, word] of joined.entries()) {
-    const mistake = applyToUser(draft, word, reading);
-    if (mistake !== undefined) return new WrongWord(word, place, mistake);
+  for (const [place, arg] of joined.entries()) {
+    const mistake = applyToUser(draft, arg, reading);
+    if (mistake !== undefined) return new InvalidRule(arg, place, mistake);
   }
   return draft.rules;
 }
 
-/** Joins the words of each selector, from a word that starts with `(` to the first word that ends with `)`. */
-function withSelectorsJoined(words: readonly string[]): readonly string[] | WrongWord {
+/**
+ * Joins the arguments of each selector, from an argument that starts with `(` to the first argument that ends with `)`.
+ */
+function withSelectorsJoined(args: readonly string[]): readonly string[] | InvalidRule {
   const joined: string[] = [];
   let open: string[] = [];
-  for (const word of words) {
+  for (const arg of args) {
     noteProgress();
-    open.push(word);
-    if (open[0]?.startsWith('(') === true && !word.endsWith(')')) continue;
+    open.push(arg);
+    if (open[0]?.startsWith('(') === true && !arg.endsWith(')')) continue;
     joined.push(open.join(' '));
     open = [];
   }
-  return open[0] === undefined ? joined : new WrongWord(open[0], joined.length, unmatched);
+  return open[0] === undefined ? joined : new InvalidRule(open[0], joined.length, unmatched);
 }
 
 /** Applies one rule. Passwords are latin1 strings. */
-export function applyToUser(draft: RulesDraft, word: string, reading: Reading): Mistake | undefined {
+export function applyToUser(draft: RulesDraft, arg: string, reading: Reading): RuleProblem | undefined {
   noteProgress();
-  if (word === '') return undefined;
-  if (word.toLowerCase() === 'reset') return draft.reset(firstRulesOf(reading));
-  const flip = USER_SWITCHES.get(word.toLowerCase());
+  if (arg === '') return undefined;
+  if (arg.toLowerCase() === 'reset') return draft.reset(firstRulesOf(reading));
+  const flip = USER_SWITCHES.get(arg.toLowerCase());
   if (flip !== undefined) return flip(draft);
-  const change = USER_CHANGES[word.charAt(0)];
+  const change = USER_CHANGES[arg.charAt(0)];
   return change === undefined
-    ? applyToSelector(draft.root, word, reading)
-    : change(draft, word.slice(1), reading);
+    ? applyToSelector(draft.root, arg, reading)
+    : change(draft, arg.slice(1), reading);
 }
 
-export function applyToSelector(draft: SelectorDraft, word: string, reading?: Reading): Mistake | undefined {
+export function applyToSelector(
+  draft: SelectorDraft,
+  arg: string,
+  reading?: Reading,
+): RuleProblem | undefined {
   noteProgress();
-  const flip = SELECTOR_SWITCHES.get(word.toLowerCase());
+  const flip = SELECTOR_SWITCHES.get(arg.toLowerCase());
   if (flip !== undefined) return flip(draft);
-  if (/^db=/i.test(word)) return setDatabases(draft, word.slice('db='.length));
-  const change = SELECTOR_CHANGES[word.charAt(0)];
-  return change === undefined ? syntax : change(draft, word.slice(1), reading);
+  if (/^db=/i.test(arg)) return setDatabases(draft, arg.slice('db='.length));
+  const change = SELECTOR_CHANGES[arg.charAt(0)];
+  return change === undefined ? syntax : change(draft, arg.slice(1), reading);
 }
 
-/** The words within `(…)`. */
-export const wordsInSelector = (text: string): readonly string[] =>
+/** The arguments within `(…)`. */
+export const argsInSelector = (text: string): readonly string[] =>
   text.slice(1, -1).match(/[^ \t-\r]+/g) ?? [];
 
-function addSelector({ selectors }: RulesDraft, text: string, reading: Reading): Mistake | undefined {
+function addSelector({ selectors }: RulesDraft, text: string, reading: Reading): RuleProblem | undefined {
   if (!text.endsWith(')')) return syntax;
   const draft = new SelectorDraft(firstRulesOf(reading));
-  for (const word of wordsInSelector(text)) {
-    const mistake = applyToSelector(draft, word, reading);
+  for (const arg of argsInSelector(text)) {
+    const mistake = applyToSelector(draft, arg, reading);
     if (mistake !== undefined) return mistake;
   }
   selectors.push(draft.selector);
   return undefined;
 }
 
-function addCommands({ commands }: SelectorDraft, rule: string, reading?: Reading): Mistake | undefined {
+function addCommands({ commands }: SelectorDraft, rule: string, reading?: Reading): RuleProblem | undefined {
   const trouble = hasSpace(rule) ? 'syntax' : commands.add(rule, reading?.dropsIdleRules);
   return trouble && TROUBLES[trouble];
 }
 
-function setDatabases(draft: SelectorDraft, list: string): Mistake | undefined {
+function setDatabases(draft: SelectorDraft, list: string): RuleProblem | undefined {
   const numbers = new Set<number>();
-  for (const word of list.split(',')) {
+  for (const arg of list.split(',')) {
     noteProgress();
-    if (!/^[+-]?\d+$/.test(word)) return syntax;
-    if (Number(word) < 0 || Number(word) >= 2 ** 31) return noSuchDatabase;
-    numbers.add(Number(word));
+    if (!/^[+-]?\d+$/.test(arg)) return syntax;
+    if (Number(arg) < 0 || Number(arg) >= 2 ** 31) return noSuchDatabase;
+    numbers.add(Number(arg));
   }
   draft.databases = Array.from(Int32Array.from(numbers).sort());
   return undefined;
@@ -210,7 +216,7 @@ function setDatabases(draft: SelectorDraft, list: string): Mistake | undefined {
 
 const isHash = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
 
-const removePassword = ({ passwords }: RulesDraft, hash: string): Mistake | undefined =>
+const removePassword = ({ passwords }: RulesDraft, hash: string): RuleProblem | undefined =>
   passwords.delete(hash) ? undefined : noSuchPassword;
 
 /** Parses the text after the `%` in `%R~glob`, `%W~glob` or `%RW~glob`. */
@@ -220,13 +226,13 @@ function patternIn(text: string): KeyPattern | undefined {
   return letters === '' ? undefined : { glob, mayRead: has('r'), mayWrite: has('w') };
 }
 
-function addKeys(draft: SelectorDraft, added: KeyPattern | undefined): Mistake | undefined {
+function addKeys(draft: SelectorDraft, added: KeyPattern | undefined): RuleProblem | undefined {
   if (added !== undefined && hasEveryKey({ keys: [added] })) return draft.setKeys(EVERY_KEY);
   if (draft.hasEveryKey) return needlessKeys;
   return added === undefined || hasSpace(added.glob) ? syntax : draft.addKeys(added);
 }
 
-function addChannels(draft: SelectorDraft, glob: string): Mistake | undefined {
+function addChannels(draft: SelectorDraft, glob: string): RuleProblem | undefined {
   if (glob === '*') return draft.setChannels(EVERY_CHANNEL);
   if (draft.hasEveryChannel) return needlessChannels;
   return hasSpace(glob) ? syntax : draft.addChannels(glob);

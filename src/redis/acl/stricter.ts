@@ -11,7 +11,7 @@ import {
   type Selector,
   type User,
 } from '../keyspace/rights.ts';
-import { powers } from './powers.ts';
+import { categoriesByCommand } from './acl-categories.ts';
 import { selectorText } from './user.ts';
 
 export type Rights = Omit<Rules, 'isOpen' | 'passwords'>;
@@ -86,13 +86,16 @@ function sharedKeys(a: readonly KeyPattern[], b: readonly KeyPattern[]): readonl
 
 /** Whether the grant allows this name. Allowing `select` also allows a first-argument name such as `select|0`. */
 const allows = ({ allowed }: Grant, name: string): boolean =>
-  allowed.has(name) || (!powers.has(name) && allowed.has(commandIn(name)));
+  allowed.has(name) || (!categoriesByCommand.has(name) && allowed.has(commandIn(name)));
 
 function sharedCommands(a: Grant, b: Grant): CommandRules {
   const lacking = [...a.allowed].filter((name) => !allows(b, name));
   if (lacking.length === 0) return a.commands;
   if ([...b.allowed].every((name) => allows(a, name))) return b.commands;
-  const fewer = [...a.commands, ...lacking.map((name) => `-${powers.has(name) ? name : commandIn(name)}`)];
+  const fewer = [
+    ...a.commands,
+    ...lacking.map((name) => `-${categoriesByCommand.has(name) ? name : commandIn(name)}`),
+  ];
   // Removing a command also removes its subcommands, so those that both allow are added back.
   const left = allowedBy(fewer);
   const lost = [...new Set([...a.allowed, ...b.allowed])].filter(

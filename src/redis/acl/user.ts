@@ -74,26 +74,26 @@ const lineOf = (name: string, rules: Rules): string =>
     rules.isOn ? 'on' : 'off',
     ...(rules.isOpen ? ['nopass'] : []),
     ...rules.passwords.map((hash) => `#${hash}`),
-    ...wordsOf(rules),
+    ...argsOf(rules),
     ...rules.selectors.map(selectorText),
   ].join(' ');
 
-const wordsOf = (selector: Selector): readonly string[] => [
+const argsOf = (selector: Selector): readonly string[] => [
   ...selector.keys.map(patternText),
   ...(hasEveryChannel(selector) ? [] : ['resetchannels']),
   ...selector.channels.map((glob) => `&${glob}`),
-  ...commandWordsOf(selector),
+  ...commandArgsOf(selector),
 ];
 
 export const JOINER = '\0';
 
-const commandWordsOf = ({ databases, commands }: Selector): readonly string[] =>
+const commandArgsOf = ({ databases, commands }: Selector): readonly string[] =>
   databases === undefined ? commands : [[databasesText(databases), ...commands].join(JOINER)];
 
 export const databasesText = (databases: readonly number[]): string =>
   databases.length === 0 ? 'resetdbs' : `db=${databases.join(',')}`;
 
-export const selectorText = (selector: Selector): string => `(${wordsOf(selector).join('\t')})`;
+export const selectorText = (selector: Selector): string => `(${argsOf(selector).join('\t')})`;
 
 /** Converts a user's internal line to the format of `ACL LIST` and ACL files. */
 export const shownLine = (line: string): string => line.replaceAll('\t', ' ').replaceAll(JOINER, ' ');

@@ -15,12 +15,12 @@ import {
   changedByAll,
   firstRulesOf,
   hasSpace,
-  Mistake,
+  RuleProblem,
   type Reading,
   tooMany,
   unmatched,
-  wordsInSelector,
-  WrongWord,
+  argsInSelector,
+  InvalidRule,
 } from './rules.ts';
 import type { Selector, User } from '../keyspace/rights.ts';
 import { countOf, hasTooManyRules, RULES_MAX } from './rule-count.ts';
@@ -35,7 +35,7 @@ export const openUsers: Users = new Map([[DEFAULT_USER, userWith(DEFAULT_USER, O
 /** The parsing options for rules whose passwords are already hashed. */
 export const HASHED: Reading = { hash: (hash) => hash };
 
-const badName = new Mistake("Usernames can't contain spaces or null characters");
+const badName = new RuleProblem("Usernames can't contain spaces or null characters");
 
 /** The users' lines, sorted by name as Redis lists them. */
 export const linesOf = (users: Users): readonly string[] =>
@@ -48,62 +48,62 @@ export const fileTextOf = (users: Users): string => `${linesOf(users).map(shownL
 export function withUser(
   users: Users,
   name: string,
-  words: readonly string[],
+  args: readonly string[],
   reading: Reading,
-): Users | Mistake {
+): Users | RuleProblem {
   if (hasSpace(name)) return badName;
-  if (hasTooManyRules(words)) return tooMany;
-  const rules = changedByAll(users.get(name) ?? firstRulesOf(reading), words, reading);
-  if (!(rules instanceof WrongWord))
+  if (hasTooManyRules(args)) return tooMany;
+  const rules = changedByAll(users.get(name) ?? firstRulesOf(reading), args, reading);
+  if (!(rules instanceof InvalidRule))
     return countOf(rules) > RULES_MAX ? tooMany : limited(new Map(users).set(name, userWith(name, rules)));
-  const { word, mistake } = rules;
-  return new Mistake(
+  const { arg, mistake } = rules;
+  return new RuleProblem(
     mistake === unmatched
-      ? `${mistake.text} starting at '${word}'.`
-      : `Error in ACL SETUSER modifier '${word}': ${mistake.text}`,
+      ? `${mistake.text} starting at '${arg}'.`
+      : `Error in ACL SETUSER modifier '${arg}': ${mistake.text}`,
   );
 }
 
-export function withoutUsers(users: Users, names: readonly string[]): Users | Mistake {
-  if (names.includes(DEFAULT_USER)) return new Mistake("The 'default' user cannot be removed");
+export function withoutUsers(users: Users, names: readonly string[]): Users | RuleProblem {
+  if (names.includes(DEFAULT_USER)) return new RuleProblem("The 'default' user cannot be removed");
   const removed = KeyMap.of(names);
   return new Map([...users].filter(([name]) => !removed.has(name)));
 }
 
 /** Reads a users file. If anything in it is wrong, all mistakes are named, each with its line. */
-export function usersIn(text: string, file: string, reading: Reading): Users | Mistake {
+export function usersIn(text: string, file: string, reading: Reading): Users | RuleProblem {
   const found = new Map<string, User>();
   const mistakes: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
-    const words = trimmed(line).split(' ').map(trimmed);
-    if (words.length === 1 && words[0] === '') continue;
-    const user = userIn(words, reading);
+    const args = trimmed(line).split(' ').map(trimmed);
+    if (args.length === 1 && args[0] === '') continue;
+    const user = userIn(args, reading);
     const where = `${file}:${index + 1}`;
-    if (user instanceof Mistake) mistakes.push(`${where}: ${user.text}`);
+    if (user instanceof RuleProblem) mistakes.push(`${where}: ${user.text}`);
     else if (found.has(user.name)) mistakes.push(`${where}: Duplicate user '${user.name}' found`);
     else found.set(user.name, user);
   }
-  if (mistakes.length > 0) return new Mistake(mistakes.join('. '));
+  if (mistakes.length > 0) return new RuleProblem(mistakes.join('. '));
   return limited(new Map([...openUsers, ...found]));
 }
 
-function limited(users: Users): Users | Mistake {
+function limited(users: Users): Users | RuleProblem {
   let bytes = 0;
   for (const { line } of users.values()) bytes += line.length;
-  return bytes <= USERS_BYTES_MAX ? users : new Mistake('All users together have too many rules');
+  return bytes <= USERS_BYTES_MAX ? users : new RuleProblem('All users together have too many rules');
 }
 
-function userIn([start, name, ...words]: readonly string[], reading: Reading): User | Mistake {
+function userIn([start, name, ...args]: readonly string[], reading: Reading): User | RuleProblem {
   if (start !== 'user' || name === undefined)
-    return new Mistake('a line should start with "user" and the name of the user');
+    return new RuleProblem('a line should start with "user" and the name of the user');
   if (hasSpace(name)) return badName;
-  const rules = changedByAll(firstRulesOf(reading), words, reading);
-  if (rules instanceof WrongWord) return new Mistake(`${rules.mistake.text} (${shown(rules.word)})`);
+  const rules = changedByAll(firstRulesOf(reading), args, reading);
+  if (rules instanceof InvalidRule) return new RuleProblem(`${rules.mistake.text} (${shown(rules.arg)})`);
   return userWith(name, rules);
 }
 
 /** Cuts the password from a rule, so that it does not get into a log. */
-const shown = (word: string): string => word.replace(/^((?:\(.*?)??[><]).*/s, '$1…');
+const shown = (arg: string): string => arg.replace(/^((?:\(.*?)??[><]).*/s, '$1…');
 
 /**
  * Parses user lines from another server. That server may be newer, so rules about unknown commands are kept, without
@@ -122,29 +122,29 @@ export function usersFrom(lines: readonly string[], known: Users = openUsers): U
 }
 
 function heardOf(line: string): User {
-  const [, name = '', ...words] = line.split(' ');
+  const [, name = '', ...args] = line.split(' ');
   const draft = new RulesDraft(NO_RULES);
-  for (const word of words) {
-    if (word.startsWith('(')) draft.selectors.push(heardSelectorOf(word));
-    else hear(draft, word);
+  for (const arg of args) {
+    if (arg.startsWith('(')) draft.selectors.push(heardSelectorOf(arg));
+    else hear(draft, arg);
   }
   return userWith(name, draft.rules);
 }
 
-function hear(draft: RulesDraft, word: string): void {
-  for (const rule of word.split(JOINER))
+function hear(draft: RulesDraft, arg: string): void {
+  for (const rule of arg.split(JOINER))
     if (applyToUser(draft, rule, HASHED) !== undefined) keepUnknown(draft.root, rule);
 }
 
 function heardSelectorOf(text: string): Selector {
   const draft = new SelectorDraft(NO_RULES);
-  for (const word of wordsInSelector(text.replaceAll(JOINER, ' ')))
-    if (applyToSelector(draft, word) !== undefined) keepUnknown(draft, word);
+  for (const arg of argsInSelector(text.replaceAll(JOINER, ' ')))
+    if (applyToSelector(draft, arg) !== undefined) keepUnknown(draft, arg);
   return draft.selector;
 }
 
-function keepUnknown({ commands }: SelectorDraft, word: string): void {
-  if (/^[+-]/.test(word)) commands.append(word);
+function keepUnknown({ commands }: SelectorDraft, arg: string): void {
+  if (/^[+-]/.test(arg)) commands.append(arg);
 }
 
 /** Whether clients need no password: they begin as the user `default`. */

@@ -13,7 +13,7 @@ import { noteProgress, noteSize } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
 import { crossSlot, tooLarge, wrongArity } from '../resp/errors.ts';
-import { isNoKey, type KeySearch } from './facts.ts';
+import { isNoKey, type KeySearch } from './command-metadata.ts';
 import { integerOf } from '../resp/parse/integer.ts';
 import { hasLargeValue, tooLargeYet } from '../keyspace/large-values.ts';
 import {
@@ -21,14 +21,14 @@ import {
   KEY_BYTES_MAX,
   PAYLOAD_BYTES_MAX,
   VALUE_BYTES_MAX,
-  WORD_BYTES,
+  ARG_BYTES,
 } from '../../common/limits.ts';
 import { refusalOfCostlyPatterns, WILD_PLACES_MAX } from './pattern-limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
 import { destinationIn } from './generic/sort-options.ts';
 import { firstMigratedIn, KEY_AT } from './migrate/options.ts';
 import { firstStreamIn } from '../datatypes/stream/read-options.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 import { unknownCommand, unknownSubcommand } from './unknown.ts';
 
 export interface Checked {
@@ -76,14 +76,14 @@ function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Checked | Failu
   let bytes = 0;
   for (const { length } of args) {
     noteProgress();
-    bytes += WORD_BYTES + length;
+    bytes += ARG_BYTES + length;
     if (length > longest) longest = length;
   }
   if (bytes <= KEY_BYTES_MAX && longest <= WILD_PLACES_MAX) return { spec };
   const refusal = checkCost(specIn(spec, args), args, bytes);
   if (refusal !== undefined) return refusal;
   if (longest <= KEY_BYTES_MAX) return { spec };
-  if (longest > bytesMax || wordsOfKeys(spec, args).some(isLongKey)) return tooLarge;
+  if (longest > bytesMax || argsOfKeys(spec, args).some(isLongKey)) return tooLarge;
   return hasLargeValue(args) ? { spec, isLarge: true } : { spec };
 }
 
@@ -93,20 +93,20 @@ function checkCost({ name }: CommandSpec, args: readonly Buffer[], bytes: number
   return refusalOfCostlyPatterns(name, args);
 }
 
-const isLongKey = (word: Buffer): boolean => word.length > KEY_BYTES_MAX;
+const isLongKey = (arg: Buffer): boolean => arg.length > KEY_BYTES_MAX;
 
 /** The keys of a command that has passed `checkCommand`, in order, with repetitions. */
 export function keysOf(spec: CommandSpec, args: readonly Buffer[]): Key[] {
   const only = args[spec.onlyKey];
-  return spec.onlyKey > 0 && only ? [key(only)] : wordsOfKeys(spec, args).map(nextKey);
+  return spec.onlyKey > 0 && only ? [key(only)] : argsOfKeys(spec, args).map(nextKey);
 }
 
-function nextKey(word: Buffer): Key {
+function nextKey(arg: Buffer): Key {
   noteProgress();
-  return key(word);
+  return key(arg);
 }
 
-function wordsOfKeys(spec: CommandSpec, args: readonly Buffer[]): readonly Buffer[] {
+function argsOfKeys(spec: CommandSpec, args: readonly Buffer[]): readonly Buffer[] {
   const { keys } = specIn(spec, args);
   const [search] = keys;
   if (search !== undefined && keys.length === 1) return foundBy(search, args);
@@ -135,25 +135,25 @@ function startOf({ word, from }: KeySearch, args: readonly Buffer[]): number {
   if (word === undefined) return from === KEY_AT && isLeftEmpty(args) ? 0 : from;
   const wanted = word.toLowerCase();
   if (wanted === 'streams') return firstStreamIn(args);
-  if (STORE_WORDS.includes(wanted)) return storedAt(wanted, from, args);
+  if (STORE_ARGS.includes(wanted)) return storedAt(wanted, from, args);
   if (wanted === 'keys') return firstMigratedIn(args);
-  return 1 + args.findIndex((arg, place) => place >= from && isWord(arg, wanted));
+  return 1 + args.findIndex((arg, place) => place >= from && isKeyword(arg, wanted));
 }
 
 /** Whether this is a MIGRATE with the KEYS option, whose single-key argument is empty. */
 const isLeftEmpty = (args: readonly Buffer[]): boolean =>
-  args[KEY_AT]?.length === 0 && isWord(args[0] ?? EMPTY, 'migrate') && firstMigratedIn(args) > 0;
+  args[KEY_AT]?.length === 0 && isKeyword(args[0] ?? EMPTY, 'migrate') && firstMigratedIn(args) > 0;
 
-const STORE_WORDS = ['store', 'storedist'];
+const STORE_ARGS = ['store', 'storedist'];
 
 /** The index of GEORADIUS' destination key, or 0 if the last STORE or STOREDIST option (which wins) is not `wanted`. */
 function storedAt(wanted: string, from: number, args: readonly Buffer[]): number {
   let found = 0;
   for (let place = from; place < args.length - 1; place += 1) {
-    const word = STORE_WORDS.find((each) => isWord(args[place] ?? EMPTY, each));
-    if (word === undefined) continue;
+    const arg = STORE_ARGS.find((each) => isKeyword(args[place] ?? EMPTY, each));
+    if (arg === undefined) continue;
     place += 1;
-    found = word === wanted ? place : 0;
+    found = arg === wanted ? place : 0;
   }
   return found;
 }

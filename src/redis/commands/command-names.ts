@@ -7,7 +7,7 @@
  * servers, see only real names. ACL rules also use real names, as in Redis.
  */
 import { EMPTY } from '../../common/util/empty.ts';
-import { facts } from './facts.ts';
+import { commandMetadata } from './command-metadata.ts';
 import { innermostAt } from '../resp/piazza/subcommands.ts';
 import { commandOf } from './registry.ts';
 
@@ -15,7 +15,7 @@ import { commandOf } from './registry.ts';
 export type Renames = readonly (readonly [real: string, name: string])[];
 
 /** The maximum size of all renames. They are sent as one argument of a gateway's handshake, limited to 16 KiB. */
-const WORD_BYTES_MAX = 16_000;
+const ARG_BYTES_MAX = 16_000;
 
 const WORD_START = 'names=';
 
@@ -23,7 +23,7 @@ const WORD_START = 'names=';
 const lowerCase = (name: Buffer): string =>
   name.toString('latin1').replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 
-const isCommand = (name: string): boolean => facts.has(name) && !name.includes('|');
+const isCommand = (name: string): boolean => commandMetadata.has(name) && !name.includes('|');
 
 export class CommandNames {
   readonly renames: Renames;
@@ -47,10 +47,10 @@ export class CommandNames {
     this.arePlainOnesReal = !renames.some(([real]) => mayBePlain(real));
   }
 
-  /** Decodes the renames that the `words` getter encoded. All other words are ignored. */
-  static among(words: readonly Buffer[]): CommandNames {
-    const word = words.map((one) => one.toString('latin1')).find((one) => one.startsWith(WORD_START));
-    const pairs = word?.slice(WORD_START.length).split(',') ?? [];
+  /** Decodes the renames that the `words` getter encoded. All other arguments are ignored. */
+  static among(args: readonly Buffer[]): CommandNames {
+    const arg = args.map((one) => one.toString('latin1')).find((one) => one.startsWith(WORD_START));
+    const pairs = arg?.slice(WORD_START.length).split(',') ?? [];
     return new CommandNames(
       pairs.map((pair) => {
         const [real = '', name = ''] = pair.split('=');
@@ -81,7 +81,7 @@ export class CommandNames {
       return 'Target command name already exists';
     const kept = others.renames.slice(0, -1);
     const names = new CommandNames(name === real ? kept : [...kept, [real, name]]);
-    return names.words.join().length > WORD_BYTES_MAX ? 'all new names together are too long' : names;
+    return names.words.join().length > ARG_BYTES_MAX ? 'all new names together are too long' : names;
   }
 
   #commandNamed(name: Buffer): string | undefined {
@@ -107,7 +107,7 @@ export class CommandNames {
     if (name === undefined) return args;
     const real = this.realNameOf(name);
     if (real === undefined) return undefined;
-    return real === name ? args : args.map((word, place) => (place === at ? real : word));
+    return real === name ? args : args.map((arg, place) => (place === at ? real : arg));
   }
 
   /** The name by which clients and their scripts know a command. */

@@ -5,7 +5,7 @@ import type { KeyChange } from '../../common/key-change.ts';
 import type { Effect } from '../keyspace/write-set.ts';
 import { NEVER } from '../keyspace/time.ts';
 import { commandOf, type CommandSpec } from './registry.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 
 const EXPIRED: readonly string[] = ['expired'];
 const EVICTED: readonly string[] = ['evicted'];
@@ -47,5 +47,5 @@ function eventsOf(spec: CommandSpec | undefined, args: readonly Buffer[], effect
 const listOf = (event: string | readonly string[]): readonly string[] =>
   typeof event === 'string' ? [event] : event;
 
-/** Only the words after the value are options. The value itself may be `keepttl`. */
-const isKeepTtl = (word: Buffer, index: number): boolean => index > 2 && isWord(word, 'keepttl');
+/** Only the arguments after the value are options. The value itself may be `keepttl`. */
+const isKeepTtl = (arg: Buffer, index: number): boolean => index > 2 && isKeyword(arg, 'keepttl');

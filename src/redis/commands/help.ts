@@ -2,7 +2,7 @@
 import { type Reply, Simple } from '../../common/reply.ts';
 import { isForClients, piazzaSubcommands, usageOf } from '../resp/piazza/subcommands.ts';
 import type { CommandSpec } from './registry.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 
 const helps: ReadonlyMap<string, Reply> = new Map(
   Object.entries({
@@ -65,7 +65,9 @@ const helps: ReadonlyMap<string, Reply> = new Map(
 
 /** The help text; undefined if the command does not ask for help. */
 export const helpOf = ({ name, subcommands }: CommandSpec, args: readonly Buffer[]): Reply | undefined =>
-  subcommands !== undefined && args[1] !== undefined && isWord(args[1], 'help') ? helps.get(name) : undefined;
+  subcommands !== undefined && args[1] !== undefined && isKeyword(args[1], 'help')
+    ? helps.get(name)
+    : undefined;
 
 export const piazzaHelp: Reply = [
   'PIAZZA <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',

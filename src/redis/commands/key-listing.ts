@@ -5,11 +5,11 @@ import { OR_LESS } from '../../common/memory/limits.ts';
 import { SLOTS } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../common/slot.ts';
-import { answerBytesMax, gatheredBytesOf } from '../keyspace/gathering.ts';
+import { replyBytesMax, gatheredBytesOf } from '../keyspace/result-budget.ts';
 import { TYPE_NAMES } from '../datatypes/table.ts';
 import { type ScanOptions, scanOptionsOf } from '../resp/parse/scan-options.ts';
 import { randomKey } from './random-key.ts';
-import { BEGIN_OR_END, type ScanBook, slotOfCursor } from '../keyspace/scan-book.ts';
+import { BEGIN_OR_END, type CursorTable, slotOfCursor } from '../keyspace/cursor-table.ts';
 import {
   type Asking,
   type KeysQuery,
@@ -29,14 +29,14 @@ export interface Listed {
   readonly hasStringsOnly: boolean;
   /**
    * Whether the partitions' owners remember the position behind each SCAN cursor. Otherwise the server that the client
-   * is connected to does, in its `ScanBook`.
+   * is connected to does, in its `CursorTable`.
    */
   readonly asksOwners: boolean;
 }
 
 export interface ScatterGatherDeps extends Listed {
   readonly database: number;
-  readonly book: ScanBook;
+  readonly cursorTable: CursorTable;
   /** A random number, 0 ≤ random < 1. */
   readonly random: number;
   /** Undefined if the client may see every key. */
@@ -79,11 +79,13 @@ function* scan({ cursor: first, count, match, type }: ScanOptions, deps: Scatter
   const found: Buffer[] = [];
   let cursor: number | undefined = Number(first % CURSORS);
   let left = count;
-  let room = answerBytesMax() / 2;
+  let room = replyBytesMax() / 2;
   let questionsLeft = Math.max(QUESTIONS_MIN, count) + (count > QUESTIONS_MIN ? deps.partitions : 0);
   for (; cursor !== undefined && left > 0 && room > 0 && questionsLeft > 0; questionsLeft -= 1) {
     const query = { count: Math.min(left, PAGE_COUNT_MAX), match, type, ...deps };
-    const step: Step | Failure = yield* deps.asksOwners ? lookFrom(cursor, query) : lookByBook(cursor, query);
+    const step: Step | Failure = yield* deps.asksOwners
+      ? lookFrom(cursor, query)
+      : lookByCursorTable(cursor, query);
     if (step instanceof Failure) return step;
     addAll(found, step.keys);
     left -= step.seen;
@@ -99,12 +101,15 @@ function* scanOfStrings(options: ScanOptions, deps: ScatterGatherDeps): ScatterG
   return yield* scan({ ...options, type: undefined }, deps);
 }
 
-function* lookByBook(cursor: number, query: KeysQuery & Pick<ScatterGatherDeps, 'book'>): Asking<Step> {
-  const { book } = query;
-  const round = yield* look([book.recall(cursor)], query);
+function* lookByCursorTable(
+  cursor: number,
+  query: KeysQuery & Pick<ScatterGatherDeps, 'cursorTable'>,
+): Asking<Step> {
+  const { cursorTable } = query;
+  const round = yield* look([cursorTable.recall(cursor)], query);
   if (round instanceof Failure) return round;
   const [place] = round.left;
-  return { keys: round.keys, seen: round.seen, cursor: place && book.note(place) };
+  return { keys: round.keys, seen: round.seen, cursor: place && cursorTable.note(place) };
 }
 
 /** The cursor of the next partition's first slot; undefined after the last partition. */
@@ -119,7 +124,7 @@ export function* keysOfRing(
   deps: Pick<ScatterGatherDeps, 'partitions' | 'database' | 'isVisible'>,
 ): ScatterGather {
   const found: Buffer[] = [];
-  let room = answerBytesMax();
+  let room = replyBytesMax();
   for (const places = startsOf(deps.partitions); places.length > 0;) {
     const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match, ...deps });
     if (round instanceof Failure) return round;

@@ -7,7 +7,7 @@ import { fault } from '../../common/fault.ts';
 import type { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { CompiledGlob } from '../../common/glob/compiled-glob.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 
 /**
  * The maximum total length of the parts between stars that contain `?` or a class. At this limit, matching the longest
@@ -26,7 +26,7 @@ const from =
     args.slice(place);
 
 const afterMatch: Finder = (args) =>
-  args.filter((_, place) => place > 2 && isWord(args[place - 1] ?? EMPTY, 'match'));
+  args.filter((_, place) => place > 2 && isKeyword(args[place - 1] ?? EMPTY, 'match'));
 
 /** Finds the long patterns in ACL rules. A selector may have several rules in one argument. */
 const inRules: Finder = (args) =>

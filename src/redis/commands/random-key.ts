@@ -9,7 +9,7 @@ import { key, type Slot, SLOTS } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../common/slot.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import type { ScanBook, ScanPosition } from '../keyspace/scan-book.ts';
+import type { CursorTable, ScanPosition } from '../keyspace/cursor-table.ts';
 import {
   type Asking,
   type KeysQuery,
@@ -21,7 +21,7 @@ import {
 } from './scatter-gather.ts';
 
 interface Sampling extends Pick<KeysQuery, 'partitions' | 'database' | 'isVisible'> {
-  readonly book: ScanBook;
+  readonly cursorTable: CursorTable;
   /** 0 ≤ random < 1. */
   readonly random: number;
 }
@@ -49,12 +49,12 @@ export function* randomKey(sampling: Sampling): ScatterGather {
 
 /** Samples the partition that begins at `start`. The result is empty only if it has no key that the client may see. */
 function* sampleOf(start: ScanPosition, sampling: Sampling): Asking<readonly Buffer[]> {
-  const { partitions, database, book, random } = sampling;
+  const { partitions, database, cursorTable, random } = sampling;
   const name = database * SLOTS + start.slot;
   const { first, last } = slotsOf(partitionOf(start.slot, partitions), partitions);
   const slot = (first + (Math.floor(random * SLOTS) % (last - first + 1))) as Slot; // In the partition's range.
   const sample = new KeyMap<Buffer>();
-  let place = book.sampled.get(name) ?? { slot, after: undefined };
+  let place = cursorTable.sampled.get(name) ?? { slot, after: undefined };
   let hasGoneRound = false;
   for (let count = SAMPLE_KEYS; ;) {
     const round = yield* look([place], { count: count - sample.size, match: '*', ...sampling });
@@ -68,6 +68,6 @@ function* sampleOf(start: ScanPosition, sampling: Sampling): Asking<readonly Buf
     count = next === undefined ? SAMPLE_KEYS : Math.min(4 * count, PAGE_KEYS);
     hasGoneRound ||= next === undefined;
   }
-  book.sampled.set(name, place);
+  cursorTable.sampled.set(name, place);
   return sample.list();
 }

@@ -4,7 +4,7 @@
  * To clients they look like unknown commands. COMMAND does not list them, and the error starts with Redis' wording,
  * which client libraries match to fall back to older commands.
  */
-import { facts } from './facts.ts';
+import { commandMetadata } from './command-metadata.ts';
 
 /** The names, with `|` before a subcommand, and the advice for them. */
 const GROUPS: readonly (readonly [names: string, advice: string])[] = [
@@ -59,6 +59,6 @@ const NO_SEARCH = 'this search command is not supported';
  */
 export function adviceFor(name: string): string | undefined {
   const lower = name.toLowerCase();
-  if (lower.startsWith('ft.')) return facts.has(lower) ? undefined : NO_SEARCH;
+  if (lower.startsWith('ft.')) return commandMetadata.has(lower) ? undefined : NO_SEARCH;
   return advices.get(lower) ?? (isOfModule(lower) ? NO_MODULE : undefined);
 }

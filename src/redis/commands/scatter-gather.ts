@@ -14,7 +14,7 @@ import { addAll, addTo } from '../../common/util/add-to.ts';
 import { type Key, key, type Partition } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
-import { type ScanPosition, slotOfCursor } from '../keyspace/scan-book.ts';
+import { type ScanPosition, slotOfCursor } from '../keyspace/cursor-table.ts';
 
 /**
  * A request to one partition. `keys`: a page of its keys, from a given position. `cursor`: a page from one of the

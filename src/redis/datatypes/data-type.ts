@@ -13,8 +13,8 @@ export interface DataType<Name extends string = never> {
   readonly descriptor?: TypeDescriptor<Name>;
   readonly commands: readonly Row[];
   /**
-   * A line for each command that Valkey lacks or describes differently, in the format of `commands/facts.ts`. Naming a
-   * new ACL category here creates it.
+   * A line for each command that Valkey lacks or describes differently, in the format of
+   * `commands/command-metadata.ts`. Naming a new ACL category here creates it.
    */
   readonly metadata?: string;
   readonly events: EventClass;

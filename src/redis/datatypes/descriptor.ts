@@ -8,12 +8,12 @@
  * All descriptors must set their fields in the same order, because V8 reads objects of the same shape faster.
  */
 import type { Feature } from '../../common/feature-version.ts';
-import type { Contents } from '../keyspace/record.ts';
+import type { RecordContents } from '../keyspace/record.ts';
 import type { StoredType } from '../keyspace/stored-type.ts';
-import type { Family } from '../rdb/opening.ts';
+import type { Family } from '../rdb/header.ts';
 import type { RdbWriter } from '../rdb/plain.ts';
 import type { Encodings, Read } from '../rdb/values/encoding.ts';
-import type { Items } from '../rdb/values/items.ts';
+import type { ItemCollector } from '../rdb/values/items.ts';
 import type { RestoreCommand } from './restore-commands.ts';
 
 export interface TypeDescriptor<Name extends string = string> extends StoredType {
@@ -51,14 +51,14 @@ export interface TextForm {
 
 /** Converts a value to and from the JSON lines of `export` and `import`. Strings use the line's encoding. */
 export interface JsonForm {
-  readonly write: (contents: Contents, textOf: (bytes: Buffer) => string) => unknown;
+  readonly write: (contents: RecordContents, textOf: (bytes: Buffer) => string) => unknown;
   /**
    * Adds the value's elements to `items`, or returns an error message. `bytesOf` also returns a message for a bad text.
    */
   readonly read: (
     value: unknown,
     bytesOf: (text: unknown) => Buffer | string,
-    items: Items,
+    items: ItemCollector,
   ) => string | undefined;
 }
 
@@ -83,5 +83,5 @@ export interface RestoreForm {
   /** The name of the command that counts the elements after all parts have been stored. */
   readonly count: string;
   /** Returns the commands that add one part of the collection to `key`. */
-  readonly commands: (key: Buffer, part: Contents) => Iterable<RestoreCommand>;
+  readonly commands: (key: Buffer, part: RecordContents) => Iterable<RestoreCommand>;
 }

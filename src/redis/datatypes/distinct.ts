@@ -4,7 +4,7 @@
  */
 import { checksum } from '../../common/util/checksum.ts';
 import type { Elements } from '../keyspace/elements.ts';
-import { checkCount, Gathering } from '../keyspace/gathering.ts';
+import { checkCount, ResultBudget } from '../keyspace/result-budget.ts';
 
 /** V8 stores integers up to this size without allocating memory. */
 const SMALL_INTEGER = 2 ** 30 - 1;
@@ -12,7 +12,7 @@ const SMALL_INTEGER = 2 ** 30 - 1;
 export class Distinct {
   /** The members, in insertion order. */
   readonly members: Buffer[] = [];
-  readonly #gathering = new Gathering();
+  readonly #budget = new ResultBudget();
   /**
    * Hash chains: `#last` maps a checksum to the index of its latest member, and `#before` links each member to the
    * previous one with the same checksum, or to -1.
@@ -20,21 +20,21 @@ export class Distinct {
   readonly #last = new Map<number, number>();
   readonly #before: number[] = [];
 
-  /** @throws Refusal if one of these sets alone has too many members. */
+  /** @throws CommandError if one of these sets alone has too many members. */
   constructor(sets: readonly Elements[]) {
     for (const { size } of sets) checkCount(size);
   }
 
   /**
    * Adds a member unless it is already present, and returns its index in `members`.
-   * @throws Refusal if there are too many members.
+   * @throws CommandError if there are too many members.
    */
   add(member: Buffer): number {
     const sum = checksum(member) & SMALL_INTEGER;
     const last = this.#last.get(sum) ?? -1;
     for (let place = last; place >= 0; place = this.#before[place] ?? -1)
       if (this.members[place]?.equals(member) === true) return place;
-    this.#gathering.add(member.length, 1);
+    this.#budget.add(member.length, 1);
     this.#last.set(sum, this.members.length);
     this.#before.push(last);
     return this.members.push(member) - 1;

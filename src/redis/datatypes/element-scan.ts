@@ -12,7 +12,7 @@ import { matcherOf } from '../../common/glob/glob.ts';
 import { elementScanOptionsOf, type ScanOptions } from '../resp/parse/scan-options.ts';
 import type { Elements } from '../keyspace/elements.ts';
 import type { Part, Scan } from '../keyspace/pages/items.ts';
-import { answerBytesMax, gatheredBytesOf } from '../keyspace/gathering.ts';
+import { replyBytesMax, gatheredBytesOf } from '../keyspace/result-budget.ts';
 
 const CHECKSUMS = 2n ** 32n;
 
@@ -30,7 +30,7 @@ interface Scanned<Item> extends Elements {
  * in the reply. MATCH applies to the first of them, the field or member.
  */
 export function scanOf<Item>(
-  [name = EMPTY, , cursor = EMPTY, ...words]: readonly Buffer[],
+  [name = EMPTY, , cursor = EMPTY, ...args]: readonly Buffer[],
   open: () => Scanned<Item>,
   rowOf: RowOf<Item>,
 ): Reply {
@@ -39,7 +39,7 @@ export function scanOf<Item>(
   if (bare instanceof Failure) return bare;
   const elements = open();
   if (elements.size === 0) return [Buffer.from('0'), []];
-  const options = elementScanOptionsOf(name, [cursor, ...words]);
+  const options = elementScanOptionsOf(name, [cursor, ...args]);
   return options instanceof Failure ? options : pageOf(elements, options, rowOf);
 }
 
@@ -49,7 +49,7 @@ function pageOf<Item>(elements: Scanned<Item>, options: ScanOptions, rowOf: RowO
   const found: Buffer[] = [];
   let from = Number(options.cursor % CHECKSUMS);
   let left = options.count;
-  let room = answerBytesMax() / 2;
+  let room = replyBytesMax() / 2;
   do {
     const { next, items } = elements.part({ from, count: Math.min(left, PART_ELEMENTS) });
     for (const item of items) {

@@ -1,5 +1,5 @@
 /**
- * Replies that list a range of a collection. Long replies are produced in several parts (`keyspace/answer-part.ts`). A
+ * Replies that list a range of a collection. Long replies are produced in several parts (`keyspace/reply-part.ts`). A
  * reply that fits in one part is written from the collection's pages straight into the client's buffer, without an
  * object for each element. Longer replies, and replies within scripts and transactions, are built as ordinary `Reply`
  * values.
@@ -14,10 +14,10 @@ import {
   type Reply,
   Rows,
 } from '../../common/reply.ts';
-import type { Packed } from '../keyspace/packed.ts';
-import { type Items, ItemsOn, type Run } from '../keyspace/pages/items.ts';
+import type { PackedElements } from '../keyspace/packed.ts';
+import { type Items, PagedItems, type Run } from '../keyspace/pages/items.ts';
 import type { Protocol } from '../resp/writer.ts';
-import { type AnswerPart, type Listable, listed, type Places } from '../keyspace/answer-part.ts';
+import { type ReplyPart, type Listable, listed, type Places } from '../keyspace/reply-part.ts';
 
 type Listed = Pairs | Members | Rows | readonly Reply[];
 
@@ -33,9 +33,9 @@ export interface Target {
 export interface Shape<Item> {
   replyOf(items: readonly Item[]): Listed;
   writeHeader(to: Target, count: number): void;
-  writeElement(to: Target, page: Packed, place: number): void;
+  writeElement(to: Target, page: PackedElements, place: number): void;
   /** The number of RESP strings and headers that are written for this element. The default is 2. */
-  framesAt?(page: Packed, place: number): number;
+  framesAt?(page: PackedElements, place: number): number;
 }
 
 /** An upper bound for the RESP framing of a string. It is also enough for a score including its framing. */
@@ -43,11 +43,11 @@ const FRAME_BYTES = 32;
 
 export const writeArrayHeader = ({ writer }: Target, count: number): void => writer.writeHeader('*', count);
 
-export function writeName({ writer, prefixBytes }: Target, page: Packed, place: number): void {
+export function writeName({ writer, prefixBytes }: Target, page: PackedElements, place: number): void {
   writer.writePart(page.bytes, page.textStartAt(place) + prefixBytes, page.textEndAt(place));
 }
 
-export function writeValue({ writer }: Target, page: Packed, place: number): void {
+export function writeValue({ writer }: Target, page: PackedElements, place: number): void {
   writer.writePart(page.bytes, page.valueStartAt(place), page.startOf(place + 1));
 }
 
@@ -61,7 +61,7 @@ export const namesBy = <Item>(nameOf: (item: Item) => Buffer): Shape<Item> => ({
 /** Builds the reply for a range of `items`, or only the requested `part` of that reply. */
 export function listing<Item extends Listable>(
   items: Items<Item>,
-  part: AnswerPart | undefined,
+  part: ReplyPart | undefined,
   shape: Shape<Item>,
   places: Places = {},
 ): Reply {
@@ -69,15 +69,15 @@ export function listing<Item extends Listable>(
   return whole ?? shape.replyOf(listed(items, part, places));
 }
 
-const isOnPages = <Item>(items: Items<Item>): items is ItemsOn<Item> => items instanceof ItemsOn;
+const isOnPages = <Item>(items: Items<Item>): items is PagedItems<Item> => items instanceof PagedItems;
 
 /**
  * A reply that is written straight from the pages. Returns undefined if the range is empty, or does not fit in one
  * part.
  */
 function wholeOf<Item>(
-  items: ItemsOn<Item>,
-  part: AnswerPart,
+  items: PagedItems<Item>,
+  part: ReplyPart,
   shape: Shape<Item>,
   { from = 0, to = items.length, isReversed = false }: Places,
 ): Listing | undefined {

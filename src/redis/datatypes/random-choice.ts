@@ -5,10 +5,10 @@ import { below, type Prng } from '../../common/util/prng.ts';
 import { Failure } from '../../common/reply.ts';
 import { notAnInteger } from '../resp/errors.ts';
 import { INTEGER_MAX, INTEGER_MIN, integerOf } from '../resp/parse/integer.ts';
-import { bytesOfItem, type Listable } from '../keyspace/answer-part.ts';
-import { Gathering } from '../keyspace/gathering.ts';
+import { bytesOfItem, type Listable } from '../keyspace/reply-part.ts';
+import { ResultBudget } from '../keyspace/result-budget.ts';
 import type { Items } from '../keyspace/pages/items.ts';
-import { Refusal } from '../keyspace/refusal.ts';
+import { CommandError } from '../keyspace/command-error.ts';
 
 /** The maximum number of elements in a reply that allows repeats. Each element can be large. */
 const REPEATED_MAX = 1 << 20;
@@ -16,7 +16,7 @@ const REPEATED_MAX = 1 << 20;
 /** The error for a count that overflows 64 bits when it is doubled for WITHVALUES or WITHSCORES. */
 export const outOfRange = new Failure('ERR value is out of range');
 const outOfBounds = new Failure(`${outOfRange.text}, value must between ${-INTEGER_MAX} and ${INTEGER_MAX}`);
-const TOO_MANY = new Refusal(fault('LIMIT', `an answer has at most ${REPEATED_MAX} random elements`));
+const TOO_MANY = new CommandError(fault('LIMIT', `an answer has at most ${REPEATED_MAX} random elements`));
 
 /** Parses the count argument. A negative count asks for that many elements, with repeats allowed. */
 export function wantedOf(argument: Buffer): number | Failure {
@@ -29,7 +29,7 @@ export const fitsTwice = (wanted: number): boolean => Math.abs(wanted) < 2 ** 62
 
 /**
  * Chooses random elements. They keep their order, unless `wanted` is negative, which allows repeats.
- * @throws Refusal if they are too many for a reply.
+ * @throws CommandError if they are too many for a reply.
  */
 export function chosenFrom<T extends Listable>(
   elements: Items<T>,
@@ -40,10 +40,10 @@ export function chosenFrom<T extends Listable>(
   if (length === 0) return [];
   if (wanted < -REPEATED_MAX) throw TOO_MANY;
   if (wanted >= length) return elements.slice();
-  const gathering = new Gathering(Math.abs(wanted));
+  const budget = new ResultBudget(Math.abs(wanted));
   const elementAt = (place: number): T => {
     const element = elements.at(place) as T; // In bounds.
-    gathering.add(bytesOfItem(element));
+    budget.add(bytesOfItem(element));
     return element;
   };
   if (wanted < 0) return Array.from({ length: -wanted }, () => elementAt(below(random, length)));

@@ -2,7 +2,7 @@
 import { checksum } from '../../common/util/checksum.ts';
 
 export interface RestoreCommand {
-  readonly words: readonly [name: string, ...(Buffer | string)[]];
+  readonly args: readonly [name: string, ...(Buffer | string)[]];
   /** The number of elements that the command adds. */
   readonly added: number;
 }
@@ -20,7 +20,7 @@ export function* batchesOf(
   key: Buffer,
   elements: readonly Element[],
 ): Iterable<RestoreCommand> {
-  for (const run of runsOf(elements)) yield { words: [name, key, ...run.flat()], added: run.length };
+  for (const run of runsOf(elements)) yield { args: [name, key, ...run.flat()], added: run.length };
 }
 
 /**

@@ -3,8 +3,9 @@
  *
  *     read('strlen', strlen, 'Get the length of the value stored in a key')
  *
- * Arity, key positions and ACL categories come from `commands/facts.ts`. Connection, cluster and server commands have
- * no handler in their row, because they depend on the kind of server that answers. `commands/table.ts` lists all rows.
+ * Arity, key positions and ACL categories come from `commands/command-metadata.ts`. Connection, cluster and server
+ * commands have no handler in their row, because they depend on the kind of server that answers. `commands/table.ts`
+ * lists all rows.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Write } from '../keyspace/write-set.ts';
@@ -31,7 +32,7 @@ interface Reading extends Remarks {
    * How the gateway joins the replies if the keys are in several partitions: values in the order of the keys, or a sum.
    */
   readonly splits?: 'mget' | 'sum';
-  /** The reply lists elements, and is sent in parts if there are many (`keyspace/answer-part.ts`). */
+  /** The reply lists elements, and is sent in parts if there are many (`keyspace/reply-part.ts`). */
   readonly lists?: boolean;
   /** The reply differs in RESP3 by more than a top-level null: it has a map, a set, a double, or a nested null. */
   readonly shaped?: boolean;

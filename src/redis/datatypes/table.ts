@@ -54,7 +54,7 @@ invariant(
   'no two types share a name or a code',
 );
 
-export const isCollectionType = (word: unknown): word is CollectionType => byName.has(word);
+export const isCollectionType = (arg: unknown): arg is CollectionType => byName.has(arg);
 
 export const typeNamed = (name: CollectionType): Descriptor => byName.get(name) as Descriptor; // All names are mapped.
 

@@ -5,10 +5,10 @@
  */
 import { roomFor } from '../../common/util/short-copy.ts';
 import { joined } from '../../common/util/slices.ts';
-import { Arrivals, type Reading } from '../rdb/arrivals.ts';
+import { DumpInput, type Reading } from '../rdb/dump-input.ts';
 import { Crc64 } from '../rdb/crc64.ts';
 import { DumpError } from '../rdb/dump-error.ts';
-import { type Family, type Format, formatOf, isLater, VERSIONS } from '../rdb/opening.ts';
+import { type Family, type Format, formatOf, isLater, VERSIONS } from '../rdb/header.ts';
 import { lengthOf } from '../rdb/plain.ts';
 import { PACKED } from '../rdb/strings.ts';
 import { formatFor, putValue, typeNumberOf, type Value, valueBytesMax } from './value-writer.ts';
@@ -75,7 +75,7 @@ export function valueIn(payload: Buffer, bytesMax: number, inParts?: InParts): D
 function* readPayload(payload: Buffer, bytesMax: number, inParts?: InParts): Reading<DumpValue | undefined> {
   const format = formatOfPayload(payload);
   const { family } = format;
-  const bytes = new Arrivals();
+  const bytes = new DumpInput();
   bytes.push(contentOf(payload));
   let number = yield* bytes.byte();
   if (number === KEY_METADATA && family === 'redis') {

@@ -13,9 +13,9 @@
 import { EMPTY } from '../../common/util/empty.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { quoted } from '../../common/text/quoted.ts';
-import { Arrivals, type Reading } from '../rdb/arrivals.ts';
+import { DumpInput, type Reading } from '../rdb/dump-input.ts';
 import { damaged, DumpError } from '../rdb/dump-error.ts';
-import { type Format, formatIn, isLater, OPENING_BYTES, VERSIONS } from '../rdb/opening.ts';
+import { type Format, formatIn, isLater, OPENING_BYTES, VERSIONS } from '../rdb/header.ts';
 import { nonsense, readLength, readString, skipString } from '../rdb/strings.ts';
 import { Templates } from '../rdb/templates.ts';
 import { USERS_FIELD } from './users-field.ts';
@@ -122,7 +122,7 @@ export class DumpReader {
   /** The format and the value limits are set once the header has been read. */
   #format: Format = { family: 'redis', version: VERSIONS.ours };
   #valueLimits: Limits;
-  readonly #bytes = new Arrivals();
+  readonly #bytes = new DumpInput();
   readonly #templates = new Templates();
   readonly #catalog = new DumpedCatalog();
   readonly #records = this.#read();

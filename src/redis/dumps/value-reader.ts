@@ -1,8 +1,8 @@
 /** Reads a value of any type from a dump. Types that Piazza lacks are skipped, and reported by name. */
 import { COLLECTION_TYPES, type CollectionType } from '../datatypes/table.ts';
-import type { Arrivals, Reading } from '../rdb/arrivals.ts';
+import type { DumpInput, Reading } from '../rdb/dump-input.ts';
 import { damaged } from '../rdb/dump-error.ts';
-import type { Family } from '../rdb/opening.ts';
+import type { Family } from '../rdb/header.ts';
 import { nonsense, readExactLength, readString } from '../rdb/strings.ts';
 import type { Templates } from '../rdb/templates.ts';
 import { arrays } from '../rdb/values/array.ts';
@@ -11,7 +11,7 @@ import { timedHashType } from '../datatypes/hash/type.ts';
 import type { EncodingLimits } from '../keyspace/encoding-limits.ts';
 import { withoutExpired } from '../keyspace/field-times.ts';
 import { stamp } from '../../common/time.ts';
-import { FLAWS, Items } from '../rdb/values/items.ts';
+import { FLAWS, ItemCollector } from '../rdb/values/items.ts';
 import { MODULE_VALUE, skipParts } from '../rdb/values/module.ts';
 import type { TypeDescriptor } from '../datatypes/descriptor.ts';
 import { partsOfString } from '../datatypes/string/paged-type.ts';
@@ -39,7 +39,7 @@ const STRING = 0;
 const byNumber = <Type, Way>(
   ...types: readonly (readonly [Type, Encodings<Way>])[]
 ): ReadonlyMap<number, readonly [Type, Way]> =>
-  new Map(types.flatMap(([type, ways]) => ways.map(([number, way]) => [number, [type, way]] as const)));
+  new Map(types.flatMap(([type, readers]) => readers.map(([number, way]) => [number, [type, way]] as const)));
 
 type Descriptor = TypeDescriptor<CollectionType>;
 
@@ -89,7 +89,7 @@ export interface Limits {
  * Reads a value whose type number is `number`. Returns undefined for an empty collection. Some versions of Redis wrote
  * empty collections to dumps, and all versions skip them when loading.
  */
-export function* readValue(number: number, bytes: Arrivals, limits: Limits): Reading<DumpValue | undefined> {
+export function* readValue(number: number, bytes: DumpInput, limits: Limits): Reading<DumpValue | undefined> {
   const collection = collections[limits.family].get(number);
   if (collection !== undefined) return yield* readCollection(collection, bytes, limits);
   if (number === MODULE_VALUE) return yield* readModuleValue(bytes, limits);
@@ -110,7 +110,7 @@ export function* readValue(number: number, bytes: Arrivals, limits: Limits): Rea
   return parts.at(-1);
 }
 
-function* readModuleValue(bytes: Arrivals, limits: Limits): Reading<DumpValue | undefined> {
+function* readModuleValue(bytes: DumpInput, limits: Limits): Reading<DumpValue | undefined> {
   const collection = ofModules.get(yield* readExactLength(bytes));
   if (collection !== undefined) return yield* readCollection(collection, bytes, limits);
   yield* skipParts(bytes);
@@ -119,7 +119,7 @@ function* readModuleValue(bytes: Arrivals, limits: Limits): Reading<DumpValue | 
 
 function* readCollection(
   [descriptor, read]: readonly [Descriptor, Read],
-  bytes: Arrivals,
+  bytes: DumpInput,
   { bytesMax, textBytesMax = bytesMax, textsMax = Infinity, take, templates, encodingLimits }: Limits,
 ): Reading<DumpValue | undefined> {
   const type = descriptor.name;
@@ -130,7 +130,7 @@ function* readCollection(
     throw damaged(`is damaged: the ${type} that ends at byte ${bytes.place} has ${record}`);
   };
   const parts = take && { textsMax, take: (record: Buffer | string) => take(valueOf(record)) };
-  const items = new Items(descriptor, bytesMax, parts);
+  const items = new ItemCollector(descriptor, bytesMax, parts);
   items.textBytesMax = textBytesMax;
   items.countMax = textsMax;
   items.templates = templates ?? items.templates;
@@ -140,7 +140,7 @@ function* readCollection(
   return items.count === 0 && !descriptor.keepsEmpty ? undefined : valueOf(items.toRecord());
 }
 
-const givenUp = (type: CollectionType, { flaw }: Items): DumpValue => ({
+const givenUp = (type: CollectionType, { flaw }: ItemCollector): DumpValue => ({
   type: flaw ?? type,
   value: undefined,
   isCollection: flaw === undefined,

@@ -1,7 +1,7 @@
 /** Writes a value of any type in RDB format, by dispatching to the writer of its type. */
 import { invariant } from '../../common/invariant.ts';
 import { typeOfRecord } from '../datatypes/table.ts';
-import { type Family, VERSIONS } from '../rdb/opening.ts';
+import { type Family, VERSIONS } from '../rdb/header.ts';
 import { type PartsWriter, plainBytesMax, putText, type RdbWriter } from '../rdb/plain.ts';
 
 export interface Value {

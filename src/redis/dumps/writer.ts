@@ -11,7 +11,7 @@ import type { KeyRecord } from '../../common/key-record.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
 import { Crc64 } from '../rdb/crc64.ts';
-import { type Family, OPENING_BYTES, openingOf, VERSIONS } from '../rdb/opening.ts';
+import { type Family, OPENING_BYTES, openingOf, VERSIONS } from '../rdb/header.ts';
 import { lengthOf, type PartsWriter, putText, textBytes, textOf, type ValueHead } from '../rdb/plain.ts';
 import { formatFor, partsWriterOf, putValue, typeNumberOf, valueBytesMax } from './value-writer.ts';
 import { type CatalogItem, fieldOf, INDEXES_FIELD } from './indexes/catalog-item.ts';

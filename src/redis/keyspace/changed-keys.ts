@@ -10,7 +10,7 @@ import { slotOf } from '../../common/slot.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { SortedMap } from '../../common/util/sorted-map.ts';
 import type { Changed, Committed, Effect } from './entry.ts';
-import { SPREAD } from './refusal.ts';
+import { SPREAD } from './command-error.ts';
 import type { Underlying } from './underlying.ts';
 
 /** A string that sorts after every store position (`Committed.placeOf`), since positions are latin1. */
@@ -52,7 +52,7 @@ export class ChangedKeys {
   }
 }
 
-/** @throws Refusal if the keyspace is spread over several partitions, so that this one cannot list all keys. */
+/** @throws CommandError if the keyspace is spread over several partitions, so that this one cannot list all keys. */
 export function changedKeysOf(data: Underlying): ChangedKeys {
   const changed: Changed = new KeyMap();
   const committed = data.below?.(changed);

@@ -15,7 +15,7 @@ import type { Configured } from './configured.ts';
 import type { DatabaseMap } from './database-map.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 import type { Effect } from './entry.ts';
-import { ONLY_SHORT_KEYS, ONLY_STRINGS, TOO_LARGE, TOO_LARGE_YET } from './refusal.ts';
+import { ONLY_SHORT_KEYS, ONLY_STRINGS, TOO_LARGE, TOO_LARGE_YET } from './command-error.ts';
 
 export interface Conditions {
   /** How many databases there are. */
@@ -64,7 +64,7 @@ export const wholeWrittenBytesMaxOf = (conditions: Conditions): number =>
 /**
  * Checks the length of elements that did not come from arguments. SORT makes elements of string values, which may be
  * longer.
- * @throws Refusal if an element is too long.
+ * @throws CommandError if an element is too long.
  */
 export function checkLengths(texts: readonly Buffer[], conditions: Conditions): void {
   const longest = texts.reduce((most, { length }) => Math.max(most, length), 0);
@@ -73,7 +73,7 @@ export function checkLengths(texts: readonly Buffer[], conditions: Conditions): 
     throw TOO_LARGE_YET;
 }
 
-/** @throws Refusal if a server of an earlier version may hold the data, and could not store this effect. */
+/** @throws CommandError if a server of an earlier version may hold the data, and could not store this effect. */
 export function checkKnown(effect: Effect, conditions: Conditions): void {
   if (effect.kind === 'put' && effect.isCollection && conditions.hasStringsOnly === true) throw ONLY_STRINGS;
   if (isLongKey(effect.key) && conditions.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;

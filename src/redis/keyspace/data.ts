@@ -7,7 +7,7 @@ import type { Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { Prng } from '../../common/util/prng.ts';
 import type { Stamp } from '../../common/time.ts';
-import type { AnswerPart } from './answer-part.ts';
+import type { ReplyPart } from './reply-part.ts';
 import type { LayoutCache } from './layouts.ts';
 import type { Elements, Kind } from './elements.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
@@ -25,31 +25,31 @@ export interface Data extends Time {
   readonly expiredUpTo: Stamp;
   /** The source of randomness for commands such as SRANDMEMBER. */
   readonly random: Prng;
-  /** The string at a key. @throws Refusal if the key holds another type. */
+  /** The string at a key. @throws CommandError if the key holds another type. */
   get(name: Key): Entry | undefined;
   /**
    * The collection at a key, or an empty collection if the key does not exist.
-   * @throws Refusal if the key holds another type.
+   * @throws CommandError if the key holds another type.
    */
   open<T extends Elements>(name: Key, kind: Kind<T>): T;
   /** The stored entry of a key of any type, to inspect it or to move it. */
   entry(name: Key): Entry | undefined;
   /**
    * Returns an entry with its whole value in one record, even if the value is stored on pages.
-   * @throws Refusal if the value is too large for a reply.
+   * @throws CommandError if the value is too large for a reply.
    */
   whole(entry: Entry): Entry;
   /**
    * The entry of a key that is not among the command's arguments, such as one that a pattern of SORT finds.
-   * @throws Refusal if the key is in another partition, or if the script time limit is exceeded.
+   * @throws CommandError if the key is in another partition, or if the script time limit is exceeded.
    */
   beside(name: Key): Entry | undefined;
-  /** @throws Refusal if the keys are spread over several partitions. */
+  /** @throws CommandError if the keys are spread over several partitions. */
   allKeys(): AllKeys;
   /** Reports that the command treated a hash field as absent because it expired at `time` (protocol, H1). */
   noteLapse(time: number): void;
   /** The requested part of a long reply, or undefined for the whole reply. */
-  readonly answerPart?: AnswerPart | undefined;
+  readonly replyPart?: ReplyPart | undefined;
   readonly databaseMap: DatabaseMap;
   /** Tracks hits, misses and uses of keys. Undefined where they are not tracked. */
   readonly lookups?: Lookups | undefined;

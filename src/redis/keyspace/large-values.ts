@@ -5,7 +5,7 @@
 import { fault } from '../../common/fault.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { EARLIER_VALUE_BYTES_MAX, payloadBytesOf } from '../../common/limits.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 
 export const tooLargeYet = fault(
   'LIMIT',
@@ -13,7 +13,7 @@ export const tooLargeYet = fault(
 );
 
 export function hasLargeValue(args: readonly Buffer[]): boolean {
-  const isRestore = isWord(args[0] ?? EMPTY, 'restore');
+  const isRestore = isKeyword(args[0] ?? EMPTY, 'restore');
   const bytesMax = isRestore ? payloadBytesOf(EARLIER_VALUE_BYTES_MAX) : EARLIER_VALUE_BYTES_MAX;
   return args.some(({ length }) => length > bytesMax);
 }

@@ -1,8 +1,8 @@
 /**
  * Tracks one request's key lookups: hits and misses for INFO, and accesses ("uses") for LRU, LFU and OBJECT.
  *
- * A write set reports each look-up, and each string that is put. `commands/manners.ts` says how these count for each
- * command. Uses are stored elsewhere, behind the `Uses` interface.
+ * A write set reports each look-up, and each string that is put. `commands/lookup-modes.ts` says how these count for
+ * each command. Uses are stored elsewhere, behind the `Uses` interface.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Mark } from '../../common/mark.ts';
@@ -23,7 +23,7 @@ export interface Uses {
   frequencyOf(key: Key, now: Instant): number;
 }
 
-export interface Manner {
+export interface LookupMode {
   /** How many of the command's look-ups count as hits or misses. */
   readonly counted: number;
   /** Whether a look-up counts as a use of the key. `always` applies even after `CLIENT NO-TOUCH`. */
@@ -35,9 +35,9 @@ export interface Manner {
 }
 
 /** Counts no hits, misses or uses. For internal commands, and for EXEC or EVAL, whose inner commands count instead. */
-export const UNNOTICED: Manner = { counted: 0, touches: 'never', creates: false, repeats: false };
+export const UNNOTICED: LookupMode = { counted: 0, touches: 'never', creates: false, repeats: false };
 
-/** Which notifications a request must produce besides its key changes (`commands/looks.ts`). */
+/** Which notifications a request must produce besides its key changes (`commands/lookup-events.ts`). */
 export interface Interest {
   readonly mark: Mark | undefined;
   /** Whether the request's client uses client-side caching. */
@@ -68,7 +68,7 @@ export class Lookups {
   wouldBlock = false;
   #missed: Key[] | undefined;
   readonly #deps: LookupsDeps;
-  #manner = UNNOTICED;
+  #lookupMode = UNNOTICED;
   #countsLeft = 0;
   /** The last two keys that the current command has looked up. */
   #last: Key | undefined;
@@ -93,10 +93,10 @@ export class Lookups {
   }
 
   /** Must be called at the start of each command. */
-  begin(manner: Manner): void {
+  begin(lookupMode: LookupMode): void {
     this.#missed = undefined;
-    this.#manner = manner;
-    this.#countsLeft = manner.counted;
+    this.#lookupMode = lookupMode;
+    this.#countsLeft = lookupMode.counted;
     this.#last = this.#beforeLast = undefined;
   }
 
@@ -104,7 +104,7 @@ export class Lookups {
     if (!this.#isNew(key)) return;
     if (isFound) this.#touch(key);
     // Reset the key's usage even after `CLIENT NO-TOUCH`, so that a new key does not inherit the age of an expired one.
-    else if (this.#manner.creates) this.restored(key);
+    else if (this.#lookupMode.creates) this.restored(key);
     if ((this.#countsLeft -= 1) < 0) return;
     if (isFound) this.hits += 1;
     else this.#miss(key);
@@ -145,7 +145,7 @@ export class Lookups {
   }
 
   #isNew(key: Key): boolean {
-    if (!this.#manner.repeats && (key === this.#last || key === this.#beforeLast)) return false;
+    if (!this.#lookupMode.repeats && (key === this.#last || key === this.#beforeLast)) return false;
     this.#beforeLast = this.#last;
     this.#last = key;
     return true;
@@ -153,7 +153,7 @@ export class Lookups {
 
   #touch(key: Key): void {
     const { uses, now, isNoTouch } = this.#deps;
-    const { touches } = this.#manner;
+    const { touches } = this.#lookupMode;
     if (touches === 'always' || (touches === 'usually' && !isNoTouch)) uses?.touch(key, now);
   }
 }

@@ -45,7 +45,7 @@ export interface RecordForm {
 export const HASH_CODE = RECORD_CODES.hash;
 
 /** The decoded elements of a record. Commands do not need this form: they search and change the bytes (`packed.ts`). */
-export interface Contents {
+export interface RecordContents {
   readonly texts: readonly Buffer[];
   /** One score for each element; empty if the type has no scores. */
   readonly scores: readonly number[];
@@ -71,7 +71,7 @@ export const SCORED_TEXTS: Layout = { headBytes: HEAD_BYTES, fixedBytes: SCORE_B
 export function encodeContents(
   type: Pick<RecordForm, 'code' | 'layout' | 'hasTimes'>,
   isOutgrown: boolean,
-  { texts, scores }: Contents,
+  { texts, scores }: RecordContents,
 ): Buffer {
   const bytes = roomFor(sizeOf(texts) + SCORE_BYTES * scores.length);
   const { width } = type.layout;
@@ -139,7 +139,7 @@ export function markTable(bytes: Buffer): void {
 export const hasKnownForm = (bytes: Buffer): boolean => ((bytes[1] ?? 1) & ~(OUTGROWN | TIMED | TABLE)) === 0;
 
 /** Decodes a record; the texts share memory with `bytes`. Returns undefined if the record is damaged. */
-export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Contents | undefined {
+export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): RecordContents | undefined {
   const texts: Buffer[] = [];
   const scores: number[] = [];
   const place = { at: HEAD_BYTES };

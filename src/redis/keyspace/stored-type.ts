@@ -3,7 +3,7 @@
  * command names the type that it opens, and the read view looks up the type of any other record.
  */
 import type { EncodingLimits } from './encoding-limits.ts';
-import type { Element, Packed } from './packed.ts';
+import type { Element, PackedElements } from './packed.ts';
 import type { Visited } from './pages/items.ts';
 import type { Form, Tree } from './pages/tree.ts';
 import type { RecordForm } from './record.ts';
@@ -16,9 +16,9 @@ export interface StoredType extends RecordForm {
    * Whether this collection gets an index of insertion order when it moves from a single record to B+ tree pages.
    * Omitted by types that have no index, or another kind of index.
    */
-  readonly keepsArrivals?: ((record: Packed, limits: EncodingLimits) => boolean) | undefined;
+  readonly keepsArrivals?: ((record: PackedElements, limits: EncodingLimits) => boolean) | undefined;
   /** Whether this collection stays in a single record, however large it grows, instead of moving to B+ tree pages. */
-  readonly staysRecord?: (record: Packed) => boolean;
+  readonly staysRecord?: (record: PackedElements) => boolean;
 }
 
 /** Looks up the type of a record. Returns undefined for a type from a later version of Piazza. */
@@ -41,7 +41,7 @@ export interface PagedForm {
    * Reads one element from a page, and appends it to `texts` and `scores` as a record would hold it. The page belongs
    * to the index if `isListedByIndex`, otherwise to the element tree.
    */
-  readonly decode: (page: Packed, place: number, texts: Buffer[], scores: number[]) => void;
+  readonly decode: (page: PackedElements, place: number, texts: Buffer[], scores: number[]) => void;
 }
 
 /** The trees of a large collection. */
@@ -53,5 +53,5 @@ export interface Trees {
 
 export interface TreeForm extends Form {
   /** Converts the elements of a record into elements of this tree, in tree order. */
-  readonly elementsOf: (record: Packed) => Iterable<Element>;
+  readonly elementsOf: (record: PackedElements) => Iterable<Element>;
 }

@@ -1,6 +1,6 @@
 /** The time of a command, and when entries expire. */
 import { type Stamp, stamp } from '../../common/time.ts';
-import type { Packed } from './packed.ts';
+import type { PackedElements } from './packed.ts';
 
 /** The time at which a command is evaluated. */
 export interface Time {
@@ -32,5 +32,5 @@ export const isPast = (expiresAt: number, now: Stamp): boolean => expiresAt !== 
 export const TIME_BYTES = 8;
 
 /** The expiry time of the field at index `place`, in the record of a hash with expiring fields. */
-export const timeInRecord = (record: Packed, place: number): number =>
+export const timeInRecord = (record: PackedElements, place: number): number =>
   record.bytes.readDoubleBE(record.startOf(place));

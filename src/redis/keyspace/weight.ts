@@ -13,7 +13,7 @@ import { noteWork } from '../../common/memory/drawing.ts';
 import { databaseOf, isHidden, type Key, PAGES } from '../../common/ids.ts';
 import type { Entry } from './entry.ts';
 import type { Element } from './packed.ts';
-import { isArrivalRow } from './pages/arrivals.ts';
+import { isArrivalRow } from './pages/insertion-order.ts';
 import { isLarge, type Large, sizeOfLarge } from './pages/large.ts';
 import { heightOf } from './pages/page.ts';
 import { hasTimes, HEAD_BYTES, isOutgrown, lengthAt, SCORE_BYTES } from './record.ts';

@@ -8,12 +8,12 @@ import { lifetimeOf, withoutExpired } from './field-times.ts';
 import { isLarge, largeIn } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import { asRecord, copyOf } from './pages/whole-collection.ts';
-import { type Contents, encodeContents, markTable } from './record.ts';
-import { WRONG_TYPE, TOO_MUCH } from './refusal.ts';
+import { type RecordContents, encodeContents, markTable } from './record.ts';
+import { WRONG_TYPE, TOO_MUCH } from './command-error.ts';
 import type { TypeOfRecord, StoredType } from './stored-type.ts';
 import { isPagedString } from './strings/pieces.ts';
 import { isPast, NEVER } from './time.ts';
-import { Held, type Keeping } from './held.ts';
+import { CollectionStorage, type StorageContext } from './collection-storage.ts';
 import { RECORD_BYTES_MAX } from '../../common/limits.ts';
 
 /** What is needed of a write set. */
@@ -28,7 +28,7 @@ interface Keys extends Conditions {
   delete(name: Key): boolean;
 }
 
-/** @throws Refusal if the entry is a collection. */
+/** @throws CommandError if the entry is a collection. */
 export function wholeStringOf(found: Entry | undefined, writeSet: Keys): Entry | undefined {
   if (found?.isCollection !== true) return found;
   if (!isPagedString(found)) throw WRONG_TYPE;
@@ -51,7 +51,7 @@ export const copyOfLarge = (value: Buffer, { typeOfRecord, pages, writtenBytesMa
   copyOf(largeIn(typeOfRecord(value), value, pages), pages, writtenBytesMax);
 
 /** A collection that a command has computed, such as the result of SUNIONSTORE. */
-export interface NewCollection extends Contents {
+export interface NewCollection extends RecordContents {
   readonly type: StoredType;
   /** Whether Redis would no longer keep the collection as a listpack or an intset. */
   readonly isOutgrown: boolean;
@@ -77,10 +77,10 @@ export const needsPages = (record: Buffer, { recordBytes }: { readonly recordByt
 export function movedToPages(
   record: Buffer,
   { writtenBytesMax }: { readonly writtenBytesMax: number },
-  keeping: Keeping,
+  context: StorageContext,
 ): Buffer {
-  const type = keeping.rules.typeOfRecord(record);
+  const type = context.rules.typeOfRecord(record);
   if (type === undefined) return record;
   if (record.length > writtenBytesMax) throw TOO_MUCH;
-  return new Held(type, record, keeping).save();
+  return new CollectionStorage(type, record, context).save();
 }

@@ -13,9 +13,9 @@
  *     writeSet.entry(name)        the raw entry, of any type            writeSet.put(name, entry), writeSet.delete(name)
  *
  * Each command of a transaction or a script gets a nested write set, called a *part*. Parts borrow their parent's open
- * collections (`opened.ts`), and change them in place.
+ * collections (`open-collections.ts`), and change them in place.
  *
- * A key of the wrong type throws a `Refusal` (`refusal.ts`). Commands are run only by `../commands/run.ts`.
+ * A key of the wrong type throws a `CommandError` (`command-error.ts`). Commands are run only by `../commands/run.ts`.
  *
  * Invariants
  *   1. A command that fails has changed nothing: it checks first.
@@ -36,7 +36,7 @@ import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from './dumped-keys.ts';
 import { maySee, type User } from './rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../common/limits.ts';
-import type { AnswerPart } from './answer-part.ts';
+import type { ReplyPart } from './reply-part.ts';
 import { type ChangedKeys, changedKeysOf } from './changed-keys.ts';
 import { checkKnown, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
 import type { Elements, Kind } from './elements.ts';
@@ -51,14 +51,14 @@ import {
 } from './entry.ts';
 import { isGone } from './field-times.ts';
 import type { Lookups } from './lookups.ts';
-import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
+import { type Borrowed, borrowed, type Open, OpenCollections } from './open-collections.ts';
 import { removePage, type Under } from './pages/write-set-pages.ts';
 import { isLargeEntry, type Large, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import type { TypeOfRecord } from './stored-type.ts';
 import type { Underlying } from './underlying.ts';
-import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './refusal.ts';
+import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './command-error.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
 import { wholeOf, wholeStringOf, movedToPages, needsPages, copyOfLarge } from './whole-values.ts';
@@ -93,7 +93,7 @@ export class WriteSet implements Data, ReadView {
   /** The ACL user, whose permissions limit scripts. Without a user, scripts may do everything. */
   readonly user: User | undefined;
   /** The requested part of a long reply. It applies only to the command itself, not to commands that it calls. */
-  answerPart: AnswerPart | undefined = undefined;
+  replyPart: ReplyPart | undefined = undefined;
   isInScript = false;
   /** Shared with nested write sets. */
   lookups: Lookups | undefined = undefined;
@@ -122,7 +122,7 @@ export class WriteSet implements Data, ReadView {
   readonly #readView: ReadView;
   /** The last effect on each key. */
   #effects: KeyMap<Effect> | undefined;
-  #opened: Opened | undefined;
+  #opened: OpenCollections | undefined;
   /** The parent write set whose open collections this command borrows, and the collections borrowed so far. */
   #lender: WriteSet | undefined;
   #borrowed: KeyMap<Borrowed> | undefined;
@@ -260,9 +260,9 @@ export class WriteSet implements Data, ReadView {
 
   open<T extends Elements>(name: Key, kind: Kind<T>): T {
     const key = this.keyOf(name);
-    const { held } = this.#borrow(key, kind) ?? this.#collections.open(key, kind);
-    this.lookups?.looked(key, held.exists);
-    return new kind(held);
+    const { storage } = this.#borrow(key, kind) ?? this.#collections.open(key, kind);
+    this.lookups?.looked(key, storage.exists);
+    return new kind(storage);
   }
 
   /**
@@ -285,7 +285,7 @@ export class WriteSet implements Data, ReadView {
    * only by undoing the whole transaction or script.
    */
   get hasChangedBorrowed(): boolean {
-    return (this.#borrowed?.list() ?? NOTHING).some(({ open, changes }) => open.held.changes > changes);
+    return (this.#borrowed?.list() ?? NOTHING).some(({ open, changes }) => open.storage.changes > changes);
   }
 
   whole(found: Entry): Entry {
@@ -354,8 +354,8 @@ export class WriteSet implements Data, ReadView {
     return this.#collections.pages;
   }
 
-  get #collections(): Opened {
-    return (this.#opened ??= new Opened(this.#under, this));
+  get #collections(): OpenCollections {
+    return (this.#opened ??= new OpenCollections(this.#under, this));
   }
 
   /** Looks up a stored key. An expired entry counts as absent. */
@@ -510,7 +510,7 @@ export class WriteSet implements Data, ReadView {
 
   /**
    * Ends the command: its changes to open collections become effects.
-   * @throws Refusal if the effects exceed the write limit.
+   * @throws CommandError if the effects exceed the write limit.
    */
   end(): void {
     this.#opened?.writeAll();
@@ -527,7 +527,7 @@ export class WriteSet implements Data, ReadView {
   /**
    * Merges a nested write set into this one. `changesIn` derives keyspace events from the part's effects, unless the
    * part has recorded its own. `completed` may add further events.
-   * @throws Refusal if all parts together exceed the write limit.
+   * @throws CommandError if all parts together exceed the write limit.
    */
   adopt(
     part: WriteSet,

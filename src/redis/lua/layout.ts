@@ -100,7 +100,7 @@ function hashOfText(text: string): number {
   return finalise(hash ^ scrambled(block) ^ text.length);
 }
 
-export class Layout {
+export class TableLayout {
   arraySize: number;
   readonly #has: (key: unknown) => boolean;
   /** For each hash node: its key (undefined if the node was never used), and the next node in its collision chain. */

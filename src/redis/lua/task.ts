@@ -34,8 +34,8 @@ export interface Ending {
   readonly cause: 'return' | 'error' | 'limit';
 }
 
-export const listOfTexts = (run: Run, words: readonly Buffer[]): Table =>
-  new Table(run.words.textsOf(words), words.length);
+export const listOfTexts = (run: Run, args: readonly Buffer[]): Table =>
+  new Table(run.argConverter.textsOf(args), args.length);
 
 export const runOf = (host: Host & Pick<Task, 'meter' | 'seed'>, chunk: Chunk): Run =>
   new Run({ meter: host.meter, host, strings, seed: host.seed, site: { chunk, line: 0, name: '?' } });

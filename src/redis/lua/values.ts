@@ -9,8 +9,8 @@
 import type { Meter } from '../../common/memory/meter.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
-import { borderOf, grownSizeOf, isIndex, Layout } from './layout.ts';
-import { Words } from './words.ts';
+import { borderOf, grownSizeOf, isIndex, TableLayout } from './layout.ts';
+import { ArgConverter } from './command-args.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
 export class Null {
@@ -134,7 +134,7 @@ export class Run {
   /** `KEYS` and `ARGV`, which functions of libraries do not have. */
   keys: Table | undefined;
   args: Table | undefined;
-  readonly words = new Words();
+  readonly argConverter = new ArgConverter();
   /** The `string` library, in which method calls such as `("x"):rep(3)` are looked up. */
   readonly strings: Table;
   site: Site;
@@ -232,7 +232,7 @@ export class Table {
    */
   #arraySize: number;
   readonly #hashSize: number;
-  #layout: Layout | undefined;
+  #layout: TableLayout | undefined;
   meta: Table | undefined;
   isReadOnly = false;
 
@@ -315,7 +315,11 @@ export class Table {
       const hashed = names.filter((name) => !isIndex(name, this.#arraySize));
       const hashSize = Math.max(this.#hashSize, grownSizeOf(hashed.length));
       // The cast is safe, because the layout is given only keys of this table.
-      this.#layout = new Layout(this.#arraySize, hashSize, (each) => this.get(each as Value) !== undefined);
+      this.#layout = new TableLayout(
+        this.#arraySize,
+        hashSize,
+        (each) => this.get(each as Value) !== undefined,
+      );
       for (const name of hashed) if (this.get(name) !== undefined) this.#layout.add(name, meter);
     }
     this.#layout.add(key, meter);

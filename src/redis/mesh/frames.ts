@@ -34,7 +34,7 @@ export interface Frame {
   readonly items: readonly NumberedItem[];
 }
 
-const WORDS_AN_ITEM = 4;
+const ARGS_PER_ITEM = 4;
 
 /** What an item takes in memory besides its bytes, roughly. */
 const ITEM_BYTES = 256;
@@ -48,19 +48,19 @@ export const itemOf = (kind: string, name = '', value = ''): Item => ({
   value: Buffer.from(value, 'latin1'),
 });
 
-export function wordsOfFrame({ ack, items }: Frame): readonly (Buffer | string)[] {
-  const words: (Buffer | string)[] = [`${ack}`];
-  for (const { number, kind, name, value } of items) words.push(`${number}`, kind, name, value);
-  return words;
+export function argsOfFrame({ ack, items }: Frame): readonly (Buffer | string)[] {
+  const args: (Buffer | string)[] = [`${ack}`];
+  for (const { number, kind, name, value } of items) args.push(`${number}`, kind, name, value);
+  return args;
 }
 
 /** Decodes a frame; undefined if it is malformed. */
-export function frameIn(words: readonly Buffer[]): Frame | undefined {
-  const ack = numberIn(words[0] ?? EMPTY);
-  if (ack === undefined || words.length % WORDS_AN_ITEM !== 1) return undefined;
+export function frameIn(args: readonly Buffer[]): Frame | undefined {
+  const ack = numberIn(args[0] ?? EMPTY);
+  if (ack === undefined || args.length % ARGS_PER_ITEM !== 1) return undefined;
   const items: NumberedItem[] = [];
-  for (let at = 1; at < words.length; at += WORDS_AN_ITEM) {
-    const [digits = EMPTY, kind = EMPTY, name = EMPTY, value = EMPTY] = words.slice(at, at + WORDS_AN_ITEM);
+  for (let at = 1; at < args.length; at += ARGS_PER_ITEM) {
+    const [digits = EMPTY, kind = EMPTY, name = EMPTY, value = EMPTY] = args.slice(at, at + ARGS_PER_ITEM);
     const number = numberIn(digits);
     if (number === undefined) return undefined;
     items.push({ number, kind: kind.toString('latin1'), name, value });

@@ -10,7 +10,7 @@
  * | item | name | value |
  * | --- | --- | --- |
  * | `clients` | | empty. Sent with each full sync: the sender takes part, and any earlier state about it is void |
- * | `question` | a number | words, in RESP |
+ * | `question` | a number | arguments, in RESP |
  * | `answer` | that number | a reply, in RESP |
  * | `part` | | the beginning of the next value, which is too long for one item |
  *
@@ -33,7 +33,7 @@ const PART_BYTES = 1 << 20;
  */
 const CONGESTED_BYTES = 32 << 20;
 
-/** An answer below this size is sent even to a congested machine. */
+/** A reply below this size is sent even to a congested machine. */
 const SHORT_BYTES = 1_024;
 
 const UNKNOWN = 'the other machines';
@@ -43,25 +43,25 @@ export interface Participant {
   /** The items that bring a machine up to date if it may have missed some. */
   allShared(): readonly Item[];
   /** Answers another server's request by calling `then` once, possibly asynchronously. */
-  answer(words: readonly Buffer[], machine: string, then: (answer: Reply) => void): void;
+  answer(args: readonly Buffer[], machine: string, then: (reply: Reply) => void): void;
   heard(item: Item, machine: string): void;
   /** Items to or from this machine may have been lost. */
   lost(machine: string): void;
 }
 
 export interface Question {
-  readonly words: readonly Buffer[];
+  readonly args: readonly Buffer[];
   readonly waitMs: number;
-  /** Whether this answer settles the request, so that the remaining answers need not be awaited. */
-  readonly isConclusive?: (answer: Reply) => boolean;
+  /** Whether this reply settles the request, so that the remaining replies need not be awaited. */
+  readonly isConclusive?: (reply: Reply) => boolean;
   /** Whether to skip servers that have not answered since an earlier request timed out. */
   readonly skipsLate?: boolean;
-  /** Called with each answer as it arrives, before any later item from that machine. */
-  readonly onAnswer?: (answer: Reply, machine: string) => void;
+  /** Called with each reply as it arrives, before any later item from that machine. */
+  readonly onReply?: (reply: Reply, machine: string) => void;
 }
 
 export interface Outcome {
-  readonly answers: readonly Reply[];
+  readonly replies: readonly Reply[];
   /** The display names of the machines that may be alive and have not answered. */
   readonly silent: readonly string[];
 }
@@ -69,7 +69,7 @@ export interface Outcome {
 interface Open {
   readonly question: Question;
   readonly awaited: Set<string>;
-  readonly answers: Reply[];
+  readonly replies: Reply[];
   readonly then: (outcome: Outcome) => void;
   readonly cancel: () => void;
 }
@@ -103,13 +103,13 @@ export class Machines {
 
   /** Sends a request to all other servers. `then` is called once with the outcome, possibly synchronously. */
   ask(question: Question, then: (outcome: Outcome) => void): void {
-    if (!this.#mesh.hasList) return then({ answers: [], silent: [UNKNOWN] });
+    if (!this.#mesh.hasList) return then({ replies: [], silent: [UNKNOWN] });
     const asked = this.#candidates.filter((name) => question.skipsLate !== true || !this.#late.has(name));
-    if (asked.length === 0) return then({ answers: [], silent: [] });
+    if (asked.length === 0) return then({ replies: [], silent: [] });
     const number = (this.#number += 1);
     const cancel = this.after(question.waitMs, () => this.#giveUp(number));
-    this.#open.set(number, { question, awaited: new Set(asked), answers: [], then, cancel });
-    const item = { ...itemOf('question', `${number}`), value: encodeReply(question.words, 2) };
+    this.#open.set(number, { question, awaited: new Set(asked), replies: [], then, cancel });
+    const item = { ...itemOf('question', `${number}`), value: encodeReply(question.args, 2) };
     for (const name of asked) if (!this.isCongested(name)) this.tell(name, item);
   }
 
@@ -137,7 +137,7 @@ export class Machines {
     this.#parts.delete(machine);
     const item = parts === undefined ? last : { ...last, value: Buffer.concat([...parts, last.value]) };
     if (item.kind === 'question') this.#onQuestion(item, machine);
-    else if (item.kind === 'answer') this.#onAnswer(item, machine);
+    else if (item.kind === 'answer') this.#onReply(item, machine);
     else this.#participant.heard(item, machine);
   }
 
@@ -170,24 +170,24 @@ export class Machines {
   }
 
   #onQuestion({ name, value }: Item, machine: string): void {
-    const words = decodeReply(value);
-    if (!isList(words) || !words.every((word) => Buffer.isBuffer(word))) return;
-    this.#participant?.answer(words, machine, (reply) => {
-      const answer = encodeReply(reply, 2);
-      if (answer.length < SHORT_BYTES || !this.isCongested(machine))
-        this.tell(machine, { kind: 'answer', name, value: answer });
+    const args = decodeReply(value);
+    if (!isList(args) || !args.every((arg) => Buffer.isBuffer(arg))) return;
+    this.#participant?.answer(args, machine, (reply) => {
+      const encoded = encodeReply(reply, 2);
+      if (encoded.length < SHORT_BYTES || !this.isCongested(machine))
+        this.tell(machine, { kind: 'answer', name, value: encoded });
     });
   }
 
-  #onAnswer({ name, value }: Item, machine: string): void {
+  #onReply({ name, value }: Item, machine: string): void {
     this.#late.delete(machine);
     const number = numberIn(name) ?? 0;
     const open = this.#open.get(number);
     if (open?.awaited.delete(machine) !== true) return;
-    const answer = decodeReply(value);
-    open.answers.push(answer);
-    open.question.onAnswer?.(answer, machine);
-    if (open.question.isConclusive?.(answer) === true) open.awaited.clear();
+    const reply = decodeReply(value);
+    open.replies.push(reply);
+    open.question.onReply?.(reply, machine);
+    if (open.question.isConclusive?.(reply) === true) open.awaited.clear();
     if (open.awaited.size === 0) this.#close(number);
   }
 
@@ -201,7 +201,7 @@ export class Machines {
     if (open === undefined) return;
     this.#open.delete(number);
     if (!isLate) open.cancel();
-    open.then({ answers: open.answers, silent: Array.from(open.awaited, slaveIn) });
+    open.then({ replies: open.replies, silent: Array.from(open.awaited, slaveIn) });
   }
 }
 

@@ -30,9 +30,9 @@ import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
 import { type Frame, type Item, itemOf, type NumberedItem, numberIn } from './frames.ts';
-import { Receipt } from './receipt.ts';
+import { PublishReceipt } from './receipt.ts';
 import { RecentChannels } from './recent-channels.ts';
-import { Stream } from './stream.ts';
+import { PeerStream } from './peer-stream.ts';
 import { Subscriptions } from './subscriptions.ts';
 
 export const TICK_MS = 100;
@@ -95,7 +95,7 @@ interface Peer {
   /** The open links, newest last. */
   links: Link[];
   /** The outgoing items; undefined while the peer is dropped. */
-  stream: Stream | undefined;
+  stream: PeerStream | undefined;
   /** The peer's subscriptions; undefined until it begins to send them. */
   table: Subscriptions | undefined;
   isComplete: boolean;
@@ -247,7 +247,7 @@ export class Mesh {
   }
 
   /** Sends a message to the peers that have subscribers for it. The receipt counts those subscribers. */
-  publish({ isShard, channel, payload }: Message, receipt: Receipt): void {
+  publish({ isShard, channel, payload }: Message, receipt: PublishReceipt): void {
     const name = channel.toString('latin1');
     const item = this.#numbered({ kind: isShard ? 'spublish' : 'publish', name: channel, value: payload });
     this.#recent.note(isShard, name, item.number);
@@ -298,8 +298,8 @@ export class Mesh {
   }
 
   /** Returns a receipt that is done when all peers have acknowledged everything sent so far. */
-  confirm(): Receipt {
-    const receipt = new Receipt();
+  confirm(): PublishReceipt {
+    const receipt = new PublishReceipt();
     for (const { stream } of this.#present) stream?.expect(receipt, 0);
     return receipt;
   }
@@ -329,19 +329,19 @@ export class Mesh {
     return peer;
   }
 
-  #greet(peer: Peer, word: '' | 'again'): void {
-    peer.stream = new Stream();
+  #greet(peer: Peer, arg: '' | 'again'): void {
+    peer.stream = new PeerStream();
     peer.isRefused = false;
     peer.silentMs = 0;
     this.#present.add(peer);
     for (const item of this.#recent.missedAfter(peer.missedAfter ?? 0)) this.#add(peer, this.#numbered(item));
-    this.#sendTable(peer, word);
+    this.#sendTable(peer, arg);
     peer.toldUpTo = this.#number;
   }
 
-  #sendTable(peer: Peer, word: '' | 'again'): void {
+  #sendTable(peer: Peer, arg: '' | 'again'): void {
     const add = (item: Item): void => this.#add(peer, this.#numbered(item));
-    add(itemOf('table', '', word));
+    add(itemOf('table', '', arg));
     for (const kind of KINDS)
       for (const [name, count] of this.own.of(kind)) add(itemOf(kind, name, `${count}`));
     for (const item of this.#events.allShared()) add(item);

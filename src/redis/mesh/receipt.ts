@@ -1,7 +1,7 @@
 /** Waits for the acknowledgements of several peers, and counts the subscribers that messages have reached. */
-import type { Ticket } from '../resp/answer-queue.ts';
+import type { Ticket } from '../resp/reply-queue.ts';
 
-export class Receipt {
+export class PublishReceipt {
   /** The subscribers reached; final once the receipt is done. Subscribers at a dropped peer do not count. */
   count = 0;
   #missing = 0;
@@ -30,8 +30,8 @@ export class Receipt {
   }
 }
 
-/** Wraps a ticket so that its answer waits until the receipt is done. */
-export const afterReceipt = (receipt: Receipt, ticket: Ticket): Ticket => ({
+/** Wraps a ticket so that its reply waits until the receipt is done. */
+export const afterReceipt = (receipt: PublishReceipt, ticket: Ticket): Ticket => ({
   answer: (reply) => receipt.whenDone(() => ticket.answer(reply)),
   answerRaw: (bytes) => receipt.whenDone(() => ticket.answerRaw(bytes)),
 });

@@ -9,7 +9,7 @@
  * The forms on the right occur only for strings. Lengths are big-endian, and integers little-endian.
  */
 import { noteWork } from '../../common/memory/drawing.ts';
-import type { Arrivals, Reading } from './arrivals.ts';
+import type { DumpInput, Reading } from './dump-input.ts';
 import { damaged, type DumpError } from './dump-error.ts';
 import { expanded } from './lzf.ts';
 
@@ -28,18 +28,18 @@ export const PACKED = 0xc3;
  * Reads a length as a double, which is exact up to 2^53. That covers any real length. For 64-bit values such as ids,
  * use `readExactLength`.
  */
-export function* readLength(bytes: Arrivals): Reading<number> {
+export function* readLength(bytes: DumpInput): Reading<number> {
   return yield* lengthAfter(yield* bytes.byte(), bytes);
 }
 
-export function* readExactLength(bytes: Arrivals): Reading<bigint> {
+export function* readExactLength(bytes: DumpInput): Reading<bigint> {
   const head = yield* bytes.byte();
   return head === BITS_64
     ? (yield* bytes.take(8)).readBigUInt64BE()
     : BigInt(yield* lengthAfter(head, bytes));
 }
 
-function* lengthAfter(head: number, bytes: Arrivals): Reading<number> {
+function* lengthAfter(head: number, bytes: DumpInput): Reading<number> {
   if (head < SHORT) return head;
   if (head < BITS_32) return ((head & 0x3f) << 8) | (yield* bytes.byte());
   if (head === BITS_32) return (yield* bytes.take(4)).readUInt32BE();
@@ -48,7 +48,7 @@ function* lengthAfter(head: number, bytes: Arrivals): Reading<number> {
 }
 
 /** Reads a string. If it is longer than `bytesMax`, skips it and returns its length instead. */
-export function* readString(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
+export function* readString(bytes: DumpInput, bytesMax: number): Reading<Buffer | number> {
   const head = yield* bytes.byte();
   const integerBytes = INTEGERS.get(head);
   if (integerBytes !== undefined) {
@@ -68,7 +68,7 @@ export function* readString(bytes: Arrivals, bytesMax: number): Reading<Buffer |
  * that have fully arrived.
  */
 export function shortStrings(
-  bytes: Arrivals,
+  bytes: DumpInput,
   most: number,
 ): { readonly run: Buffer; readonly count: number } {
   const { rest } = bytes;
@@ -84,7 +84,7 @@ export function shortStrings(
   return { run: bytes.takeNow(end), count };
 }
 
-function* readPacked(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
+function* readPacked(bytes: DumpInput, bytesMax: number): Reading<Buffer | number> {
   const packedLength = yield* readLength(bytes);
   const length = yield* readLength(bytes);
   // Redis stores a string compressed only if that makes it shorter.
@@ -100,10 +100,10 @@ function* readPacked(bytes: Arrivals, bytesMax: number): Reading<Buffer | number
 }
 
 /** Skips a string of any length. */
-export function* skipString(bytes: Arrivals): Reading<void> {
+export function* skipString(bytes: DumpInput): Reading<void> {
   yield* readString(bytes, -1);
 }
 
 /** The error for bytes that no Redis writes at this position. */
-export const nonsense = (bytes: Arrivals): DumpError =>
+export const nonsense = (bytes: DumpInput): DumpError =>
   damaged(`is damaged: what is written at byte ${bytes.place} makes no sense`);

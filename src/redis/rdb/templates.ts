@@ -2,7 +2,7 @@
  * Hash templates. Redis 8.10 can store a list of field names once, and share it among many hashes. In a dump, the
  * templates precede the keys.
  */
-import type { Arrivals, Reading } from './arrivals.ts';
+import type { DumpInput, Reading } from './dump-input.ts';
 import { damaged } from './dump-error.ts';
 import { readLength, readString } from './strings.ts';
 
@@ -26,12 +26,12 @@ export class Templates {
   #bytes = 0;
 
   /** `id │ count │ name …` */
-  *read(bytes: Arrivals): Reading<void> {
+  *read(bytes: DumpInput): Reading<void> {
     this.#byId.set(yield* readLength(bytes), yield* this.names(bytes));
   }
 
   /** `count │ name …` */
-  *names(bytes: Arrivals): Reading<readonly Buffer[]> {
+  *names(bytes: DumpInput): Reading<readonly Buffer[]> {
     const names: Buffer[] = [];
     const count = yield* readLength(bytes);
     checkFields(count);

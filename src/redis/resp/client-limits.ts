@@ -1,7 +1,7 @@
 /**
  * Decides which clients to disconnect under the operator's `client-output-buffer-limit`, `client-query-buffer-limit`
- * and `maxmemory-clients`. These apply in addition to the server's own limits (`frontend/connections/holdings.ts`).
- * Infinity means no limit.
+ * and `maxmemory-clients`. These apply in addition to the server's own limits
+ * (`frontend/connections/client-memory.ts`). Infinity means no limit.
  */
 export interface OutputLimit {
   readonly hardBytes: number;

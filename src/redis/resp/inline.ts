@@ -36,10 +36,10 @@ const ESCAPES: ReadonlyMap<number, number> = new Map([
 export function splitInline(line: Buffer): Split {
   // In Redis, which is written in C, a line ends at its first zero byte.
   const zero = line.indexOf(0);
-  const cutter = new Cutter(zero === -1 ? line : line.subarray(0, zero));
+  const splitter = new InlineSplitter(zero === -1 ? line : line.subarray(0, zero));
   const args: Buffer[] = [];
   for (;;) {
-    const arg = cutter.next();
+    const arg = splitter.next();
     if (arg === 'unbalanced') return { kind: 'broken', why: 'unbalanced quotes in request' };
     if (arg === undefined) break;
     args.push(arg);
@@ -55,8 +55,8 @@ export function splitInline(line: Buffer): Split {
  */
 function isHttp(name: Buffer | undefined): boolean {
   if (name === undefined || name.length < 4 || name.length > 5) return false;
-  const word = name.toString('latin1').toLowerCase();
-  return word === 'post' || word === 'host:';
+  const arg = name.toString('latin1').toLowerCase();
+  return arg === 'post' || arg === 'host:';
 }
 
 const isBlank = (byte: number | undefined): boolean =>
@@ -66,9 +66,9 @@ const isBlank = (byte: number | undefined): boolean =>
  * Two rare blanks, vertical tab and form feed, are only skipped between arguments and do not end one. Redis does the
  * same.
  */
-const endsWord = (byte: number): boolean => byte === SPACE || byte === TAB || byte === CR || byte === 0x0a;
+const endsArg = (byte: number): boolean => byte === SPACE || byte === TAB || byte === CR || byte === 0x0a;
 
-class Cutter {
+class InlineSplitter {
   readonly #line: Buffer;
   #at = 0;
   /** Scratch space for one argument. The line's length is enough, since escapes only shorten the text. */
@@ -86,7 +86,7 @@ class Cutter {
     let length = 0;
     while (this.#at < this.#line.length) {
       const byte = this.#line[this.#at] ?? 0;
-      if (endsWord(byte)) break;
+      if (endsArg(byte)) break;
       this.#at += 1;
       if (byte !== DOUBLE && byte !== SINGLE) {
         this.#built[length] = byte;

@@ -17,8 +17,8 @@ import type { Failure } from '../../common/reply.ts';
 import { BUFFER_BYTES, hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/drawing.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from '../../common/limits.ts';
-import { isWord } from './parse/word.ts';
-import { precedesPayload } from './piazza/carried.ts';
+import { isKeyword } from './parse/keyword.ts';
+import { precedesPayload } from './piazza/wrapped.ts';
 import { ByteWindow, expectedWith } from './byte-window.ts';
 import { INLINE_BYTES_MAX, splitInline } from './inline.ts';
 import { encodeCommand } from './writer.ts';
@@ -144,7 +144,7 @@ export class WireRequest implements Request {
 }
 
 /** An upper bound on the number of arguments before a RESTORE payload, including prefixes such as `PIAZZA ONCE …`. */
-const WRAPPED_WORDS_MAX = 32;
+const WRAPPED_ARGS_MAX = 32;
 
 export class RequestParser {
   /** Whether the client still has to log in. */
@@ -280,13 +280,13 @@ export class RequestParser {
    */
   #mayBePayload(length: number): boolean {
     const { data, start } = this.#window;
-    const words = Array.from({ length: Math.min(this.#noted / 2, WRAPPED_WORDS_MAX) }, (_, index) => {
+    const args = Array.from({ length: Math.min(this.#noted / 2, WRAPPED_ARGS_MAX) }, (_, index) => {
       const [offset = 0, bytes = 0] = this.#notes.slice(2 * index, 2 * index + 2);
       return data.subarray(start + offset, start + offset + bytes);
     });
-    if (length > VALUE_BYTES_MAX) return words.length < WRAPPED_WORDS_MAX && precedesPayload(words);
-    const [name] = words;
-    return name !== undefined && (isWord(name, 'restore') || isWord(name, 'piazza'));
+    if (length > VALUE_BYTES_MAX) return args.length < WRAPPED_ARGS_MAX && precedesPayload(args);
+    const [name] = args;
+    return name !== undefined && (isKeyword(name, 'restore') || isKeyword(name, 'piazza'));
   }
 
   #finish(): Parsed {

@@ -307,7 +307,7 @@ export function encodeCommand(args: readonly (Buffer | string)[]): Buffer {
   const size = bodies.reduce((sum, body) => sum + bulkBytes(body.length), headerBytes(bodies.length));
   const command = allocate(size);
   let at = putCount(command, 0, bodies.length);
-  for (const body of bodies) at = putWord(command, at, body);
+  for (const body of bodies) at = putArg(command, at, body);
   return command;
 }
 
@@ -317,15 +317,15 @@ export function putCount(command: Buffer, at: number, count: number): number {
   return lineEnd(command, writeDecimal(command, at + 1, count));
 }
 
-/** Writes one argument, which takes `bulkBytes(word.length)`. Returns the position after it. */
-export function putWord(command: Buffer, at: number, word: Buffer): number {
+/** Writes one argument, which takes `bulkBytes(arg.length)`. Returns the position after it. */
+export function putArg(command: Buffer, at: number, arg: Buffer): number {
   command[at] = 0x24;
-  const from = lineEnd(command, writeDecimal(command, at + 1, word.length));
-  return lineEnd(command, putBytes(command, from, word));
+  const from = lineEnd(command, writeDecimal(command, at + 1, arg.length));
+  return lineEnd(command, putBytes(command, from, arg));
 }
 
-/** Like `putWord`, for an argument that is a range of a larger buffer. */
-export function putWordPart(command: Buffer, at: number, part: Part): number {
+/** Like `putArg`, for an argument that is a range of a larger buffer. */
+export function putArgPart(command: Buffer, at: number, part: Part): number {
   command[at] = 0x24;
   const from = lineEnd(command, writeDecimal(command, at + 1, part.to - part.from));
   return lineEnd(command, putPart(command, from, part));

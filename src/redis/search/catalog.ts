@@ -1,5 +1,5 @@
 /**
- * The catalog of index definitions, aliases and settings: the only search data that is persisted (protocol, Q1). Its
+ * The catalog of index schemas, aliases and settings: the only search data that is persisted (protocol, Q1). Its
  * records are in the hidden database `INDEXES`, so they are logged, copied and checked like keys. A record's value is
  * the command that would recreate it, in RESP. The last three are decimal numbers instead.
  *
@@ -15,7 +15,7 @@ import { fault } from '../../common/fault.ts';
 import { databaseOf, INDEXES, type Key, keyElsewhere, nameOf } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { AllKeys, Entry } from '../keyspace/entry.ts';
-import { Refusal, tooEarly } from '../keyspace/refusal.ts';
+import { CommandError, tooEarly } from '../keyspace/command-error.ts';
 import type { WriteSet } from '../keyspace/write-set.ts';
 import { decodeReply } from '../resp/decoder.ts';
 import { encodeCommand } from '../resp/writer.ts';
@@ -24,14 +24,14 @@ export type CatalogRecord = readonly [key: Key, entry: Pick<Entry, 'value'>];
 
 const keyOf = (text: string): Key => keyElsewhere(INDEXES, text as Key); // Any bytes can be a key.
 
-export const definitionKeyOf = (name: string): Key => keyOf(`i${name}`);
+export const schemaKeyOf = (name: string): Key => keyOf(`i${name}`);
 export const aliasKeyOf = (alias: string): Key => keyOf(`a${alias}`);
 export const SETTINGS_KEY = keyOf('c');
 const serialKeyOf = (name: string): Key => keyOf(`n${name}`);
 const LAST_SERIAL_KEY = keyOf('l');
 const WEIGHT_KEY = keyOf('w');
 
-export const isDefinitionKey = (key: Key): boolean => key.startsWith(definitionKeyOf(''));
+export const isSchemaKey = (key: Key): boolean => key.startsWith(schemaKeyOf(''));
 export const isAliasKey = (key: Key): boolean => key.startsWith(aliasKeyOf(''));
 export const isSerialKey = (key: Key): boolean => key.startsWith(serialKeyOf(''));
 
@@ -42,7 +42,7 @@ export const NAME_BYTES_MAX = 1_000;
 
 /**
  * The maximum total weight of the catalog, enough for about 10,000 indexes of eight fields. Every replica keeps all
- * definitions parsed, with an empty index for each field. That does not count towards --index-memory, so on a small
+ * schemas parsed, with an empty index for each field. That does not count towards --index-memory, so on a small
  * server the catalog is limited to a share of the memory.
  */
 const WEIGHT_MAX = 32 << 20;
@@ -53,8 +53,8 @@ const FIELD_WEIGHT = 256;
 const FILTER_FACTOR = 32;
 const FIELD_TYPE = /\n(?:TAG|TEXT|NUMERIC|GEO|VECTOR)\r/gi;
 
-const FULL = new Refusal(fault('LIMIT', 'there are too many indexes and aliases: drop some'));
-const LONG_NAME = new Refusal(
+const FULL = new CommandError(fault('LIMIT', 'there are too many indexes and aliases: drop some'));
+const LONG_NAME = new CommandError(
   fault('LIMIT', `the name of an index or alias has at most ${NAME_BYTES_MAX} bytes`),
 );
 
@@ -84,13 +84,13 @@ export function commandsIn(records: Iterable<CatalogRecord>): (readonly Buffer[]
     read: (value: Buffer) => Value,
   ): Map<string, Value> =>
     new Map(all.filter(([key]) => isWanted(key)).map(([key, { value }]) => [nameIn(key), read(value)]));
-  const settings = [...byName((key) => key === SETTINGS_KEY, commandIn).values()].flatMap((words) =>
-    Array.from({ length: words.length / 2 - 1 }, (_, at) => [
-      ...words.slice(0, 2),
-      ...words.slice(2 * at + 2, 2 * at + 4),
+  const settings = [...byName((key) => key === SETTINGS_KEY, commandIn).values()].flatMap((args) =>
+    Array.from({ length: args.length / 2 - 1 }, (_, at) => [
+      ...args.slice(0, 2),
+      ...args.slice(2 * at + 2, 2 * at + 4),
     ]),
   );
-  const indexes = oldestFirst(byName(isDefinitionKey, commandIn), byName(isSerialKey, numberIn));
+  const indexes = oldestFirst(byName(isSchemaKey, commandIn), byName(isSerialKey, numberIn));
   return [...settings, ...indexes, ...byName(isAliasKey, commandIn).values()];
 }
 
@@ -123,7 +123,7 @@ export function store(writeSet: WriteSet, key: Key, command: readonly (Buffer | 
   const value = command && encodeCommand(command);
   const oldWeight = weightOf(writeSet.find(key)?.value);
   if (key !== SETTINGS_KEY) addWeight(writeSet, weightOf(value) - oldWeight);
-  if (isDefinitionKey(key)) {
+  if (isSchemaKey(key)) {
     if (value === undefined) writeSet.delete(serialKeyOf(nameIn(key)));
     else if (oldWeight === 0 && writeSet.supports('index-serials')) assignSerial(writeSet, nameIn(key));
   }

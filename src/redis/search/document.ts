@@ -4,12 +4,12 @@
  */
 import type { Meter } from '../../common/memory/meter.ts';
 import type { Node } from '../datatypes/json/document/node.ts';
-import type { Packed } from '../keyspace/packed.ts';
+import type { PackedElements } from '../keyspace/packed.ts';
 
 export interface HashDocument {
   readonly kind: 'HASH';
   /** The stored record, if it holds all fields of the hash and nothing else. */
-  readonly record?: Packed;
+  readonly record?: PackedElements;
   get(field: string): Buffer | undefined;
   /** Alternating field names and values, in the order of HGETALL. */
   all(): readonly Buffer[];
@@ -21,7 +21,7 @@ export interface JsonDocument {
   text(): Buffer;
   /**
    * The nodes that a JSON path matches. A malformed path matches nothing.
-   * @throws Refusal if the paths evaluated on this document match too much data or take too long.
+   * @throws CommandError if the paths evaluated on this document match too much data or take too long.
    */
   select(path: string): readonly Node[];
   /** Counts the nodes that `select` finds, and the values that are made of them. */

@@ -1,5 +1,5 @@
 /**
- * Parses the JSON paths in index definitions and queries. A parsed path takes a hundred times the memory of its text,
+ * Parses the JSON paths in index schemas and queries. A parsed path takes a hundred times the memory of its text,
  * so callers store only the text, and parsed paths live only in this bounded cache.
  */
 import { Failure } from '../../common/reply.ts';
@@ -20,7 +20,7 @@ export function checkPathLength(text: string): void {
     throw searchLimit(`a JSON path in an index or query has at most ${PATH_BYTES_MAX} bytes`);
 }
 
-/** Returns undefined if the path is malformed. @throws Refusal if it is too long. */
+/** Returns undefined if the path is malformed. @throws CommandError if it is too long. */
 export function pathOf(text: string): Path | undefined {
   checkPathLength(text);
   const path =

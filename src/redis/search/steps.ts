@@ -62,9 +62,9 @@ export const IS_BUILDING = 'ft._isbuilding';
 export const withStep = (args: readonly Buffer[], { token, progress }: Step): readonly Buffer[] =>
   args.toSpliced(1, 0, Buffer.from(`\0step ${token} ${progress}`));
 
-export function stepIn(word: Buffer | undefined): Step | undefined {
-  if (word?.[0] !== 0 || word.length > STEP_BYTES_MAX) return undefined;
-  const [, token, progress = ''] = STEP.exec(word.toString('latin1')) ?? [];
+export function stepIn(arg: Buffer | undefined): Step | undefined {
+  if (arg?.[0] !== 0 || arg.length > STEP_BYTES_MAX) return undefined;
+  const [, token, progress = ''] = STEP.exec(arg.toString('latin1')) ?? [];
   return token === undefined ? undefined : { token, progress };
 }
 

@@ -7,8 +7,8 @@ import { noteWork } from '../../common/memory/drawing.ts';
 
 export type Work<Result = void> = Generator<undefined, Result, undefined>;
 
-/** The number of rows between two yields, for loops that take a few nanoseconds per row. */
-export const ROWS_PER_STEP = 4096;
+/** The number of docs between two yields, for loops that take a few nanoseconds per doc. */
+export const DOCS_PER_STEP = 4096;
 
 /** Runs the work until it finishes or `isLate` returns true. Always advances the generator at least once. */
 export function advance<Result>(

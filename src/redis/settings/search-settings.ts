@@ -45,7 +45,7 @@ export function ftConfigSetOf(name: string, text: string): readonly Buffer[] {
   const option = byDirective.get(name);
   invariant(option, 'only search settings are overruled');
   const value = valueOfDirective(option, Number(text));
-  return ['FT.CONFIG', 'SET', option.option, `${value === Infinity ? UNLIMITED : value}`].map((word) =>
-    Buffer.from(word),
+  return ['FT.CONFIG', 'SET', option.option, `${value === Infinity ? UNLIMITED : value}`].map((arg) =>
+    Buffer.from(arg),
   );
 }

@@ -4,7 +4,7 @@
  */
 import { memoryValueOf } from '../../common/maxmemory.ts';
 import { type Integer, INTEGER_MAX, integerOf } from '../resp/parse/integer.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 
 export type ParsedValue = { readonly value: string } | { readonly why: string };
 export type Reader = (bytes: Buffer) => ParsedValue;
@@ -34,7 +34,7 @@ export const size =
   };
 
 const wordIn = (words: readonly string[], bytes: Buffer, why: string): ParsedValue => {
-  const value = words.find((word) => isWord(bytes, word));
+  const value = words.find((word) => isKeyword(bytes, word));
   return value === undefined ? { why } : { value };
 };
 

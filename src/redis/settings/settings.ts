@@ -84,7 +84,7 @@ export class Settings {
   readonly #rewritten = new Set<string>();
   /** Values set at other servers, which this server can apply only once `takeOver` has registered their handlers. */
   readonly #postponed = new Map<string, string>();
-  readonly #followers: ((tuning: Tuning) => void)[] = [];
+  readonly #trackingClients: ((tuning: Tuning) => void)[] = [];
 
   /** `own`: this server's own settings, and its overrides of the table. Names are in lower case. */
   constructor(own: readonly Named[] = []) {
@@ -92,10 +92,12 @@ export class Settings {
     this.tuning = this.#tuningNow();
   }
 
-  /** Calls `follower` with the parsed settings (the tuning) now, and again whenever a setting may have changed. */
-  follow(follower: (tuning: Tuning) => void): void {
-    this.#followers.push(follower);
-    follower(this.tuning);
+  /**
+   * Calls `trackingClient` with the parsed settings (the tuning) now, and again whenever a setting may have changed.
+   */
+  follow(trackingClient: (tuning: Tuning) => void): void {
+    this.#trackingClients.push(trackingClient);
+    trackingClient(this.tuning);
   }
 
   takeOver({ facts, live }: TakenOver): void {
@@ -151,8 +153,8 @@ export class Settings {
   }
 
   /** Applies all `name value` pairs atomically, or returns the first error. */
-  set(words: readonly Buffer[]): Reply {
-    const taken = this.#readAll(words, []);
+  set(args: readonly Buffer[]): Reply {
+    const taken = this.#readAll(args, []);
     if (taken instanceof Failure) return taken;
     this.#keep(taken);
     return OK;
@@ -163,9 +165,9 @@ export class Settings {
    * Undefined if neither would change.
    */
   maxmemoryChangeIn(
-    words: readonly Buffer[],
+    args: readonly Buffer[],
   ): { readonly change: MaxmemoryChange; readonly setOthers: () => void } | Failure | undefined {
-    const taken = this.#readAll(words, OF_CLUSTER);
+    const taken = this.#readAll(args, OF_CLUSTER);
     if (taken instanceof Failure) return taken;
     if (OF_CLUSTER.every((name) => !taken.has(name) || taken.get(name) === this.shownOf(name)))
       return undefined;
@@ -184,14 +186,14 @@ export class Settings {
   }
 
   /** The values in their normal form, or the first error. The settings named in `free` accept any valid value. */
-  #readAll(words: readonly Buffer[], free: readonly string[]): ReadonlyMap<string, string> | Failure {
-    if (words.length % 2 !== 0) return syntaxError;
-    const names = words.filter((_, index) => index % 2 === 0).map(textOf);
+  #readAll(args: readonly Buffer[], free: readonly string[]): ReadonlyMap<string, string> | Failure {
+    if (args.length % 2 !== 0) return syntaxError;
+    const names = args.filter((_, index) => index % 2 === 0).map(textOf);
     const refusal = this.#refusalOf(names);
     if (refusal !== undefined) return refusal;
     const taken = new Map<string, string>();
     for (const [index, name] of names.map((typed) => typed.toLowerCase()).entries()) {
-      const found = this.#read(firstNameOf(name), words[2 * index + 1] ?? EMPTY, free.includes(name));
+      const found = this.#read(firstNameOf(name), args[2 * index + 1] ?? EMPTY, free.includes(name));
       if ('why' in found) return failed(name, found.why);
       taken.set(firstNameOf(name), found.value);
     }
@@ -260,7 +262,7 @@ export class Settings {
 
   #retune(): void {
     this.tuning = this.#tuningNow();
-    for (const follower of this.#followers) follower(this.tuning);
+    for (const trackingClient of this.#trackingClients) trackingClient(this.tuning);
   }
 
   /** The current value of a setting, in its normal form. */

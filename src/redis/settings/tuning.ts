@@ -1,6 +1,6 @@
 /** The Redis settings that take effect on every kind of server, and their parsed form, `Tuning`. */
 import { INTEGER_MAX } from '../resp/parse/integer.ts';
-import { isWord } from '../resp/parse/word.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 import type { Configured } from '../keyspace/configured.ts';
 import { events, INT_MAX, integer, oneOf, type Reader, size, yesOrNo } from './setting-values.ts';
 import { bytesOrPercent, outputLimits, outputLimitsIn, percentiles } from './tuning-values.ts';
@@ -29,7 +29,7 @@ export const MAX_LAG = 'min-replicas-max-lag';
 
 const int = integer(0, INT_MAX);
 
-const bytesOrOff: Reader = (bytes) => (isWord(bytes, '-1') ? { value: '-1' } : size()(bytes));
+const bytesOrOff: Reader = (bytes) => (isKeyword(bytes, '-1') ? { value: '-1' } : size()(bytes));
 
 export const tuned: readonly (readonly [name: string, preset: string, read: Reader])[] = [
   [EVENTS, '', events],

@@ -45,7 +45,7 @@ export function directivesIn(file: string, lines: readonly string[]): readonly (
 
 export const isText = (bytes: Buffer): boolean => Buffer.from(bytes.toString()).equals(bytes);
 
-export interface CommandWords {
+export interface CommandArgs {
   /** The config file: the first argument, unless that is a flag. */
   readonly file: string | undefined;
   /** Whether to read directives from standard input, because the first or last argument is `-`. */
@@ -66,27 +66,27 @@ const SHORT_FLAGS: ReadonlyMap<string, string> = new Map(
 /** A flag whose arguments are still being collected. */
 type Flag = Directive & { readonly args: Buffer[] };
 
-export function commandWordsOf(argv: readonly string[]): CommandWords {
+export function commandArgsOf(argv: readonly string[]): CommandArgs {
   const file = argv[0]?.startsWith('-') === false ? argv[0] : undefined;
   const isInput = (at: number): boolean => argv[at] === '-' && (at === 0 || at === argv.length - 1);
   const flags: (Flag | Complaint)[] = [];
-  for (const [at, word] of argv.entries())
-    if (!isInput(at) && (at > 0 || file === undefined)) addWord(flags, word, at);
+  for (const [at, arg] of argv.entries())
+    if (!isInput(at) && (at > 0 || file === undefined)) addArg(flags, arg, at);
   return { file, readsInput: isInput(0) || isInput(argv.length - 1), flags };
 }
 
-function addWord(flags: (Flag | Complaint)[], typed: string, at: number): void {
+function addArg(flags: (Flag | Complaint)[], typed: string, at: number): void {
   const last = flags.at(-1);
-  const word = SHORT_FLAGS.get(typed) ?? typed;
+  const arg = SHORT_FLAGS.get(typed) ?? typed;
   const isValue = typeof last === 'object' && last.args.length === 0 && !WITHOUT_VALUE.includes(last.name);
-  if (word.startsWith('--') && !isValue) flags.push(flagOf(word, at));
+  if (arg.startsWith('--') && !isValue) flags.push(flagOf(arg, at));
   else if (typeof last === 'object') last.args.push(Buffer.from(typed));
   else if (last === undefined)
     flags.push(`argument ${at + 1} is not an option: the file comes first, and options begin with --`);
 }
 
-function flagOf(word: string, at: number): Flag | Complaint {
-  const [, name = '', mark = '', rest = ''] = /^--([^\s=]*)([\s=]?)(.*)$/s.exec(word) ?? [];
+function flagOf(arg: string, at: number): Flag | Complaint {
+  const [, name = '', mark = '', rest = ''] = /^--([^\s=]*)([\s=]?)(.*)$/s.exec(arg) ?? [];
   const split = mark === '=' ? undefined : splitInline(Buffer.from(`- ${rest}`));
   if (split?.kind === 'broken') return `argument ${at + 1}: ${UNBALANCED}`;
   return { name: name.toLowerCase(), args: split?.args.slice(1) ?? [Buffer.from(rest)], line: undefined };

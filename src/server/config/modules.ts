@@ -51,14 +51,14 @@ const TUNING = `
 export function moduleSettingsOf(line: Directive): readonly (Directive | Complaint)[] {
   const module = builtInModuleOf(line);
   if (module === undefined) return [];
-  const words = line.args.slice(1).map((word) => word.toString());
+  const args = line.args.slice(1).map((arg) => arg.toString());
   const found: (Directive | Complaint)[] = [];
-  for (let option; (option = words.shift()?.toUpperCase()) !== undefined;) {
+  for (let option; (option = args.shift()?.toUpperCase()) !== undefined;) {
     if (FLAGS.includes(option)) {
-      if (/^(yes|no|true|false)$/i.test(words[0] ?? '')) words.shift();
+      if (/^(yes|no|true|false)$/i.test(args[0] ?? '')) args.shift();
       continue;
     }
-    const value = words.shift();
+    const value = args.shift();
     if (value === undefined) return [...found, complaintAbout(line, 'its last option needs a value')];
     if (!TUNING.includes(option)) found.push(directiveOf(line, nameOf(module, option), value));
   }

@@ -9,23 +9,29 @@
  */
 import { FIXED_SEARCH_OPTIONS } from '../../redis/search/options.ts';
 
-interface Refusal {
+interface UnsupportedDirective {
   /** The values that ask for what Piazza does, and are therefore ignored instead of refused. */
   readonly harmless?: readonly string[];
   readonly instead: string;
 }
 
-const only = (value: string): Refusal => ({ harmless: [value], instead: `Piazza supports only ${value}` });
+const only = (value: string): UnsupportedDirective => ({
+  harmless: [value],
+  instead: `Piazza supports only ${value}`,
+});
 
-const oldLua: Refusal = { harmless: ['no'], instead: "Piazza's Lua has no setfenv, getfenv or newproxy" };
+const oldLua: UnsupportedDirective = {
+  harmless: ['no'],
+  instead: "Piazza's Lua has no setfenv, getfenv or newproxy",
+};
 
-const replica: Refusal = {
+const replica: UnsupportedDirective = {
   harmless: ['no one'],
   instead:
     'Piazza cannot be a replica of a Redis. For replication, start all machines with the same --servers; to bring data over, use piazza-client move-in, or put a dump.rdb into dir before the first start',
 };
 
-export const refused: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
+export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string, UnsupportedDirective>([
   ['replicaof', replica],
   ['slaveof', replica],
   ['gopher-enabled', { harmless: ['no'], instead: 'Piazza does not speak Gopher' }],

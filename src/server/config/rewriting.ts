@@ -119,14 +119,14 @@ function nameIn(line: string): string | undefined {
 
 function linesFor([name, value]: Named, hasIncludes: boolean): readonly string[] {
   if (name === USER)
-    return value.split('\n').map((line) => `${USER} ${wordsOf(shownLine(line).slice(USER.length + 1))}`);
+    return value.split('\n').map((line) => `${USER} ${argsOf(shownLine(line).slice(USER.length + 1))}`);
   if (name === OUTPUT_LIMITS) return (value.match(/\w+ \d+ \d+ \d+/g) ?? []).map((one) => `${name} ${one}`);
-  const line = `${name} ${LISTS.includes(name) ? wordsOf(value) : argumentOf(value)}`;
+  const line = `${name} ${LISTS.includes(name) ? argsOf(value) : argumentOf(value)}`;
   // `save` lines are cumulative, so `save ""` first clears any save points from an included file.
   return name === 'save' && hasIncludes && value !== '' ? ['save ""', line] : [line];
 }
 
-const wordsOf = (text: string): string => text.split(' ').map(argumentOf).join(' ');
+const argsOf = (text: string): string => text.split(' ').map(argumentOf).join(' ');
 
-const argumentOf = (word: string): string =>
-  /^[!-~]+$/.test(word) && !/["'\\]/.test(word) ? word : quoted(Buffer.from(word, 'latin1'));
+const argumentOf = (arg: string): string =>
+  /^[!-~]+$/.test(arg) && !/["'\\]/.test(arg) ? arg : quoted(Buffer.from(arg, 'latin1'));

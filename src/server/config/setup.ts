@@ -1,7 +1,7 @@
 /**
  * The complete startup configuration of `piazza-server`. Flags override the environment, which overrides the file.
  *
- *     directives ─► `sorting.ts` ─► Piazza's options ─► `resolve.ts` ─┐
+ *     directives ─► `classification.ts` ─► Piazza's options ─► `resolve.ts` ─┐
  *                               └─► the settings of Redis ────────────┴─► a setup, or all complaints
  */
 import { resolve, type Sources } from '../../common/config/resolve.ts';
@@ -16,7 +16,7 @@ import { type Complaint, complaintAbout, type Directive } from './directives.ts'
 import { withEquivalents } from './equivalents.ts';
 import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
 import { renamesOf } from './renames.ts';
-import { sort, type Sorted } from './sorting.ts';
+import { classify, type Classified } from './classification.ts';
 import { tlsComplaints, tlsOf, tlsWarnings } from './tls.ts';
 import { usersChangeOf } from './users.ts';
 
@@ -45,7 +45,7 @@ export interface Setup {
   readonly hasSaveLine: boolean;
   /** The ignored directives with their values, some of which are passwords. */
   readonly passedOver: ReadonlyMap<string, string>;
-  readonly tuned: Readonly<Sorted['tuned']>;
+  readonly tuned: Readonly<Classified['tuned']>;
   readonly warnings: readonly string[];
 }
 
@@ -61,15 +61,19 @@ export function setupOf(
   directives: readonly (Directive | Complaint)[],
   deps: SetupDeps,
 ): Setup | { readonly complaints: readonly Complaint[] } {
-  const sorted = sort(withEquivalents(directives));
+  const classified = classify(withEquivalents(directives));
   const resolveWith = (more: Sources['commandLine']) =>
-    resolve('piazza-server', { ...deps, commandLine: { ...sorted.flags, ...more }, lines: sorted.lines });
+    resolve('piazza-server', {
+      ...deps,
+      commandLine: { ...classified.flags, ...more },
+      lines: classified.lines,
+    });
   const given = resolveWith({});
-  if (given.kind === 'complaints') return { complaints: [...sorted.complaints, ...given.complaints] };
+  if (given.kind === 'complaints') return { complaints: [...classified.complaints, ...given.complaints] };
 
   const { dir, port } = given.config;
   const workDir = deps.pathOf(dir === serverSettings.dir.preset ? '.' : dir);
-  const redis = redisSettingsOf(sorted, (path) => deps.pathOf(workDir, path));
+  const redis = redisSettingsOf(classified, (path) => deps.pathOf(workDir, path));
   const hasTls = redis['tls-port'] !== '0';
   const isPlainOff = port === 0 && (hasTls || redis.unixsocket !== '');
   const { complaints: unannounced, ...announced } = announcedOf(redis, given.config, deps.isOwnAddress);
@@ -77,11 +81,11 @@ export function setupOf(
   if (moved.kind === 'complaints') return moved;
 
   const hasAllChannels = redis['acl-pubsub-default'] === 'allchannels';
-  const users = usersOf(sorted, given.config, { hash: deps.hash, hasAllChannels });
-  const ofTls = { sorted, redis, config: given.config, env: deps.env };
-  const complaints = [...sorted.complaints, ...tlsComplaints(ofTls), ...unannounced];
+  const users = usersOf(classified, given.config, { hash: deps.hash, hasAllChannels });
+  const ofTls = { classified, redis, config: given.config, env: deps.env };
+  const complaints = [...classified.complaints, ...tlsComplaints(ofTls), ...unannounced];
   if (typeof users === 'string') return { complaints: [...complaints, users] };
-  const renames = renamesOf(sorted.renames);
+  const renames = renamesOf(classified.renames);
   if (typeof renames === 'string') return { complaints: [...complaints, renames] };
   if (complaints.length > 0) return { complaints };
   const config = {
@@ -100,28 +104,28 @@ export function setupOf(
     ...tlsWarnings(ofTls),
     ...announcingWarnings(redis, config),
   ];
-  const { passedOver, tuned } = sorted;
-  const hasSaveLine = sorted.redis.has('save');
+  const { passedOver, tuned } = classified;
+  const hasSaveLine = classified.redis.has('save');
   return { config, redis, workDir, isPlainOff, hasSaveLine, passedOver, tuned, warnings };
 }
 
-function redisSettingsOf(sorted: Sorted, absolute: (path: string) => string): RedisSettings {
+function redisSettingsOf(classified: Classified, absolute: (path: string) => string): RedisSettings {
   const settings: Record<RedisName, string> = { ...redisPresets };
-  for (const [name, { value }] of sorted.redis)
+  for (const [name, { value }] of classified.redis)
     settings[name] = value !== '' && pathNames.includes(name) ? absolute(value) : value;
   return settings;
 }
 
 function usersOf(
-  sorted: Sorted,
+  classified: Classified,
   config: ServerConfig,
   reading: Reading,
 ): DeclaredUsers | Complaint | undefined {
   const lineOf = (name: RedisName): Directive | undefined => {
-    const found = sorted.redis.get(name);
+    const found = classified.redis.get(name);
     return found?.value === '' ? undefined : found?.from;
   };
-  const [user] = sorted.users;
+  const [user] = classified.users;
   const aclfile = lineOf('aclfile');
   if (user && aclfile)
     return complaintAbout(user, 'users are defined either here or in an aclfile, not in both');
@@ -133,7 +137,7 @@ function usersOf(
     return complaintAbout(from, 'cannot be combined with --password, --password-file or --users-file');
   return aclfile || hasOwn
     ? undefined
-    : usersChangeOf(sorted.redis.get('requirepass')?.value, sorted.users, reading);
+    : usersChangeOf(classified.redis.get('requirepass')?.value, classified.users, reading);
 }
 
 const WHOLE_CLUSTER =

@@ -7,10 +7,10 @@ import type { ServerConfig } from '../../common/config/schema.ts';
 import type { TlsRules } from '../../common/config/tls-settings.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import type { RedisName, RedisSettings } from './redis-settings.ts';
-import type { Sorted } from './sorting.ts';
+import type { Classified } from './classification.ts';
 
 export interface Given {
-  readonly sorted: Sorted;
+  readonly classified: Classified;
   readonly redis: RedisSettings;
   readonly config: ServerConfig;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -59,7 +59,7 @@ export const tlsComplaints = (given: Given): readonly Complaint[] => [
 
 function authorityComplaints(given: Given): readonly Complaint[] {
   const own = given.config.tlsClientCa;
-  const from = given.sorted.redis.get('tls-ca-cert-file')?.from;
+  const from = given.classified.redis.get('tls-ca-cert-file')?.from;
   const isReplaced = own !== undefined && from !== undefined && clientCaOf(given) !== own;
   return isReplaced
     ? [complaintAbout(from, 'names another file than --tls-client-ca: remove one of the two')]
@@ -74,10 +74,10 @@ function demandComplaints(given: Given): readonly Complaint[] {
   return clientCaOf(given) === undefined ? [complaintAbout(demand, 'needs tls-ca-cert-file')] : [];
 }
 
-function portComplaints({ sorted, redis, config, env }: Given): readonly Complaint[] {
-  const from = sorted.redis.get('tls-port')?.from;
+function portComplaints({ classified, redis, config, env }: Given): readonly Complaint[] {
+  const from = classified.redis.get('tls-port')?.from;
   const lacks = (name: RedisName): boolean => redis[name] === '';
-  const tlsOnly = sorted.flags['tls-only'] ?? env['PIAZZA_TLS_ONLY'] ?? sorted.lines.get('tls-only');
+  const tlsOnly = classified.flags['tls-only'] ?? env['PIAZZA_TLS_ONLY'] ?? classified.lines.get('tls-only');
   return [
     redis['tls-port'] === `${config.port}` && 'must differ from port, which may be 0',
     (lacks('tls-cert-file') || lacks('tls-key-file')) && 'needs tls-cert-file and tls-key-file',
@@ -101,8 +101,8 @@ function linkComplaints(given: Given): readonly Complaint[] {
 }
 
 /** The directive with this name, if it is explicitly set to `yes`. */
-function demandOf({ sorted }: Given, name: RedisName): Directive | undefined {
-  const line = sorted.redis.get(name);
+function demandOf({ classified }: Given, name: RedisName): Directive | undefined {
+  const line = classified.redis.get(name);
   return line?.value === 'yes' ? line.from : undefined;
 }
 

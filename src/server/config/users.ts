@@ -4,7 +4,7 @@
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { declaredLinesOf } from '../../redis/acl/declared-lines.ts';
-import { changedByAll, firstRulesOf, hasSpace, type Reading, WrongWord } from '../../redis/acl/rules.ts';
+import { changedByAll, firstRulesOf, hasSpace, type Reading, InvalidRule } from '../../redis/acl/rules.ts';
 import { DEFAULT_USER, OPEN_RULES, userWith } from '../../redis/acl/user.ts';
 import type { User } from '../../redis/keyspace/rights.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
@@ -17,12 +17,12 @@ export function usersChangeOf(
 ): DeclaredUsers | Complaint | undefined {
   const passwords = password === undefined || password === '' ? [] : [reading.hash(password)];
   if (lines.length === 0) {
-    const words = [
+    const args = [
       'on',
       'resetpass',
       ...(passwords.length === 0 ? ['nopass'] : passwords.map((one) => `#${one}`)),
     ];
-    return password === undefined ? undefined : { kind: 'set', name: DEFAULT_USER, words };
+    return password === undefined ? undefined : { kind: 'set', name: DEFAULT_USER, words: args };
   }
   const full = userLinesOf(lines, passwords, reading);
   if (!Array.isArray(full)) return full;
@@ -58,10 +58,10 @@ const letsEverybodyIn = ({ name, isOn, isOpen }: User): boolean => name === DEFA
  * Parses a `user` line. An error names only a bad rule's position, since the rule may be a password without its `>`.
  */
 function userOf({ args }: Directive, reading: Reading): User | string {
-  const [name, ...words] = args.map((word) => word.toString('latin1'));
+  const [name, ...texts] = args.map((arg) => arg.toString('latin1'));
   if (name === undefined || name === '' || hasSpace(name)) return 'needs a name without blanks';
-  const rules = changedByAll(firstRulesOf(reading), words, reading);
-  return rules instanceof WrongWord
+  const rules = changedByAll(firstRulesOf(reading), texts, reading);
+  return rules instanceof InvalidRule
     ? `rule ${rules.place + 1}: ${rules.mistake.text}`
     : userWith(name, rules);
 }

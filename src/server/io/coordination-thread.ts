@@ -12,10 +12,10 @@ import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { ClusterFacts, Coordination, OwnFigures } from '../../gateway/io/port.ts';
+import type { ClusterFacts, Coordination, OwnStats } from '../../gateway/io/port.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
-import type { AccessLog } from '../../redis/acl/access-log.ts';
+import type { AclLog } from '../../redis/acl/acl-log.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';
 
@@ -29,8 +29,8 @@ export class CoordinationThread implements Coordination {
   facts: ClusterFacts;
   onFacts = (): void => undefined;
   /** Returns the slave's metrics, once the slave runs. */
-  figures = (): OwnFigures | undefined => undefined;
-  accessLog: AccessLog | undefined;
+  stats = (): OwnStats | undefined => undefined;
+  aclLog: AclLog | undefined;
   readonly #worker: Worker;
   /** Pending calls by number. A client waits for each, so the limit on open client commands bounds the map. */
   readonly #calls = new Map<number, (text: string | undefined) => void>();
@@ -67,7 +67,7 @@ export class CoordinationThread implements Coordination {
   }
 
   async admin(args: readonly Buffer[], by: string): Promise<Reply | undefined> {
-    const text = await this.#call({ kind: 'admin', words: args.map((word) => word.toString('latin1')), by });
+    const text = await this.#call({ kind: 'admin', words: args.map((arg) => arg.toString('latin1')), by });
     return text === undefined ? undefined : decodeReply(Buffer.from(text, 'latin1'));
   }
 
@@ -116,9 +116,9 @@ export class CoordinationThread implements Coordination {
         this.facts = message.facts;
         return this.onFacts();
       case 'measure':
-        return void this.#call({ kind: 'measured', figures: this.figures() });
+        return void this.#call({ kind: 'measured', stats: this.stats() });
       case 'refused':
-        this.accessLog?.note(message.entry);
+        this.aclLog?.note(message.entry);
         return void this.#call({ kind: 'noted' });
       case 'answer':
         this.#calls.get(message.number)?.(message.text);

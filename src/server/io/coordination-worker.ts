@@ -13,10 +13,10 @@ import {
   type CoordinationServer,
   startCoordinationServer,
 } from '../../coordination/io/coordination-server.ts';
-import { inTime } from '../../coordination/io/in-time.ts';
-import type { OwnFigures } from '../../gateway/io/port.ts';
+import { inTime } from '../../coordination/io/timeout.ts';
+import type { OwnStats } from '../../gateway/io/port.ts';
 import { encodeReply } from '../../redis/resp/writer.ts';
-import type { Refused } from '../../redis/acl/access-log.ts';
+import type { Refused } from '../../redis/acl/acl-log.ts';
 import { logOf } from './log-file.ts';
 import { withQuietStart } from './quiet-start.ts';
 import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';
@@ -48,10 +48,10 @@ const ending: Ending = { end: fail, fail, restart: fail };
  * The pending request for the main thread's metrics. Concurrent scrapes can share it, since the metrics are read only
  * when the main thread replies.
  */
-let measuring: Promise<OwnFigures | undefined> | undefined;
-let onMeasured: (figures: OwnFigures | undefined) => void = () => undefined;
+let measuring: Promise<OwnStats | undefined> | undefined;
+let onMeasured: (stats: OwnStats | undefined) => void = () => undefined;
 
-function figuresBeside(): Promise<OwnFigures | undefined> {
+function statsBeside(): Promise<OwnStats | undefined> {
   measuring ??= new Promise((resolve) => {
     onMeasured = resolve;
     tell({ kind: 'measure' });
@@ -69,40 +69,40 @@ function note(entry: Refused): void {
   tell({ kind: 'refused', entry });
 }
 
-async function adminAnswerOf(
-  { front }: CoordinationServer,
+async function adminReplyOf(
+  { frontEnd }: CoordinationServer,
   call: Call & { readonly kind: 'admin' },
 ): Promise<string | undefined> {
-  const words = call.words.map((word) => Buffer.from(word, 'latin1'));
-  const reply = await front.admin(words, call.by);
+  const args = call.words.map((arg) => Buffer.from(arg, 'latin1'));
+  const reply = await frontEnd.admin(args, call.by);
   return reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
 }
 
-async function answerOf(
+async function replyOf(
   server: CoordinationServer,
   call: Exclude<Call, { kind: 'settings' }>,
 ): Promise<string | undefined> {
-  const { front } = server;
+  const { frontEnd } = server;
   switch (call.kind) {
     case 'admin':
-      return adminAnswerOf(server, call);
+      return adminReplyOf(server, call);
     case 'users':
-      return front.changeUsers(call.request, call.by);
+      return frontEnd.changeUsers(call.request, call.by);
     case 'users-step':
-      await front.noteUsers(call.step);
+      await frontEnd.noteUsers(call.step);
       return undefined;
     case 'rewrite-step':
-      await front.noteRewrite(call.step);
+      await frontEnd.noteRewrite(call.step);
       return undefined;
     case 'libraries':
-      return front.changeLibraries(call.change, call.by);
+      return frontEnd.changeLibraries(call.change, call.by);
     case 'dump':
-      return front.changeDump(call.change);
+      return frontEnd.changeDump(call.change);
     case 'is-dispensable':
       return server.isDispensable ? 'yes' : 'no';
     case 'measured':
       measuring = undefined;
-      onMeasured(call.figures);
+      onMeasured(call.stats);
       return undefined;
     case 'noted':
       unnoted -= 1;
@@ -116,26 +116,26 @@ async function answerOf(
 }
 
 function follow(
-  { front }: CoordinationServer,
+  { frontEnd }: CoordinationServer,
   { logLevel, replicasToWrite }: SharedTuning,
   number: number,
 ): void {
   if (log.threshold !== undefined) log.threshold.level = logLevel;
-  front.noteReplicasToWrite(replicasToWrite);
+  frontEnd.noteReplicasToWrite(replicasToWrite);
   tell({ kind: 'answer', number, text: undefined });
 }
 
 function serve(server: CoordinationServer): void {
   invariant(parentPort !== null, 'it runs as a worker');
-  const { ports, front } = server;
+  const { ports, frontEnd } = server;
   parentPort.on('message', ({ number, call }: ToThread) => {
     if (call.kind === 'settings') return follow(server, call.tuning, number);
-    void answerOf(server, call).then((text) => tell({ kind: 'answer', number, text }));
+    void replyOf(server, call).then((text) => tell({ kind: 'answer', number, text }));
   });
-  tell({ kind: 'started', ports, facts: front.facts, users: front.users, dump: front.dump });
+  tell({ kind: 'started', ports, facts: frontEnd.facts, users: frontEnd.users, dump: frontEnd.dump });
   let told = '';
   setInterval(() => {
-    const { facts } = front;
+    const { facts } = frontEnd;
     const text = JSON.stringify(facts);
     if (text !== told) tell({ kind: 'facts', facts });
     told = text;
@@ -146,7 +146,7 @@ openMemoryAccount(config.memoryLimitBytes);
 watchLateness();
 collectRegularly();
 const log = config.coordination.length <= 1 ? withQuietStart(logOf(config)) : logOf(config);
-void startCoordinationServer(config, { log, ending, beside, figuresBeside, accessLogBeside: { note } })
+void startCoordinationServer(config, { log, ending, beside, statsBeside, accessLogBeside: { note } })
   .then(serve)
   .catch((error: unknown) => {
     if (error instanceof Bug) throw error;

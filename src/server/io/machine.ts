@@ -14,7 +14,7 @@ import { isLoadingAt } from '../../common/dump-load.ts';
 import type { Findings } from '../../common/config/relations.ts';
 import { slaveId } from '../../common/ids.ts';
 import { Bug } from '../../common/invariant.ts';
-import { restoreNames } from '../../common/io/kept-names.ts';
+import { restoreNames } from '../../common/io/dns-cache-file.ts';
 import type { Log } from '../../common/io/log.ts';
 import { type Ending, type Running, say } from '../../common/io/process.ts';
 import { packageVersion } from '../../common/io/version.ts';
@@ -31,9 +31,9 @@ import { Saves } from '../saving/io/saves.ts';
 import { refuseTakenPort } from './binding.ts';
 import { refuseNodeOfSeveral } from './cluster-node.ts';
 import { CoordinationThread } from './coordination-thread.ts';
-import { openEntrances } from './entrances.ts';
+import { openEntrances } from './listeners.ts';
 import { keepClientsOut, untilLoaded } from './dump-wiring.ts';
-import { logGreeting } from './greeting.ts';
+import { logGreeting } from './banner.ts';
 import { correctId, homeOf, settle } from './home.ts';
 import { refuseSecondCluster } from './lone-machine.ts';
 import { findPlace } from './place.ts';
@@ -151,8 +151,8 @@ async function startSlaveOf(
     correctId(home, error.slave);
     return ending.restart(`${home}/id named ${machine.id}, but the data is that of ${error.slave}`);
   });
-  coordination.figures = () => slave.figures;
-  coordination.accessLog = slave.clients.accounts.log;
+  coordination.stats = () => slave.stats;
+  coordination.aclLog = slave.clients.accounts.log;
   return slave;
 }
 

@@ -7,7 +7,7 @@ import { type ConnectOptions, PiazzaClient } from '../../client/client.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { Log } from '../../common/io/log.ts';
-import { SeldomLine } from '../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../common/io/rate-limited-log.ts';
 import type { DumpFile } from '../../gateway/io/backup-child.ts';
 import type { OwnLogin } from '../../redis/acl/io/passwords.ts';
 import { backUp, saveDump, WITHOUT_USERS } from '../../transfer/backup.ts';
@@ -50,7 +50,7 @@ export interface OwnClientOptions {
 export class OwnClient {
   readonly #connecting: ConnectOptions;
   readonly #options: OwnClientOptions;
-  readonly #trouble: SeldomLine;
+  readonly #trouble: RateLimitedLog;
 
   constructor(options: OwnClientOptions) {
     const { address, tls, login, log } = options;
@@ -62,7 +62,7 @@ export class OwnClient {
       lazy: true,
     };
     this.#options = options;
-    this.#trouble = new SeldomLine(log);
+    this.#trouble = new RateLimitedLog(log);
   }
 
   /** Whether the cluster has any key or function. Retries until the cluster answers. */

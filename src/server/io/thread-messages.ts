@@ -9,9 +9,9 @@ import type { LogLevel } from '../../common/io/log.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
-import type { ClusterFacts, OwnFigures } from '../../gateway/io/port.ts';
+import type { ClusterFacts, OwnStats } from '../../gateway/io/port.ts';
 import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
-import type { Refused } from '../../redis/acl/access-log.ts';
+import type { Refused } from '../../redis/acl/acl-log.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Additions } from '../config/setup.ts';
 
@@ -37,10 +37,10 @@ export type Call =
   | { readonly kind: 'settings'; readonly tuning: SharedTuning }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
   | { readonly kind: 'dump'; readonly change: DumpLoad }
-  /** The answer is `yes` if the other servers could lead the cluster without this one. */
+  /** The reply is `yes` if the other servers could lead the cluster without this one. */
   | { readonly kind: 'is-dispensable' }
   /** The main thread's metrics, in reply to the coordination thread's `measure` message. */
-  | { readonly kind: 'measured'; readonly figures: OwnFigures | undefined }
+  | { readonly kind: 'measured'; readonly stats: OwnStats | undefined }
   /** Confirms that a `refused` entry was added to ACL LOG. */
   | { readonly kind: 'noted' }
   | { readonly kind: 'stop'; readonly why: string };

@@ -6,13 +6,13 @@
  * during the load.
  */
 import { ApplyError, nameText } from '../../transfer/apply/apply-error.ts';
-import { decided, PASSED_OVER } from '../../transfer/apply/decided.ts';
+import { decided, PASSED_OVER } from '../../transfer/apply/unconditional.ts';
 import { type Routing, routesOf } from '../../transfer/apply/routing.ts';
 import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { checkCommand, keysOf } from '../../redis/commands/check.ts';
 import { databaseFrom } from '../../redis/keyspace/database.ts';
-import { isWord } from '../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { runOf } from '../../redis/commands/registry.ts';
 import { isFlush } from '../../redis/commands/generic/flush.ts';
@@ -41,9 +41,9 @@ const DROP_ADVICE = 'to go without the index, run FT.DROPINDEX and BGREWRITEAOF 
 
 const OTHER_NAMES: ReadonlyMap<string, string> = new Map([['restore-asking', 'restore']]);
 
-const nameIn = (word = EMPTY): string => word.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
+const nameIn = (arg = EMPTY): string => arg.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
 
-export class Replay {
+export class AofReplay {
   readonly #options: ReplayOptions;
   readonly #routing: Routing;
   /** Script texts by SHA-1, to replay EVALSHA. Before version 5, Redis logs script calls instead of their effects. */
@@ -76,7 +76,7 @@ export class Replay {
     if (name === 'evalsha')
       return this.#write([Buffer.from('EVAL'), this.#scriptOf(first), ...args.slice(2)]);
     if (name === 'eval') this.#remember(first);
-    if (name === 'script' && isWord(first, 'load')) this.#remember(args.at(-1) ?? EMPTY);
+    if (name === 'script' && isKeyword(first, 'load')) this.#remember(args.at(-1) ?? EMPTY);
     return PASSED_OVER.has(name) ? [] : this.#write(decided(name, args));
   }
 
@@ -94,11 +94,11 @@ export class Replay {
     return command === undefined ? [] : [{ kind: 'write', partition: 0, command }];
   }
 
-  #select(word: Buffer): readonly Step[] {
+  #select(arg: Buffer): readonly Step[] {
     const { databases } = this.#options;
-    const database = databaseFrom(word, databases);
+    const database = databaseFrom(arg, databases);
     if (database instanceof Failure)
-      throw new ApplyError(`it selects database ${nameText(word)}, and databases is ${databases}`);
+      throw new ApplyError(`it selects database ${nameText(arg)}, and databases is ${databases}`);
     this.#database = database;
     return [];
   }

@@ -12,7 +12,8 @@
  * An eviction is a deletion in the log like any other, so no replica chooses for itself, and no failover brings the key
  * back. Low disk space causes no eviction.
  *
- * Invariant: a write that needs space begins only while usage is within the share plus `Share.backlogSizeBytes`.
+ * Invariant: a write that needs space begins only while usage is within the share plus
+ * `MaxmemoryShare.backlogSizeBytes`.
  */
 import { invariant } from '../../common/invariant.ts';
 import { supports } from '../../common/feature-version.ts';
@@ -30,8 +31,8 @@ import { isPaused } from '../serving/backup/pause.ts';
 import { WriteBatch } from '../serving/writes/write-batch.ts';
 import type { State } from '../state.ts';
 import { usesOf } from './owners-uses.ts';
-import { Share } from './share.ts';
-import { Tally } from './tally.ts';
+import { MaxmemoryShare } from './share.ts';
+import { SizeTally } from './tally.ts';
 import type { Budget, Victim } from './victims.ts';
 
 /** The maximum number of records that one step reads for eviction, which takes a few milliseconds. */
@@ -46,7 +47,7 @@ const DISCARDED_AT_ONCE = 256;
  * This slave's current share of `maxmemory`. Undefined if there is no limit, or the slave is damaged and writes
  * nothing.
  */
-export function currentShare(state: State): Share | undefined {
+export function currentShare(state: State): MaxmemoryShare | undefined {
   const { host, view, maxmemory } = state;
   if (
     maxmemory.bytes === 0 ||
@@ -57,7 +58,8 @@ export function currentShare(state: State): Share | undefined {
     state.share = undefined;
     return undefined;
   }
-  const share = state.share?.maxmemory.policy === maxmemory.policy ? state.share : new Share(maxmemory, host);
+  const share =
+    state.share?.maxmemory.policy === maxmemory.policy ? state.share : new MaxmemoryShare(maxmemory, host);
   share.maxmemory = maxmemory;
   unlessBroken(host, undefined, () => share.refresh(view, state.replicas));
   state.share = share;
@@ -67,12 +69,12 @@ export function currentShare(state: State): Share | undefined {
 /** Performs the evictions of one write batch. */
 export class Eviction {
   readonly #state: State;
-  readonly #share: Share;
+  readonly #share: MaxmemoryShare;
   readonly #batch: WriteBatch;
   readonly #budget: Budget = { left: BUDGET };
-  #writable: ReadonlySet<Tally> | undefined;
+  #writable: ReadonlySet<SizeTally> | undefined;
 
-  constructor(state: State, share: Share, batch: WriteBatch) {
+  constructor(state: State, share: MaxmemoryShare, batch: WriteBatch) {
     this.#state = state;
     this.#share = share;
     this.#batch = batch;
@@ -112,17 +114,17 @@ export class Eviction {
     }
   }
 
-  #findWritable(): ReadonlySet<Tally> {
+  #findWritable(): ReadonlySet<SizeTally> {
     const { host } = this.#state;
     // Count eviction as activity, so that the owner keeps renewing the leases that every write needs.
     this.#state.usedAt = host.now;
-    const isWritable = ({ replica }: Tally): boolean =>
+    const isWritable = ({ replica }: SizeTally): boolean =>
       isAuthority(replica, host.now) && !isHeldBack(replica) && !isFull(replica, host);
     return new Set([...this.#share.tallies.values()].filter(isWritable));
   }
 
   /** Returns whether there was a page to remove. */
-  #removeAbandoned(tallies: ReadonlySet<Tally>): boolean {
+  #removeAbandoned(tallies: ReadonlySet<SizeTally>): boolean {
     for (const { replica, abandoned } of tallies) {
       if (abandoned.size === 0) continue;
       const [note] = abandoned;
@@ -141,7 +143,7 @@ export class Eviction {
    * Deletes keys of databases that FLUSHDB has discarded, and returns whether there may be such keys. If the deletion
    * cannot continue at once, this step evicts nothing more.
    */
-  #removeDiscarded(tallies: ReadonlySet<Tally>): boolean {
+  #removeDiscarded(tallies: ReadonlySet<SizeTally>): boolean {
     // Databases are discarded only in a cluster with a single partition.
     const [tally] = tallies;
     if (tally === undefined || !mayHaveDiscarded(tally.replica)) return false;
@@ -193,7 +195,7 @@ export function checkTallies({ share, host }: State): void {
   if (host.damage !== undefined) return;
   for (const tally of share?.tallies.values() ?? []) {
     if (!tally.isCurrent || !isOpen(tally.replica)) continue;
-    const { bytes, keys, expiring } = new Tally(host.tables, tally.replica);
+    const { bytes, keys, expiring } = new SizeTally(host.tables, tally.replica);
     invariant(
       bytes === tally.bytes && keys === tally.keys && expiring === tally.expiring,
       () => `partition ${tally.replica.partition} has ${bytes} bytes, and its tally says ${tally.bytes}`,

@@ -6,10 +6,10 @@ import { isLfu } from '../../common/maxmemory.ts';
 import { scaledToMemory } from '../../common/memory/limits.ts';
 import type { Instant } from '../../common/time.ts';
 import { fnv1a } from '../../common/util/hash.ts';
-import type { Extras } from '../../redis/commands/piazza/elsewhere.ts';
+import type { Extras } from '../../redis/commands/piazza/in-database.ts';
 import { Lookups } from '../../redis/keyspace/lookups.ts';
 import { isOpen, type Replica } from '../replication/replica.ts';
-import { interestIn } from '../serving/notifications/command-news.ts';
+import { interestIn } from '../serving/notifications/command-notifications.ts';
 import type { State } from '../state.ts';
 import { KeyUses } from './key-uses.ts';
 import { UseTable } from './use-table.ts';
@@ -49,7 +49,7 @@ export function lookupsFor(
   { isNoTouch = false, mark }: Extras,
 ): Lookups {
   return new Lookups({
-    interest: interestIn(state.host.news, mark),
+    interest: interestIn(state.host.notifications, mark),
     uses: usesOf(state, replica, now),
     now,
     isNoTouch,

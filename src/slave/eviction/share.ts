@@ -1,5 +1,5 @@
 /**
- * A slave's share of `maxmemory`, and how much of it is used. A `Share` exists only while `maxmemory` is set.
+ * A slave's share of `maxmemory`, and how much of it is used. A `MaxmemoryShare` exists only while `maxmemory` is set.
  *
  * The share is proportional to the number of partitions that the slave owns, and they all draw on it together. With a
  * limit per partition, many keys with the same hash tag would cause evictions in a nearly empty cluster. A partition
@@ -15,16 +15,16 @@ import { mayHaveDiscarded } from '../replication/discarded-databases.ts';
 import { noteBroken } from '../replication/table-damage.ts';
 import type { Host, Replica } from '../replication/replica.ts';
 import type { StoredValue } from '../tables/record.ts';
-import { Tally } from './tally.ts';
+import { SizeTally } from './tally.ts';
 import { Victims } from './victims.ts';
 
 /** The size from which a write counts as large: making room for it by evicting small keys takes more than one step. */
 const LARGE_WRITE_BYTES = 256 << 10;
 
-export class Share {
+export class MaxmemoryShare {
   readonly victims: Victims;
   /** The tallies of the partitions that this slave owns, in partition order. */
-  tallies: ReadonlyMap<Partition, Tally> = new Map();
+  tallies: ReadonlyMap<Partition, SizeTally> = new Map();
   maxmemory: Maxmemory;
   bytes = 0;
   usedBytes = 0;
@@ -88,7 +88,7 @@ export class Share {
   #count(owned: readonly Replica[], bytes: number): void {
     const tallies = owned.map((replica) => {
       const known = this.tallies.get(replica.partition);
-      return known?.isCurrent === true ? known : new Tally(this.#host.tables, replica);
+      return known?.isCurrent === true ? known : new SizeTally(this.#host.tables, replica);
     });
     this.tallies = new Map(tallies.map((tally) => [tally.replica.partition, tally]));
     this.bytes = bytes;

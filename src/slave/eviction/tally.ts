@@ -22,7 +22,7 @@ import type { TableStore } from '../../storage/table-store.ts';
 /** The maximum size of `abandoned`. Markers beyond it are left to the periodic expiry sweep. */
 const ABANDONED_MAX = 65_536;
 
-export class Tally {
+export class SizeTally {
   readonly replica: Replica;
   /** The size of the data, including hidden records. */
   bytes = 0;

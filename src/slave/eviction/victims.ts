@@ -13,7 +13,7 @@ import { below } from '../../common/util/prng.ts';
 import type { Host } from '../replication/replica.ts';
 import { prefetchRecord, type Table } from '../tables/tables.ts';
 import { allKeysOf, expiringKeysOf, type Sampled, type Walk } from './samples.ts';
-import type { Tally } from './tally.ts';
+import type { SizeTally } from './tally.ts';
 
 const SAMPLED_A_VICTIM = 8;
 const SAMPLED_AT_ONCE = 256;
@@ -26,7 +26,7 @@ const RARE = 16;
 const DISK_COST = 2_048;
 
 export interface Victim {
-  readonly tally: Tally;
+  readonly tally: SizeTally;
   readonly key: Key;
   /** The lowest rank is evicted first. */
   readonly rank: number;
@@ -46,7 +46,7 @@ export class Victims {
   readonly #pooled = new KeyMap<Victim>();
   /** The number of victims that may be taken before sampling again. */
   #due = 0;
-  #walk: { readonly tally: Tally; readonly table: Table; readonly samples: Walk } | undefined;
+  #walk: { readonly tally: SizeTally; readonly table: Table; readonly samples: Walk } | undefined;
   #walkedLast = -1;
 
   constructor(policy: Policy, host: Host) {
@@ -56,13 +56,13 @@ export class Victims {
   }
 
   /** The number of keys in a partition that the policy may evict. */
-  countIn({ keys, expiring }: Tally): number {
+  countIn({ keys, expiring }: SizeTally): number {
     if (this.#policy === 'noeviction') return 0;
     return this.#isVolatile ? expiring : keys;
   }
 
   /** The next victim, or undefined if this step finds none. `tallies` covers the writable partitions, in order. */
-  next(tallies: ReadonlySet<Tally>, budget: Budget): Victim | undefined {
+  next(tallies: ReadonlySet<SizeTally>, budget: Budget): Victim | undefined {
     for (let hasSampled = false; budget.left > 0; budget.left -= 1) {
       if (this.#due === 0 || this.#pool.length === 0) {
         // Give up if sampling has found nothing. That happens when uncommitted writes have deleted all committed keys.
@@ -93,14 +93,14 @@ export class Victims {
     return this.#policy.endsWith('-random') || this.#rankOf(tally, { key, expiresAt }) <= rank;
   }
 
-  #rankOf({ replica: { role } }: Tally, { key, expiresAt }: Sampled): number {
+  #rankOf({ replica: { role } }: SizeTally, { key, expiresAt }: Sampled): number {
     if (this.#policy === 'volatile-ttl') return expiresAt;
     if (this.#policy.endsWith('-random')) return below(this.#host.random, 1 << 30);
     return (role.kind === 'owner' ? role.uses?.rankOf(key, this.#host.now) : undefined) ?? 0;
   }
 
   /** Continues the walk to refill the pool, for at most one round of the partitions. */
-  #sample(tallies: ReadonlySet<Tally>, budget: Budget): void {
+  #sample(tallies: ReadonlySet<SizeTally>, budget: Budget): void {
     const worthwhile = [...tallies].filter((tally) => this.countIn(tally) > 0);
     this.#endOutdatedWalk(tallies);
     let sampled = 0;
@@ -120,13 +120,13 @@ export class Victims {
     this.#due = Math.max(1, Math.floor(Math.min(sampled, 2 * SAMPLED_AT_ONCE) / SAMPLED_A_VICTIM));
   }
 
-  #endOutdatedWalk(tallies: ReadonlySet<Tally>): void {
+  #endOutdatedWalk(tallies: ReadonlySet<SizeTally>): void {
     if (this.#walk === undefined) return;
     const { tally, table } = this.#walk;
     if (!tallies.has(tally) || tally.replica.table !== table) this.#walk = undefined;
   }
 
-  #walkNext(tallies: readonly Tally[]): void {
+  #walkNext(tallies: readonly SizeTally[]): void {
     const tally = tallies.find(({ replica }) => replica.partition > this.#walkedLast) ?? tallies[0];
     if (tally === undefined) return;
     const { partition, table } = tally.replica;
@@ -136,7 +136,7 @@ export class Victims {
   }
 
   /** Adds the keys that the policy may evict to the pool, and returns their number. */
-  #consider(tally: Tally, keys: readonly Sampled[]): number {
+  #consider(tally: SizeTally, keys: readonly Sampled[]): number {
     const { prepared } = tally.replica;
     const isDeleted = (key: Key): boolean => prepared.has(key) && prepared.get(key)?.stored === undefined;
     const allowed = keys.filter(

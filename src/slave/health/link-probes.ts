@@ -20,8 +20,8 @@ const KEPT_MAX = 20;
 const PROBES_MIN = 3;
 
 /**
- * The number of late answers among the remembered probes that indicates packet loss. The delay reported for loss is the
- * delay of these answers times `LOSS_SHARE`.
+ * The number of late replies among the remembered probes that indicates packet loss. The delay reported for loss is the
+ * delay of these replies times `LOSS_SHARE`.
  */
 const LOSSES = 3;
 const LOSS_SHARE = 2 / 3;

@@ -75,7 +75,7 @@ export function noteView(state: State, view: View): void {
   if (own?.stage === 'suspect') reportHealth(state);
 }
 
-/** Sends a health report. The I/O layer replaces its clock readings (`common/clocks/cluster-wall.ts`). */
+/** Sends a health report. The I/O layer replaces its clock readings (`common/clocks/cluster-clock.ts`). */
 export function reportHealth(state: State): void {
   const { health, host } = state;
   if (!state.isRegistered) return;

@@ -56,7 +56,7 @@ export function clientServerOf(
     encryption: clientTlsOf(secret, config, log),
     secret,
     log: log.child('clients'),
-    crossSlot: (news) => tell({ kind: 'cross-slot', ...news }),
+    crossSlot: (report) => tell({ kind: 'cross-slot', ...report }),
     shutDown: coordination && ((why) => ending.end(why)),
     saving,
     sentinelNames: config.sentinelName,

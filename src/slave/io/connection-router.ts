@@ -65,7 +65,7 @@ export class ConnectionRouter implements RespHandler {
     for (const [connection, { isServer }] of this.#clients) if (!isServer) connection.closeAfterReplies();
   }
 
-  /** Whether a client waits for an answer. */
+  /** Whether a client waits for a reply. */
   get hasUnanswered(): boolean {
     return [...this.#clients].some(([connection, { isServer }]) => !isServer && connection.pending > 0);
   }

@@ -17,8 +17,8 @@ import { type ClusterSecret, HANDSHAKE_MS_MAX } from '../../common/io/cluster-se
 import { dialLink, type Link, type LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Redial } from '../../common/io/redial.ts';
-import type { Answer, Question } from '../../common/journal/voter.ts';
-import { decodeQuestion, encodeKeeping, isOfKeeping } from '../../common/journal/keeping-codec.ts';
+import type { VoterReply, Question } from '../../common/journal/voter.ts';
+import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/journal/voter-codec.ts';
 import { decodeToSlave, encodeControl, isOfLaterKind } from '../../common/message/control-codec.ts';
 import type { FromSlave, Registration, ToSlave } from '../../common/message/control.ts';
 import { messageOf } from '../../common/util/thrown.ts';
@@ -37,7 +37,7 @@ export interface ControlEvents {
    */
   message(message: ToSlave, server: Address): void;
   /** Handles a request to this slave's replica of the metadata log. Requests may arrive even while unregistered. */
-  question(question: Question, answer: (answer: Answer) => void): void;
+  question(question: Question, answer: (reply: VoterReply) => void): void;
   closed(): void;
   /** Called after a failed dial or a closed link if `isLeaderInReach` is false. */
   unreachable(): void;
@@ -75,7 +75,7 @@ const isSame = (a: Address | undefined, b: Address | undefined): boolean =>
  * Records whether the dialled host name resolved to the intended server, since its cached IP address may be stale. If
  * the reply redirects to the very address that was dialled, some other server must have answered (I18).
  */
-function noteAnswer(link: Link, server: Address, message: ToSlave): void {
+function noteReply(link: Link, server: Address, message: ToSlave): void {
   const leader = message.kind === 'refused' ? parseAddress(message.leader ?? '') : undefined;
   if (message.kind === 'registered' || (leader !== undefined && !isSame(leader, server)))
     link.notePlausible();
@@ -227,13 +227,13 @@ export class ControlLink {
     return {
       frames: (_, frames) => {
         for (const frame of frames) {
-          const message = this.#trial === link && !isOfKeeping(frame) ? decodeToSlave(frame) : undefined;
+          const message = this.#trial === link && !isVoterMessage(frame) ? decodeToSlave(frame) : undefined;
           if (message?.kind === 'refused') {
-            noteAnswer(link, server, message);
+            noteReply(link, server, message);
             this.#leader = this.#otherThanPresent(parseAddress(message.leader ?? ''));
             return link.destroy(message.why);
           }
-          // Any answer other than a refusal means that this server accepts the slave.
+          // Any reply other than a refusal means that this server accepts the slave.
           if (message !== undefined) {
             cancelTimeout();
             this.#moveTo(link, server);
@@ -323,7 +323,7 @@ export class ControlLink {
 
   #onFrame(link: Link, frame: Buffer): void {
     if (!link.isOpen) return;
-    if (isOfKeeping(frame)) return this.#onQuestion(link, decodeQuestion(frame));
+    if (isVoterMessage(frame)) return this.#onQuestion(link, decodeQuestion(frame));
     const message = decodeToSlave(frame);
     if (message === undefined) {
       if (isOfLaterKind(frame)) return;
@@ -331,7 +331,7 @@ export class ControlLink {
       return;
     }
     if (this.#server === undefined) return;
-    noteAnswer(link, this.#server, message);
+    noteReply(link, this.#server, message);
     if (message.kind === 'registered') this.#onRegistered(this.#server);
     if (message.kind === 'refused') {
       this.#cancelTimeout?.();
@@ -345,7 +345,7 @@ export class ControlLink {
   /** Passes a request to this slave's replica of the metadata log, and answers on the link that it came from. */
   #onQuestion(link: Link, question: Question | undefined): void {
     if (question === undefined) link.destroy('it sent an invalid message');
-    else this.#events.question(question, (answer) => link.send(encodeKeeping(answer)));
+    else this.#events.question(question, (reply) => link.send(encodeVoterMessage(reply)));
   }
 
   #onRegistered(server: Address): void {

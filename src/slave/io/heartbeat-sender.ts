@@ -1,145 +1,151 @@
 /**
- * The main thread's side of the worker thread that sends heartbeats. It tells the worker this slave's identity, the
- * target server, and which peers are silent ("unheard"). The worker reports "unknown" if that server does not know us.
+ * Manages the heartbeats that a slave sends to its coordination server, and their contents.
  *
- *     main loop ── timer: turn ──► [shared counters] ◄── reads ── worker ── UDP ──► coordination server
- *         └────── identity, target, unheard ──────────────────────►  │
- *         ◄────── "unknown" ─────────────────────────────────────────┘
- *
- * A timer on the main loop increments a counter once per heartbeat. So an idle loop counts as alive, and a stuck loop
- * is noticed. The timer also measures event-loop lag, and drives the slave's other checks of this frequency, because
- * waking an idle process costs more than those checks do.
+ * Heartbeats begin with the first registration, and continue if the control link closes, because the slave is still
+ * alive. The worker thread is started before the slave registers, since on a busy host that takes longer than a failure
+ * timeout.
  */
-import { Worker } from 'node:worker_threads';
-
 import type { Address } from '../../common/address.ts';
+import { SCRIPT_TIME_LIMIT_MS_MAX } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
-import { invariant } from '../../common/invariant.ts';
-import { startPrompt } from '../../common/io/priority.ts';
-import { noteProgressIn, noteTurn } from '../../common/progress.ts';
-import { isDatagramText } from '../../common/wire/datagram.ts';
-import type { WitnessStart } from '../quarantine/io/witness.ts';
-import {
-  countersIn,
-  type HeartbeatCounters,
-  newCounterMemory,
-  progressCellsIn,
-} from './heartbeat-counters.ts';
-import type { FromWorker, HeartbeatIdentity, Pace, ToWorker, WorkerStart } from './heartbeat-worker.ts';
+import { now } from '../../common/io/clock.ts';
+import type { Welcome } from '../../common/message/control.ts';
+import { traits } from '../../common/replication.ts';
+import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
+import type { ClusterSettings, Member } from '../../common/view.ts';
+import { type HeartbeatThread, type HeartbeatPace, startHeartbeats } from './heartbeat-thread.ts';
+import type { HealthReport } from '../../common/message/health.ts';
+import { LoopDelay } from '../health/io/loop-delay.ts';
+import type { CrashRecorder } from '../quarantine/io/crash-recorder.ts';
 
-export type { HeartbeatCounters } from './heartbeat-counters.ts';
-export type { HeartbeatIdentity, Pace } from './heartbeat-worker.ts';
-
-export interface SenderOptions {
-  readonly pace: Pace;
-  /** Called once for each heartbeat, by the main loop's timer. */
+export interface HeartbeatSenderOptions {
+  /** Called once for each heartbeat. */
   readonly onTurn: () => void;
   /** The server that gets our heartbeats does not know this slave, which should register again. */
   readonly onUnknown: () => void;
-  /** The worker has ended although nobody stopped it. From now on this slave sends no heartbeats. */
+  /** The worker has ended, so this slave sends no heartbeats. */
   readonly onFailure: (error: Error) => void;
 }
 
-export interface HeartbeatSender {
-  /** The values for the next heartbeats. The sender itself updates the loop counter and the lag. */
-  readonly counters: HeartbeatCounters;
-  /** Resolves when the worker runs, which on a busy machine may take longer than a failure timeout. */
-  readonly started: Promise<void>;
-  /** Sets the sender's identity. Nothing is sent until both this and `retarget` have been called. */
-  identify(identity: HeartbeatIdentity): void;
-  setPace(pace: Pace): void;
-  /** From now on, the worker also looks for the work that is to blame if the process dies. */
-  witness(start: WitnessStart): void;
-  /** Sets the coordination server that gets the heartbeats. */
-  retarget(target: Address): void;
-  /** The peers that have not answered for a failure timeout. Heartbeats name as many of them as fit. */
-  setUnheard(unheard: readonly SlaveId[]): void;
-  stop(): Promise<void>;
+/** Identifies the slave, and the current run of its process. */
+interface Sender {
+  readonly self: Member;
+  readonly nonce: string;
 }
 
-export function startHeartbeats(options: SenderOptions): HeartbeatSender {
-  const { onTurn, onUnknown, onFailure } = options;
-  const memory = newCounterMemory();
-  const counters = countersIn(memory);
-  noteProgressIn(progressCellsIn(memory));
-  const worker = startWorker({ memory });
-  let timer: NodeJS.Timeout | undefined;
-  let isStopped = false;
-  let told: readonly SlaveId[] = [];
-
-  const started = new Promise<void>((resolve) => {
-    worker.on('message', (message: FromWorker) => {
-      if (message === 'started') resolve();
-      else if (!isStopped) onUnknown();
-    });
-  });
-  worker.on('error', (error) => {
-    if (!isStopped) onFailure(error instanceof Error ? error : new Error(String(error)));
-  });
-
-  const tell = (message: ToWorker): void => {
-    worker.postMessage(message);
-  };
-  const setPace = (pace: Pace): void => {
-    invariant(pace.heartbeatMs > 0, 'heartbeats have an interval');
-    clearInterval(timer);
-    timer = startTurning(counters, pace, onTurn);
-    tell({ kind: 'pace', pace });
-  };
-  setPace(options.pace);
-  return {
-    counters,
-    started,
-    setPace,
-    witness: (start) => {
-      tell({ kind: 'witness', start });
-    },
-    identify: (identity) => {
-      for (const text of [identity.clusterId, identity.bootNonce]) {
-        invariant(isDatagramText(text), () => `no heartbeat can carry this name: "${text}"`);
-      }
-      tell({ kind: 'identity', identity });
-    },
-    retarget: (target) => {
-      tell({ kind: 'target', target });
-    },
-    setUnheard: (unheard) => {
-      // Usually no peer is unheard, and the worker need not be woken.
-      if (unheard.length === 0 && told.length === 0) return;
-      told = unheard;
-      tell({ kind: 'unheard', unheard });
-    },
-    stop: async () => {
-      isStopped = true;
-      clearInterval(timer);
-      await worker.terminate();
-    },
-  };
+/** What a heartbeat says besides "I am here". */
+export interface HeartbeatFacts {
+  readonly isCommitHung: boolean;
+  /** A write of many megabytes is on its way to the disks. */
+  readonly isWritingMuch: boolean;
+  readonly unheard: readonly SlaveId[];
 }
 
-/** Loads the worker from the built file beside this one, because a worker thread reads no TypeScript. */
-const startWorker = (workerData: WorkerStart): Worker =>
-  startPrompt(
-    () => new Worker(new URL('./heartbeat-worker.js', import.meta.url), { name: 'heartbeat', workerData }),
-  );
+/**
+ * How many times per heartbeat the worker thread checks whether the main loop is busy, if replicas elect their owner
+ * (`raft`). The other replicas must learn that the owner is merely busy before its leases expire.
+ */
+const LOOKS_FOR_ELECTIONS = 4;
 
-function startTurning(counters: HeartbeatCounters, pace: Pace, onTurn: () => void): NodeJS.Timeout {
-  const intervalMs = pace.heartbeatMs / pace.looksPerBeat;
-  let due = performance.now() + intervalMs;
-  let looks = 0;
-  let lagMs = 0;
-  counters.expectTimer(intervalMs);
-  return setInterval(() => {
-    const now = performance.now();
-    counters.turn();
-    noteTurn();
-    counters.expectTimer(intervalMs);
-    lagMs = Math.max(lagMs, now - due);
-    due = now + intervalMs;
-    looks += 1;
-    if (looks % pace.looksPerBeat > 0) return;
-    counters.setLoopLagMs(lagMs);
-    lagMs = 0;
-    onTurn();
-  }, intervalMs);
+/**
+ * How long an event-loop turn may run beyond the script time limit, for unbounded work such as a command on many
+ * millions of elements.
+ */
+const TURN_MS_BESIDE = 25_000;
+
+/** Heartbeats count as unanswered after this many failure timeouts, which a few lost datagrams cannot explain. */
+const UNANSWERED_TIMEOUTS = 3;
+
+const paceOf = ({
+  heartbeatMs,
+  replication,
+  scriptTimeLimitMs = SCRIPT_TIME_LIMIT_MS_MAX,
+}: Pick<ClusterSettings, 'heartbeatMs' | 'replication' | 'scriptTimeLimitMs'>): HeartbeatPace => ({
+  heartbeatMs,
+  looksPerBeat: traits[replication].isSelfGoverned ? LOOKS_FOR_ELECTIONS : 1,
+  turnMsMax: scriptTimeLimitMs + TURN_MS_BESIDE,
+});
+
+/** The pace until a registration brings the cluster's settings. */
+const FIRST_PACE = paceOf({ heartbeatMs: 200, replication: 'successor' });
+
+export class HeartbeatSender {
+  #thread: HeartbeatThread | undefined;
+  #registeredAt = now();
+  #failureTimeoutMs = Infinity;
+  #crashRecorder: CrashRecorder | undefined;
+  readonly #loopDelay = new LoopDelay();
+
+  constructor(options: HeartbeatSenderOptions) {
+    const onTurn = (): void => {
+      this.#crashRecorder?.measure();
+      options.onTurn();
+    };
+    this.#thread = startHeartbeats({ ...options, pace: FIRST_PACE, onTurn });
+  }
+
+  /** Lets the heartbeat thread record what this slave may die of, until `stop`. */
+  recordIn(crashRecorder: CrashRecorder): void {
+    this.#crashRecorder = crashRecorder;
+    this.#thread?.witness(crashRecorder.witness);
+  }
+
+  async started(): Promise<void> {
+    await this.#thread?.started;
+  }
+
+  /** Call once the store is open, so that the time spent opening it does not count as silence of the server. */
+  begin(): void {
+    this.#registeredAt = now();
+  }
+
+  /** When a coordination server of this cluster last answered a heartbeat or a registration. */
+  get answeredAt(): Instant {
+    const agoMs = this.#thread?.counters.answeredMsAgo() ?? Infinity;
+    return agoMs === Infinity ? this.#registeredAt : later(this.#registeredAt, after(now(), -agoMs));
+  }
+
+  /** Adds to a health report what the state machine cannot measure: loop lag, and unanswered heartbeats. */
+  completed(report: HealthReport): HealthReport {
+    const isUnanswered = now() > after(this.answeredAt, UNANSWERED_TIMEOUTS * this.#failureTimeoutMs);
+    return { isUnanswered, lagMs: this.#loopDelay.take(report.links.length > 0), ...report };
+  }
+
+  /** When the main loop was last found busy (B1). */
+  get busyAt(): Instant {
+    const agoMs = this.#thread?.counters.busyMsAgo() ?? Infinity;
+    return agoMs === Infinity ? LONG_AGO : after(now(), -agoMs);
+  }
+
+  /** Sends the heartbeats to this server from now on. */
+  follow(
+    server: Address,
+    { clusterId, heartbeatKey: key = '', view }: Welcome,
+    { self, nonce }: Sender,
+  ): void {
+    this.#registeredAt = now();
+    this.#failureTimeoutMs = view.settings.windowMs;
+    this.#thread?.setPace(paceOf(view.settings));
+    this.#thread?.identify({ clusterId, ...self, bootNonce: nonce, key });
+    this.#thread?.retarget(server);
+  }
+
+  /** Signals that the main loop is alive in mid-turn. On a loaded host, one turn may last a whole failure timeout. */
+  turned(): void {
+    this.#thread?.counters.turn();
+  }
+
+  tell({ isCommitHung, isWritingMuch, unheard }: HeartbeatFacts): void {
+    this.#thread?.counters.setCommitHung(isCommitHung);
+    this.#thread?.counters.setWritingMuch(isWritingMuch);
+    this.#thread?.setUnheard(unheard);
+  }
+
+  async stop(): Promise<void> {
+    const thread = this.#thread;
+    this.#thread = undefined;
+    this.#loopDelay.take(false);
+    await thread?.stop();
+    await this.#crashRecorder?.close();
+  }
 }

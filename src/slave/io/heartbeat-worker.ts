@@ -20,10 +20,10 @@ import { residentBytes } from '../../common/io/resources.ts';
 import { contentOf, isSignedWith, signed } from '../../common/io/signed-datagram.ts';
 import { openUdp } from '../../common/io/udp.ts';
 import { progressIn } from '../../common/progress.ts';
-import { decodeHeartbeatAnswer, encodeHeartbeat } from '../../common/wire/datagram.ts';
+import { decodeHeartbeatReply, encodeHeartbeat } from '../../common/wire/datagram.ts';
 import { LATE_MS, type Usage, Watchdog } from '../control/watchdog.ts';
 import { isDocument, NO_WORK, type Work } from '../quarantine/crash-record.ts';
-import { Witness, type WitnessStart } from '../quarantine/io/witness.ts';
+import { CrashMonitor, type WitnessStart } from '../quarantine/io/crash-monitor.ts';
 import { noteNow, progressCellsIn, readCounters, timerLateMs } from './heartbeat-counters.ts';
 
 /** The identity under which the slave is registered. */
@@ -32,12 +32,12 @@ export interface HeartbeatIdentity {
   readonly slave: SlaveId;
   readonly store: StoreId;
   readonly bootNonce: string;
-  /** The key that signs heartbeats and their answers, in hex. */
+  /** The key that signs heartbeats and their replies, in hex. */
   readonly key: string;
 }
 
 /** The heartbeat timing, derived from the cluster's settings. */
-export interface Pace {
+export interface HeartbeatPace {
   readonly heartbeatMs: number;
   /** How often the watchdog looks at the main loop between two heartbeats. */
   readonly looksPerBeat: number;
@@ -53,17 +53,17 @@ export type ToWorker =
   | { readonly kind: 'identity'; readonly identity: HeartbeatIdentity }
   | { readonly kind: 'target'; readonly target: Address }
   | { readonly kind: 'witness'; readonly start: WitnessStart }
-  | { readonly kind: 'pace'; readonly pace: Pace }
+  | { readonly kind: 'pace'; readonly pace: HeartbeatPace }
   | { readonly kind: 'unheard'; readonly unheard: readonly SlaveId[] };
 
 /**
- * `unknown`: the coordination server has answered that it does not know this slave. For other heartbeat answers, the
+ * `unknown`: the coordination server has answered that it does not know this slave. For other heartbeat replies, the
  * worker only writes their arrival time to the shared memory.
  */
 export type FromWorker = 'started' | 'unknown';
 
 /** The socket and resolved address for reaching a coordination server. */
-interface Route {
+interface Destination {
   readonly socket: Socket;
   readonly address: string;
   readonly port: number;
@@ -77,18 +77,18 @@ const GLANCE_MS = 20;
 
 const main = parentPort;
 invariant(main !== null, 'the heartbeat worker runs beside a main thread');
-const { memory } = workerData as WorkerStart; // Made by `startWorker` in heartbeat-sender.ts.
+const { memory } = workerData as WorkerStart; // Made by `startWorker` in heartbeat-thread.ts.
 
 let identity: HeartbeatIdentity | undefined;
 let key: Buffer = EMPTY;
 let target: Address | undefined;
 let unheard: readonly SlaveId[] = [];
-let route: Route | undefined;
+let destination: Destination | undefined;
 let resolving: Address | undefined;
 let sequence = 0;
 let looks = 0;
 let timer: NodeJS.Timeout | undefined;
-let witness: Witness | undefined;
+let crashMonitor: CrashMonitor | undefined;
 let glancing: NodeJS.Timeout | undefined;
 let toldSuspect = 0;
 const watchdog = new Watchdog();
@@ -104,12 +104,12 @@ main.on('message', (message: ToWorker) => {
     case 'target':
       target = message.target;
       resolving = undefined;
-      route?.socket.close();
-      route = undefined;
+      destination?.socket.close();
+      destination = undefined;
       beat();
       break;
     case 'witness':
-      witness = new Witness(message.start);
+      crashMonitor = new CrashMonitor(message.start);
       break;
     case 'pace':
       keep(message.pace);
@@ -124,7 +124,7 @@ main.on('message', (message: ToWorker) => {
 
 main.postMessage('started' satisfies FromWorker);
 
-function keep({ heartbeatMs, looksPerBeat, turnMsMax }: Pace): void {
+function keep({ heartbeatMs, looksPerBeat, turnMsMax }: HeartbeatPace): void {
   watchdog.turnMsMax = turnMsMax;
   clearInterval(timer);
   timer = setInterval(look, heartbeatMs / looksPerBeat, looksPerBeat);
@@ -136,7 +136,7 @@ function keep({ heartbeatMs, looksPerBeat, turnMsMax }: Pace): void {
 function look(looksPerBeat: number): void {
   const before = watchdog.verdict;
   const { command, ...progress } = progressIn(cells);
-  const work = witness?.workDuring(command) ?? command;
+  const work = crashMonitor?.workDuring(command) ?? command;
   watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, work, ...progress });
   const { isBusy } = watchdog.verdict;
   if (isBusy) noteNow(memory, 'busyAt');
@@ -148,16 +148,16 @@ function look(looksPerBeat: number): void {
 /** Looks at the memory, again and again while the loop is late, or the same work runs. A new suspect is sent at once. */
 function glance(last: Work | undefined, isBeatDue = false): void {
   const { command } = progressIn(cells);
-  const work = witness?.workDuring(command) ?? command;
+  const work = crashMonitor?.workDuring(command) ?? command;
   const isLate = timerLateMs(memory) > LATE_MS;
-  witness?.look(work, isLate, watchdog.verdict.suspect);
+  crashMonitor?.look(work, isLate, watchdog.verdict.suspect);
   if (isBeatDue || suspectCommand() !== toldSuspect) beat();
   if (isLate || (work !== NO_WORK && work === (last ?? work))) glancing = setTimeout(glance, GLANCE_MS, work);
 }
 
 /** Other slaves need not hear of a document: each has it, and finds out by itself. */
 function suspectCommand(): number {
-  const work = witness?.evidence.work ?? NO_WORK;
+  const work = crashMonitor?.evidence.work ?? NO_WORK;
   return isDocument(work) ? 0 : work;
 }
 
@@ -165,11 +165,11 @@ const usage = (): Usage => ({ processorMs: processorMs(), residentBytes: residen
 
 function beat(): void {
   if (identity === undefined || target === undefined) return;
-  if (route === undefined) {
+  if (destination === undefined) {
     resolve(target);
     return;
   }
-  if (route.socket.getSendQueueCount() >= BEATS_WAITING_MAX) return;
+  if (destination.socket.getSendQueueCount() >= BEATS_WAITING_MAX) return;
   sequence += 1;
   const { loopCounter, loopLagMs, commitHung, writingMuch } = readCounters(memory);
   const { steps, isBusy } = watchdog.verdict;
@@ -186,7 +186,7 @@ function beat(): void {
     ...identity,
   });
   // If a datagram cannot be sent, it is lost, and the next one follows soon.
-  route.socket.send(signed(bytes, key), route.port, route.address);
+  destination.socket.send(signed(bytes, key), destination.port, destination.address);
 }
 
 /** Resolves a name once for each target, not for each heartbeat: the resolver uses the same threads as the disk. */
@@ -197,7 +197,7 @@ function resolve(wanted: Address): void {
     if (resolving !== wanted) return; // The target has changed in the meantime.
     resolving = undefined;
     if (error) return; // The next beat asks again.
-    route = { socket: openSocket(address, family), address, port: wanted.port };
+    destination = { socket: openSocket(address, family), address, port: wanted.port };
     beat();
   });
 }
@@ -208,16 +208,15 @@ function openSocket(target: string, family: number): Socket {
   if (target === '::1' || target.startsWith('127.'))
     socket.bind({ address: family === 6 ? target : '127.0.0.1' });
   socket.on('message', (bytes) => {
-    const answer = isSignedWith(key, bytes) ? decodeHeartbeatAnswer(contentOf(bytes)) : undefined;
-    // Ignore answers that are invalid, come from another cluster, or are for a heartbeat that was never sent.
-    if (answer === undefined || answer.clusterId !== identity?.clusterId || answer.sequence > sequence)
-      return;
+    const reply = isSignedWith(key, bytes) ? decodeHeartbeatReply(contentOf(bytes)) : undefined;
+    // Ignore replies that are invalid, come from another cluster, or are for a heartbeat that was never sent.
+    if (reply === undefined || reply.clusterId !== identity?.clusterId || reply.sequence > sequence) return;
     noteNow(memory, 'answeredAt');
-    if (answer.verdict === 'register-afresh') main?.postMessage('unknown' satisfies FromWorker);
+    if (reply.verdict === 'register-afresh') main?.postMessage('unknown' satisfies FromWorker);
   });
   socket.on('error', () => {
-    if (route?.socket !== socket) return; // Closed already, because the target has changed.
-    route = undefined;
+    if (destination?.socket !== socket) return; // Closed already, because the target has changed.
+    destination = undefined;
     socket.close();
   });
   return socket;

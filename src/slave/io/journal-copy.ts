@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Log } from '../../common/io/log.ts';
 import { proverOf, type Prove } from '../../common/io/store-key.ts';
 import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
-import { type Answer, Voter, type Question } from '../../common/journal/voter.ts';
+import { type VoterReply, Voter, type Question } from '../../common/journal/voter.ts';
 import { voterClaim } from '../../common/message/claims.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { type DiskStore, openDiskStore } from '../../storage/io/disk-store.ts';
@@ -77,7 +77,7 @@ export class JournalCopy {
     return { store, mark, proof: this.#prove(voterClaim(store, registration)).toString('base64') };
   }
 
-  hear(question: Question, answer: (answer: Answer) => void): void {
+  hear(question: Question, answer: (reply: VoterReply) => void): void {
     this.#voter.hear(question, answer);
   }
 

@@ -2,7 +2,7 @@
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { Ending, Running } from '../../common/io/process.ts';
-import type { Coordination, OwnFigures } from '../../gateway/io/port.ts';
+import type { Coordination, OwnStats } from '../../gateway/io/port.ts';
 import type { RespServer } from '../../redis/frontend/connections/io/server.ts';
 import type { Dispatcher } from '../../redis/frontend/session/dispatcher.ts';
 import type { Saving } from '../../redis/frontend/session/saving.ts';
@@ -47,7 +47,7 @@ export interface RunningSlave extends Running {
     /** Sets the maximum size to which commands may grow a string (Redis' `proto-max-bulk-len`). */
     readonly limitStrings: (bytesMax: number) => void;
   };
-  readonly figures: OwnFigures | undefined;
+  readonly stats: OwnStats | undefined;
   /** Tells the leader at once that this slave is stopping, so that health probes no longer count on it. */
   announceStop(): void;
   /** Asks that the partitions continue without this slave, which keeps its data and serves clients meanwhile. */

@@ -2,13 +2,13 @@
 import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/frontend/info/info.ts';
 import { IS_MASTER } from '../../redis/frontend/info/merged-info.ts';
 import { wallNow } from '../../common/io/clock.ts';
-import { dataBytesOf, KeyspaceFigures } from '../serving/reads/keyspace-figures.ts';
+import { dataBytesOf, KeyspaceStats } from '../serving/reads/keyspace-stats.ts';
 import { replicasOf, type State } from '../state.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 import type { Replica } from '../replication/replica.ts';
 
 /** The figures that come from `ClientServer`. */
-export interface ClientFigures {
+export interface ClientStats {
   /** Commands that are not answered yet. */
   readonly pending: number;
   readonly readsAsFollower: number;
@@ -17,14 +17,14 @@ export interface ClientFigures {
 
 export class SlaveInfo {
   readonly #state: State;
-  readonly #keyspace: KeyspaceFigures;
+  readonly #keyspace: KeyspaceStats;
 
   constructor(state: State) {
     this.#state = state;
-    this.#keyspace = new KeyspaceFigures(state);
+    this.#keyspace = new KeyspaceStats(state);
   }
 
-  sections({ pending, readsAsFollower, readPort }: ClientFigures): readonly InfoSection[] {
+  sections({ pending, readsAsFollower, readPort }: ClientStats): readonly InfoSection[] {
     const { view, isRegistered, host, config } = this.#state;
     return [
       [

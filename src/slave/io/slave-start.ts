@@ -3,12 +3,12 @@ import { randomBytes } from 'node:crypto';
 
 import { secretIn } from '../../common/io/cluster-secret.ts';
 import { tuneCollector } from '../../common/io/garbage.ts';
-import { restoreNames } from '../../common/io/kept-names.ts';
+import { restoreNames } from '../../common/io/dns-cache-file.ts';
 import { mapBytesMax } from '../../common/io/resources.ts';
 import { bytesText } from '../../common/text/amounts.ts';
-import { BlackBox } from '../quarantine/io/black-box.ts';
+import { CrashRecorder } from '../quarantine/io/crash-recorder.ts';
 import { JournalCopy } from './journal-copy.ts';
-import { Pulse } from './pulse.ts';
+import { HeartbeatSender } from './heartbeat-sender.ts';
 import type { RunningSlave, SlaveOptions } from './running-slave.ts';
 import { SlaveProcess } from './slave-process.ts';
 import { failureLine } from './store-identity.ts';
@@ -30,13 +30,13 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
       `the address space is limited (ulimit -v, LimitAS), so the disk counts as full when the store nears ${bytesText(storeBytesMax)}. Limit its memory instead (MemoryMax)`,
     );
   const started: { slave?: SlaveProcess } = {};
-  const pulse = new Pulse({
+  const heartbeatSender = new HeartbeatSender({
     onTurn: () => started.slave?.lookAround(),
     onUnknown: () => started.slave?.registerAfresh(),
     onFailure: (error) =>
       ending.fail(`this slave can no longer send heartbeats: ${error.message}. Start it again`),
   });
-  await pulse.started();
+  await heartbeatSender.started();
   tuneCollector();
   const events: Opening['events'] = {
     onFailure: (error) => {
@@ -64,12 +64,12 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
   };
   const nonce = randomBytes(NONCE_BYTES).toString('hex');
   const { store, taken, state } = await openOrReplace(options, { nonce, events });
-  pulse.recordIn(new BlackBox(state.quarantine, config, log));
+  heartbeatSender.recordIn(new CrashRecorder(state.quarantine, config, log));
   const journal =
     config.storage === 'memory'
       ? undefined
       : await JournalCopy.open(config.dir, { log, onFailure: (error) => started.slave?.fail(error) });
-  const slave = new SlaveProcess(options, { store, taken, state, secret, journal }, pulse);
+  const slave = new SlaveProcess(options, { store, taken, state, secret, journal }, heartbeatSender);
   started.slave = slave;
   await slave.start();
   return slave;

@@ -190,9 +190,9 @@ export function belonging(
   const { identity } = taken;
   const format = Math.max(level, identity.format ?? 1);
   if (identity.clusterId === clusterId && (identity.format ?? 1) === format) return taken;
-  const news = { ...identity, clusterId, format };
-  writeIdentity(store, news);
-  return { ...taken, identity: news };
+  const updated = { ...identity, clusterId, format };
+  writeIdentity(store, updated);
+  return { ...taken, identity: updated };
 }
 
 function writeIdentity(store: OrderedStore, identity: Identity): void {

@@ -1,23 +1,23 @@
 /** Gathers a slave's usage statistics for its reports (`common/message/usage.ts`). The counting is done elsewhere. */
 import { now, wallNow } from '../../common/io/clock.ts';
-import type { KeptNames } from '../../common/io/kept-names.ts';
+import type { DnsCacheFile } from '../../common/io/dns-cache-file.ts';
 import type { Log } from '../../common/io/log.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { resourcesOf } from '../../common/io/resources.ts';
 import { type Usage, USAGE_EVERY_MS, type UsageReport } from '../../common/message/usage.ts';
 import type { DurableStore } from '../../storage/io/durable-store.ts';
 import { after, LONG_AGO } from '../../common/time.ts';
-import type { OwnFigures } from '../../gateway/io/port.ts';
+import type { OwnStats } from '../../gateway/io/port.ts';
 import { RecentMean } from '../control/recent-mean.ts';
 import type { ClientServer } from './client-server.ts';
 import type { MachineRunner } from './machine-runner.ts';
-import { expiringKeysOf } from '../serving/reads/keyspace-figures.ts';
+import { expiringKeysOf } from '../serving/reads/keyspace-stats.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 
 interface Sources {
   readonly dir: string;
   readonly log: Log;
-  readonly names: Pick<KeptNames, 'troubles'>;
+  readonly names: Pick<DnsCacheFile, 'troubles'>;
   readonly store: DurableStore;
   readonly runner: MachineRunner;
   readonly clients: ClientServer;
@@ -34,7 +34,7 @@ export class UsageMeter {
     this.#sources = sources;
   }
 
-  get figures(): OwnFigures {
+  get stats(): OwnStats {
     const { runner, clients } = this.#sources;
     return { slave: runner.state.config.self.slave, usage: this.#usage, gateway: clients.counters };
   }

@@ -59,7 +59,7 @@ const CHUNKS_MAX = 262_144;
 /** The maximum number of chunks per read. Each may cost a disk seek. */
 const CHUNKS_AT_ONCE = 16;
 
-export class Backlog {
+export class ReplicationBacklog {
   readonly #disk: BacklogFiles;
   readonly #chunkBytes: number;
   readonly #kept = new Map<Partition, Kept>();

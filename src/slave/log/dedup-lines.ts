@@ -5,7 +5,7 @@
  *
  *     entry     8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
  *     answer    u48 number │ u16 length │ RESP2      length 65,535: the answer was too long to keep
- *                                                           65,534: this and all earlier answers were dropped
+ *                                                           65,534: this and all earlier replies were dropped
  *                                                           65,533: a u32 length follows (from feature version 4 on)
  *                                                                0: OK
  */
@@ -22,24 +22,24 @@ export interface Lines {
   readonly start: number;
   /** Every write up to this sequence number has either been executed, or never will be. */
   readonly done: number;
-  /** The numbers of the writes whose answer was not OK. */
+  /** The numbers of the writes whose reply was not OK. */
   readonly numbers: readonly number[];
-  /** The answers to the writes in `numbers`. */
-  readonly answers: readonly Buffer[];
+  /** The replies to the writes in `numbers`. */
+  readonly replies: readonly Buffer[];
 }
 
 export const ID_BYTES = 8;
 export const HEAD_BYTES = ID_BYTES + 6 + 6 + 2;
-const ANSWER_HEAD_BYTES = 6 + 2;
+const REPLY_HEAD_BYTES = 6 + 2;
 
-/** The longest answer that can use the 16-bit length field. */
+/** The longest reply that can use the 16-bit length field. */
 export const SHORT_LENGTH_MAX = 0xfffc;
 const LONG_MARK = 0xfffd;
 const LONG_LENGTH_BYTES = 4;
 
 export const isLong = ({ length }: Buffer): boolean => length > SHORT_LENGTH_MAX;
 
-/** Placeholders for answers that are not kept. */
+/** Placeholders for replies that are not kept. */
 export const TOO_LONG = Buffer.from('too long');
 export const FORGOTTEN = Buffer.from('forgotten');
 const TOO_LONG_MARK = 0xffff;
@@ -79,49 +79,49 @@ export function idAt(buffer: Buffer, at: number, guess: WriterId | undefined): W
   return buffer.toString('latin1', at, at + ID_BYTES) as WriterId; // Any eight bytes are a valid id.
 }
 
-function bytesOf({ answers }: Lines): number {
-  let bytes = HEAD_BYTES + answers.length * ANSWER_HEAD_BYTES;
-  for (const answer of answers)
-    if (markOf(answer) === undefined) bytes += answer.length + (isLong(answer) ? LONG_LENGTH_BYTES : 0);
+function bytesOf({ replies }: Lines): number {
+  let bytes = HEAD_BYTES + replies.length * REPLY_HEAD_BYTES;
+  for (const reply of replies)
+    if (markOf(reply) === undefined) bytes += reply.length + (isLong(reply) ? LONG_LENGTH_BYTES : 0);
   return bytes;
 }
 
-const markOf = (answer: Buffer): number | undefined =>
-  answer === TOO_LONG ? TOO_LONG_MARK : answer === FORGOTTEN ? FORGOTTEN_MARK : undefined;
+const markOf = (reply: Buffer): number | undefined =>
+  reply === TOO_LONG ? TOO_LONG_MARK : reply === FORGOTTEN ? FORGOTTEN_MARK : undefined;
 
-function put(target: Buffer, from: number, { writer, start, done, numbers, answers }: Lines): number {
+function put(target: Buffer, from: number, { writer, start, done, numbers, replies }: Lines): number {
   putText(target, from, writer);
   writeU48(target, from + ID_BYTES, start);
   writeU48(target, from + ID_BYTES + 6, done);
-  target.writeUInt16BE(answers.length, from + HEAD_BYTES - 2);
+  target.writeUInt16BE(replies.length, from + HEAD_BYTES - 2);
   let at = from + HEAD_BYTES;
-  for (const [place, answer] of answers.entries()) {
-    const mark = markOf(answer);
+  for (const [place, reply] of replies.entries()) {
+    const mark = markOf(reply);
     writeU48(target, at, numbers[place] ?? 0);
-    target.writeUInt16BE(mark ?? Math.min(answer.length, LONG_MARK), at + 6);
-    at += ANSWER_HEAD_BYTES;
-    if (isLong(answer)) at = target.writeUInt32BE(answer.length, at);
-    if (mark === undefined) at = putBytes(target, at, answer);
+    target.writeUInt16BE(mark ?? Math.min(reply.length, LONG_MARK), at + 6);
+    at += REPLY_HEAD_BYTES;
+    if (isLong(reply)) at = target.writeUInt32BE(reply.length, at);
+    if (mark === undefined) at = putBytes(target, at, reply);
   }
   return at;
 }
 
-/** The end offset of the answer at `at`. It lies beyond the buffer if the answer is truncated. */
-export function endOfAnswer(buffer: Buffer, at: number): number {
+/** The end offset of the reply at `at`. It lies beyond the buffer if the reply is truncated. */
+export function endOfReply(buffer: Buffer, at: number): number {
   const length = buffer.readUInt16BE(at + 6);
-  const from = at + ANSWER_HEAD_BYTES;
+  const from = at + REPLY_HEAD_BYTES;
   if (length !== LONG_MARK) return from + (length < LONG_MARK ? length : 0);
   const body = from + LONG_LENGTH_BYTES;
   return body > buffer.length ? body : body + buffer.readUInt32BE(from);
 }
 
-export function answerAt(buffer: Buffer, at: number): Buffer {
+export function replyAt(buffer: Buffer, at: number): Buffer {
   const length = buffer.readUInt16BE(at + 6);
   if (length === TOO_LONG_MARK) return TOO_LONG;
   if (length === FORGOTTEN_MARK) return FORGOTTEN;
-  const from = at + ANSWER_HEAD_BYTES + (length === LONG_MARK ? LONG_LENGTH_BYTES : 0);
-  const to = endOfAnswer(buffer, at);
-  // An answer that fills most of its buffer need not be copied, since it pins little other memory.
+  const from = at + REPLY_HEAD_BYTES + (length === LONG_MARK ? LONG_LENGTH_BYTES : 0);
+  const to = endOfReply(buffer, at);
+  // A reply that fills most of its buffer need not be copied, since it pins little other memory.
   const isMost = length === LONG_MARK && 2 * (to - from) > buffer.buffer.byteLength;
   return isMost ? buffer.subarray(from, to) : copyOfPart(buffer, from, to);
 }
@@ -133,8 +133,8 @@ export function areDedupEntries(buffer: Buffer, from: number, to: number): boole
     if (to - at < HEAD_BYTES) return false;
     let left = buffer.readUInt16BE(at + HEAD_BYTES - 2);
     for (at += HEAD_BYTES; left > 0; left -= 1) {
-      if (to - at < ANSWER_HEAD_BYTES) return false;
-      at = endOfAnswer(buffer, at);
+      if (to - at < REPLY_HEAD_BYTES) return false;
+      at = endOfReply(buffer, at);
     }
   }
   return at === to;

@@ -13,26 +13,26 @@
  * may number its writes, too (`PIAZZA ONCE`). Each such write counts as a new start of the client, so the client's
  * dedup entry holds only the last write. Clients' start numbers are higher than any gateway's.
  *
- * After a `GETDEL`, the answer is the only copy of the value. The partition also keeps such answers in a *reply cache*
+ * After a `GETDEL`, the reply is the only copy of the value. The partition also keeps such replies in a *reply cache*
  * for each gateway, until that gateway confirms them (`PIAZZA HEARD`, E10). The reply cache is stored as an extra dedup
- * entry. To drop answers, that entry is rewritten under a higher start number with only the remaining answers. So all
+ * entry. To drop replies, that entry is rewritten under a higher start number with only the remaining replies. So all
  * replicas drop them at the same log entry, even slaves of the previous version.
  *
  *     GETDEL 7, 8, 9     reply cache, start 1   7: "a"   8: "b"   9: "c"
  *     HEARD 8            reply cache, start 2   9: "c"
  *
- * Most writes are answered OK, which is not stored: a completed write without a stored answer was answered OK. This
+ * Most writes are answered OK, which is not stored: a completed write without a stored reply was answered OK. This
  * file does not know what the writes do.
  *
  * Invariants
  *   1. `done` never goes back, except for a newer start of the writer.
- *   2. The numbers of the answers rise, and none is above `done`.
- *   3. An answer leaves the reply cache only when the gateway will never ask for it again: the gateway has confirmed
+ *   2. The numbers of the replies rise, and none is above `done`.
+ *   3. A reply leaves the reply cache only when the gateway will never ask for it again: the gateway has confirmed
  *      it, has restarted, or has been silent for far longer than a client waits.
  */
 import { UNTIL_MS_MAX } from '../../redis/commands/piazza/once.ts';
 import { uncertain } from '../../common/fault.ts';
-import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../../common/kept-answers.ts';
+import { REPLY_BYTES_MAX, REPLIES_MIN } from '../../common/reply-cache-limits.ts';
 import { NO_LIST, OK, type Reply, Simple } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { encodeReply, weightOf } from '../../redis/resp/writer.ts';
@@ -40,8 +40,8 @@ import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
 import { readU48 } from '../../common/util/u48.ts';
 import {
   DedupChanges,
-  answerAt,
-  endOfAnswer,
+  replyAt,
+  endOfReply,
   FORGOTTEN,
   HEAD_BYTES,
   ID_BYTES,
@@ -61,9 +61,9 @@ export interface Once {
   readonly number: number;
   /** The number of the previous write on the same link, or 0 for the writer's first write there. */
   readonly after: number;
-  /** Whether the writer confirms received answers (`PIAZZA HEARD`). Older gateways do not. */
+  /** Whether the writer confirms received replies (`PIAZZA HEARD`). Older gateways do not. */
   readonly hears?: boolean | undefined;
-  /** The RESP version of the request, in which the answer is kept. The default is 2. */
+  /** The RESP version of the request, in which the reply is kept. The default is 2. */
   readonly protocol?: 2 | 3;
 }
 
@@ -74,21 +74,21 @@ interface DedupEntry extends Lines {
   /** When this dedup entry last changed. */
   at: Stamp;
   numbers: number[];
-  answers: Buffer[];
-  /** What this entry's short and long answers contribute to `Kept`. */
+  replies: Buffer[];
+  /** What this entry's short and long replies contribute to `Kept`. */
   bytes: number;
   longBytes: number;
 }
 
 /**
- * The limit on cached answers (of up to 64 KiB each) that hold removed data, such as that of `GETDEL`. It applies per
+ * The limit on cached replies (of up to 64 KiB each) that hold removed data, such as that of `GETDEL`. It applies per
  * gateway, and to all clients together. It equals the limit on unacknowledged log bytes, and a gateway confirms its
- * answers at a quarter of this size.
+ * replies at a quarter of this size.
  */
 const KEPT_BYTES_MAX = 16 << 20;
 
 /**
- * The approximate cost of the answers that must be kept: clients' answers above 1 KiB, and everything in gateways'
+ * The approximate cost of the replies that must be kept: clients' replies above 1 KiB, and everything in gateways'
  * reply caches.
  */
 export interface Kept {
@@ -102,10 +102,10 @@ export interface Kept {
 export const nothingKept = (): Kept => ({ clients: 0, replyCaches: 0, longClients: 0, longReplyCaches: 0 });
 
 /**
- * The bytes charged for each kept answer on top of its length. With `KEPT_BYTES_MAX`, this also keeps the number of
- * answers in a reply cache within the 16 bits of its encoding.
+ * The bytes charged for each kept reply on top of its length. With `KEPT_BYTES_MAX`, this also keeps the number of
+ * replies in a reply cache within the 16 bits of its encoding.
  */
-const ANSWER_COST = 300;
+const REPLY_COST = 300;
 
 /** The maximum number of gateways with a dedup entry. In some clusters every slave runs a gateway. */
 const GATEWAYS_MAX = 2_048;
@@ -123,9 +123,9 @@ export const onceOfClient = ({ writer, number }: { writer: string; number: numbe
   after: 0,
 });
 
-/** The cost of keeping an answer of this size that holds removed data. 0 means that there is always room for it. */
+/** The cost of keeping a reply of this size that holds removed data. 0 means that there is always room for it. */
 export const costToKeep = (once: Once, bytes: number): number =>
-  bytes <= ANSWER_BYTES_MAX && isOfClient(once) ? 0 : bytes + ANSWER_COST;
+  bytes <= REPLY_BYTES_MAX && isOfClient(once) ? 0 : bytes + REPLY_COST;
 
 /**
  * Whether a start number is a client's rather than a gateway's. Also true for reply caches, which slaves of the
@@ -157,12 +157,11 @@ export const deliveriesOf = ({
 
 const NO_LIST_BYTES = encodeReply(NO_LIST, 2);
 
-/** The reply to the retry of a completed write whose answer is no longer cached. */
+/** The reply to the retry of a completed write whose reply is no longer cached. */
 export const LOST = uncertain('answer-lost');
 
-/** How to treat a numbered write: run it (`new`), refuse it, or repeat its earlier `answer` (`done`). */
-export type Verdict =
-  { readonly kind: 'new' | 'refused' } | { readonly kind: 'done'; readonly answer: Reply };
+/** How to treat a numbered write: run it (`new`), refuse it, or repeat its earlier `reply` (`done`). */
+export type Verdict = { readonly kind: 'new' | 'refused' } | { readonly kind: 'done'; readonly reply: Reply };
 
 export const NEW: Verdict = { kind: 'new' };
 const REFUSED: Verdict = { kind: 'refused' };
@@ -190,33 +189,33 @@ export class DedupTable {
     if (dedupEntry !== undefined && start < dedupEntry.start) return REFUSED;
     const done = dedupEntry?.start === start ? dedupEntry.done : 0;
     if (dedupEntry !== undefined && number <= done)
-      return { kind: 'done', answer: this.#answerTo(dedupEntry, number) };
+      return { kind: 'done', reply: this.#replyTo(dedupEntry, number) };
     return after > done ? REFUSED : NEW;
   }
 
   /**
-   * Records the answer to an evaluated write, to be logged with the write's effects in the next entry. `isTaken` means
-   * that the answer holds data that the write removed, and must be kept whatever its length; the caller has checked
+   * Records the reply to an evaluated write, to be logged with the write's effects in the next entry. `isTaken` means
+   * that the reply holds data that the write removed, and must be kept whatever its length; the caller has checked
    * that there is room.
    */
   note(once: Once, reply: Reply, at: Stamp, isTaken = false): void {
     const { writer, number, hears, protocol = 2 } = once;
     const dedupEntry = this.#markDone(once, at);
     if (isOk(reply)) return;
-    const isHere = weightOf(reply) <= ANSWER_BYTES_MAX || (isTaken && isOfClient(dedupEntry));
+    const isHere = weightOf(reply) <= REPLY_BYTES_MAX || (isTaken && isOfClient(dedupEntry));
     const isCached = isTaken && hears === true;
-    const answer = isHere || isCached ? encodeReply(reply, protocol) : TOO_LONG;
-    this.#keep(dedupEntry, number, isHere ? answer : TOO_LONG);
-    if (isCached) this.#cacheReply(writer, number, answer, at);
+    const encoded = isHere || isCached ? encodeReply(reply, protocol) : TOO_LONG;
+    this.#keep(dedupEntry, number, isHere ? encoded : TOO_LONG);
+    if (isCached) this.#cacheReply(writer, number, encoded, at);
   }
 
   /**
-   * Records the answer that served a blocked client. It goes into the next log entry, and stays until the gateway
+   * Records the reply that served a blocked client. It goes into the next log entry, and stays until the gateway
    * confirms it.
    */
-  noteDelivery(once: Once, answer: Buffer, at: Stamp): void {
+  noteDelivery(once: Once, reply: Buffer, at: Stamp): void {
     this.#markDone(once, at);
-    this.#cacheReply(once.writer, once.number, answer, at);
+    this.#cacheReply(once.writer, once.number, reply, at);
   }
 
   /**
@@ -228,14 +227,14 @@ export class DedupTable {
     return dedupEntry.start === start ? dedupEntry.done : undefined;
   }
 
-  /** The answers in the writer's reply cache with numbers above `heard`. */
+  /** The replies in the writer's reply cache with numbers above `heard`. */
   cachedAfter(
     { writer, start }: Pick<Once, 'writer' | 'start'>,
     heard: number,
   ): readonly { readonly number: number; readonly bytes: Buffer }[] {
     const replyCache = this.#find(writer)?.start === start ? this.#find(replyCacheOf(writer)) : undefined;
-    const { numbers = [], answers = [] } = replyCache ?? {};
-    return answers
+    const { numbers = [], replies = [] } = replyCache ?? {};
+    return replies
       .map((bytes, place) => ({ number: numbers[place] ?? 0, bytes }))
       .filter(({ number }) => number > heard);
   }
@@ -253,7 +252,7 @@ export class DedupTable {
 
   /**
    * Resets the reply cache for a restarted writer, whose write numbers begin anew. Without the reset, followers would
-   * ignore new answers numbered below the old cache's `done`.
+   * ignore new replies numbered below the old cache's `done`.
    */
   #restartReplyCache(writer: WriterId, at: Stamp): DedupEntry {
     const replyCache = this.#nextReplyCache(writer, at);
@@ -267,25 +266,25 @@ export class DedupTable {
     return this.#dedupEntryOf(replyCacheOf(writer), Math.max(start + 1, replyCacheStartAt(at)), at);
   }
 
-  #cacheReply(writer: WriterId, number: number, answer: Buffer, at: Stamp): void {
+  #cacheReply(writer: WriterId, number: number, reply: Buffer, at: Stamp): void {
     const known = this.#find(replyCacheOf(writer));
     // An owner of an earlier release may have left `done` at its value from the writer's previous start.
     const replyCache =
       known !== undefined && known.done < number ? known : this.#restartReplyCache(writer, at);
     replyCache.at = laterStamp(replyCache.at, at);
     this.#setDone(replyCache, number);
-    this.#keep(replyCache, number, answer);
+    this.#keep(replyCache, number, reply);
   }
 
   /**
-   * Drops a gateway's cached answers up to `number`, which it no longer needs. Returns whether any were dropped, in
+   * Drops a gateway's cached replies up to `number`, which it no longer needs. Returns whether any were dropped, in
    * which case the change must be logged.
    */
   hear({ writer, start }: Pick<Once, 'writer' | 'start'>, number: number, at: Stamp): boolean {
     return this.#find(writer)?.start === start && this.#clearReplyCache(writer, number, at);
   }
 
-  /** Whether there is room for `bytes` more of answers, to be kept until this writer confirms them. */
+  /** Whether there is room for `bytes` more of replies, to be kept until this writer confirms them. */
   canKeep({ writer, start }: Once, bytes: number): boolean {
     const isNew = this.#find(writer)?.start !== start;
     const cached = isNew ? 0 : (this.#find(replyCacheOf(writer))?.bytes ?? 0);
@@ -312,7 +311,7 @@ export class DedupTable {
     ).encode();
   }
 
-  /** The dedup entries with an answer above 64 KiB. Such an entry changes only when its `start` or `done` does. */
+  /** The dedup entries with a reply above 64 KiB. Such an entry changes only when its `start` or `done` does. */
   get longDedupEntries(): readonly Lines[] {
     return [...this.#dedupEntries.values()].filter(({ longBytes }) => longBytes > 0);
   }
@@ -326,7 +325,7 @@ export class DedupTable {
   }
 
   /**
-   * Like `take`, for complete dedup entries from a snapshot, which may also bring answers older than those known here.
+   * Like `take`, for complete dedup entries from a snapshot, which may also bring replies older than those known here.
    */
   takeWhole(buffer: Buffer, at: Stamp): void {
     for (let next = 0; next < buffer.length; next = this.#takeOne(buffer, next, at)) {
@@ -348,10 +347,10 @@ export class DedupTable {
     let next = from + HEAD_BYTES;
     for (let left = buffer.readUInt16BE(next - 2); left > 0; left -= 1) {
       const number = readU48(buffer, next);
-      const answer = answerAt(buffer, next);
-      if (dedupEntry !== undefined && number > dedupEntry.done && answer.length > 0)
-        this.#keep(dedupEntry, number, answer);
-      next = endOfAnswer(buffer, next);
+      const reply = replyAt(buffer, next);
+      if (dedupEntry !== undefined && number > dedupEntry.done && reply.length > 0)
+        this.#keep(dedupEntry, number, reply);
+      next = endOfReply(buffer, next);
     }
     if (dedupEntry !== undefined && done > dedupEntry.done) dedupEntry.done = dedupEntry.logged = done;
     return next;
@@ -360,25 +359,25 @@ export class DedupTable {
   copy(): DedupTable {
     const copy = new DedupTable();
     const at = this.#latest();
-    for (const { writer, start, done, numbers, answers } of this.#dedupEntries.values()) {
+    for (const { writer, start, done, numbers, replies } of this.#dedupEntries.values()) {
       const dedupEntry = copy.#dedupEntryOf(writer, start, at);
       dedupEntry.done = dedupEntry.logged = done;
-      for (const [place, answer] of answers.entries()) copy.#keep(dedupEntry, numbers[place] ?? 0, answer);
+      for (const [place, reply] of replies.entries()) copy.#keep(dedupEntry, numbers[place] ?? 0, reply);
     }
     return copy;
   }
 
   /**
-   * Drops what can no longer be retried: the answers of gateways that have not written for `answersMs`, and the entries
+   * Drops what can no longer be retried: the replies of gateways that have not written for `repliesMs`, and the entries
    * of clients that have not written for the longest retry deadline (O2).
    */
-  forgetIdle(now: Stamp, answersMs: number): void {
+  forgetIdle(now: Stamp, repliesMs: number): void {
     for (const dedupEntry of this.#dedupEntries.values()) {
       const idleMs = now - dedupEntry.at;
       if (dedupEntry.done !== dedupEntry.logged) continue;
       if (!isOfClient(dedupEntry)) {
-        if (idleMs > answersMs) forget(dedupEntry, dedupEntry.numbers.length);
-      } else if (isReplyCache(dedupEntry) && idleMs <= answersMs) continue;
+        if (idleMs > repliesMs) forget(dedupEntry, dedupEntry.numbers.length);
+      } else if (isReplyCache(dedupEntry) && idleMs <= repliesMs) continue;
       else if (idleMs > UNTIL_MS_MAX) this.#delete(dedupEntry);
     }
   }
@@ -416,7 +415,7 @@ export class DedupTable {
         logged: 0,
         at,
         numbers: [],
-        answers: [],
+        replies: [],
         bytes: 0,
         longBytes: 0,
       };
@@ -446,14 +445,13 @@ export class DedupTable {
     dedupEntry.done = number;
   }
 
-  #keep(dedupEntry: DedupEntry, number: number, answer: Buffer): void {
+  #keep(dedupEntry: DedupEntry, number: number, reply: Buffer): void {
     dedupEntry.numbers.push(number);
-    dedupEntry.answers.push(answer);
-    const isCounted =
-      isReplyCache(dedupEntry) || (isOfClient(dedupEntry) && answer.length > ANSWER_BYTES_MAX);
-    if (isLong(answer)) this.#count(dedupEntry, 0, answer.length + ANSWER_COST);
-    else if (isCounted) this.#count(dedupEntry, answer.length + ANSWER_COST, 0);
-    else if (dedupEntry.numbers.length > 2 * ANSWERS_MIN) forget(dedupEntry, ANSWERS_MIN);
+    dedupEntry.replies.push(reply);
+    const isCounted = isReplyCache(dedupEntry) || (isOfClient(dedupEntry) && reply.length > REPLY_BYTES_MAX);
+    if (isLong(reply)) this.#count(dedupEntry, 0, reply.length + REPLY_COST);
+    else if (isCounted) this.#count(dedupEntry, reply.length + REPLY_COST, 0);
+    else if (dedupEntry.numbers.length > 2 * REPLIES_MIN) forget(dedupEntry, REPLIES_MIN);
   }
 
   #count(dedupEntry: DedupEntry, bytes: number, longBytes: number): void {
@@ -463,30 +461,30 @@ export class DedupTable {
     this.#kept[isReplyCache(dedupEntry) ? 'longReplyCaches' : 'longClients'] += longBytes;
   }
 
-  /** Restarts the gateway's reply cache with only the answers after `upTo`. Returns whether any answer was dropped. */
+  /** Restarts the gateway's reply cache with only the replies after `upTo`. Returns whether any reply was dropped. */
   #clearReplyCache(writer: WriterId, upTo: number, at: Stamp): boolean {
     const before = this.#find(replyCacheOf(writer));
     const [first] = before?.numbers ?? [];
     if (before === undefined || first === undefined || first > upTo) return false;
-    const { numbers, answers, done, longBytes } = before;
+    const { numbers, replies, done, longBytes } = before;
     const firstLeft = placeAfter(numbers, upTo);
-    // Restarting the cache writes the remaining answers to the log again. To limit that cost for long answers, wait
+    // Restarting the cache writes the remaining replies to the log again. To limit that cost for long replies, wait
     // until at least as many bytes are dropped as remain.
-    const left = answers.slice(firstLeft).filter(isLong);
+    const left = replies.slice(firstLeft).filter(isLong);
     if (2 * left.reduce((sum, { length }) => sum + length, 0) > longBytes) return false;
     const replyCache = this.#nextReplyCache(writer, at);
     this.#setDone(replyCache, done);
     for (let place = firstLeft; place < numbers.length; place += 1)
-      this.#keep(replyCache, numbers[place] ?? 0, answers[place] ?? FORGOTTEN);
+      this.#keep(replyCache, numbers[place] ?? 0, replies[place] ?? FORGOTTEN);
     return true;
   }
 
-  /** The cached answer to the completed write with this number. */
-  #answerTo(dedupEntry: DedupEntry, number: number): Reply {
-    const answer = answerIn(dedupEntry, number);
-    if (answer !== LOST || isOfClient(dedupEntry)) return answer;
+  /** The cached reply to the completed write with this number. */
+  #replyTo(dedupEntry: DedupEntry, number: number): Reply {
+    const reply = replyIn(dedupEntry, number);
+    if (reply !== LOST || isOfClient(dedupEntry)) return reply;
     const replyCache = this.#find(replyCacheOf(dedupEntry.writer));
-    return replyCache?.numbers.includes(number) === true ? answerIn(replyCache, number) : LOST;
+    return replyCache?.numbers.includes(number) === true ? replyIn(replyCache, number) : LOST;
   }
 }
 
@@ -496,17 +494,17 @@ export class DedupTable {
  */
 const replyCacheStartAt = (at: Stamp): number => REPLY_CACHES_FROM + Math.floor(at);
 
-/** Replaces the first `count` answers with one `FORGOTTEN` marker, under the number of the last. */
+/** Replaces the first `count` replies with one `FORGOTTEN` marker, under the number of the last. */
 function forget(dedupEntry: DedupEntry, count: number): void {
   if (count === 0) return;
   dedupEntry.numbers = dedupEntry.numbers.slice(count - 1);
-  dedupEntry.answers = [FORGOTTEN, ...dedupEntry.answers.slice(count)];
+  dedupEntry.replies = [FORGOTTEN, ...dedupEntry.replies.slice(count)];
 }
 
-/** The answer to a completed write, as far as this dedup entry knows it. */
-function answerIn({ numbers, answers }: Lines, number: number): Reply {
+/** The reply to a completed write, as far as this dedup entry knows it. */
+function replyIn({ numbers, replies }: Lines, number: number): Reply {
   const place = placeAfter(numbers, number - 1);
-  const bytes = answers[place];
+  const bytes = replies[place];
   if (bytes === FORGOTTEN) return LOST;
   if (bytes === undefined || numbers[place] !== number) return OK;
   if (bytes === TOO_LONG) return LOST;
@@ -527,13 +525,13 @@ function placeAfter(numbers: readonly number[], number: number): number {
 const isOk = (reply: Reply): boolean => reply instanceof Simple && reply.text === OK.text;
 
 const NO_NUMBERS: readonly number[] = [];
-const NO_ANSWERS: readonly Buffer[] = [];
+const NO_REPLIES: readonly Buffer[] = [];
 
 /** Returns a dedup entry's changes since the last log entry, and marks them as logged. */
 function changeIn(dedupEntry: DedupEntry): Lines {
-  const { writer, start, done, logged, numbers, answers } = dedupEntry;
+  const { writer, start, done, logged, numbers, replies } = dedupEntry;
   dedupEntry.logged = done;
   const first = placeAfter(numbers, logged);
-  if (first === numbers.length) return { writer, start, done, numbers: NO_NUMBERS, answers: NO_ANSWERS };
-  return { writer, start, done, numbers: numbers.slice(first), answers: answers.slice(first) };
+  if (first === numbers.length) return { writer, start, done, numbers: NO_NUMBERS, replies: NO_REPLIES };
+  return { writer, start, done, numbers: numbers.slice(first), replies: replies.slice(first) };
 }

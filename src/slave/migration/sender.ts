@@ -33,7 +33,7 @@ import type { Member } from '../../common/view.ts';
 import { hasRoom, nextInTurn, noteAnswered, noteSent, transferMsOf, wait } from './pace.ts';
 import { snapshotPart, type SnapshotPart } from '../tables/snapshot-part.ts';
 import { isSalvaged, unlessBroken } from '../replication/table-damage.ts';
-import { Throttle } from './throttle.ts';
+import { WriteThrottle } from './throttle.ts';
 import { advanceCheck, beginCheck, isSourceSound } from './source-check.ts';
 
 /**
@@ -105,7 +105,7 @@ export function startGrow(
     withheldAt: LONG_AGO,
     heldBackUntil: undefined,
     restUntil: host.now,
-    throttle: new Throttle(),
+    throttle: new WriteThrottle(),
   };
   begin(replica, role.grow, host);
 }
@@ -369,7 +369,7 @@ export function tellGrown({ partition, configuration }: Replica, host: Host): vo
 export function onDropGrow(replica: Replica, epoch: Grow['epoch'], host: Host): void {
   if (replica.configuration.epoch === epoch) return tellGrown(replica, host);
   const grow = growOf(replica);
-  // The larger configuration is on its way to the disk and cannot be taken back. The answer will be `grown`.
+  // The larger configuration is on its way to the disk and cannot be taken back. The reply will be `grown`.
   if (grow?.epoch === epoch && grow.stage === 'adopting') return;
   if (grow?.epoch === epoch) dropGrow(replica, host);
   tellDropped(replica, epoch, 'the full sync was cancelled', host);

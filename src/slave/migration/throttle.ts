@@ -27,7 +27,7 @@ const RELIEF_MS = 20;
 
 const DEBT_BYTES_MAX = 16 << 20;
 
-export class Throttle {
+export class WriteThrottle {
   #window: { readonly since: Instant; written: number; taken: number } | undefined;
   /** The number of bytes that may be written, or undefined before throttling begins. */
   #credit: number | undefined;

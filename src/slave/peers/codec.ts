@@ -97,7 +97,7 @@ const listCodec = <Item, Message extends ListOf<Item>>(
 type TimedListOf<Item> = ListOf<Item> & ({ readonly sentAt: number } | { readonly echo: number });
 
 /**
- * The codec for a list with the time at which the request was sent, by the requester's clock. The answer echoes that
+ * The codec for a list with the time at which the request was sent, by the requester's clock. The reply echoes that
  * time.
  */
 const timedCodec = <Item, Message extends TimedListOf<Item>>(

@@ -40,7 +40,7 @@
 import type { Epoch } from '../../common/ids.ts';
 import type { Configuration, Member } from '../../common/view.ts';
 import { type FieldReader, type FieldWriter, STORE_BYTES, textBytes } from '../../common/wire/fields.ts';
-import { isSound, MEMBERS_MAX } from '../../common/wire/sound.ts';
+import { isSound, MEMBERS_MAX } from '../../common/wire/configuration-check.ts';
 import {
   type AckItem,
   type CandidacyItem,

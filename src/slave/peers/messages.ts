@@ -120,7 +120,7 @@ export interface PositionItem extends EpochItem {
 export const TURNS_MAX = 8;
 
 export interface CatchUpItem extends EpochItem {
-  /** The `round` of the `position` message being answered. Only the answer to the newest round counts. */
+  /** The `round` of the `position` message being answered. Only the reply to the newest round counts. */
   readonly round: number;
   readonly sentAt: number;
   readonly entries: readonly Entry[];

@@ -6,10 +6,10 @@
 import { noteProgress } from '../../common/progress.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { isWord } from '../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import type { Part } from '../../redis/commands/part.ts';
-import type { ScriptBook } from '../../redis/frontend/scripting/script-book.ts';
-import { isScript, shaIn } from '../../redis/frontend/scripting/script-words.ts';
+import type { ScriptCache } from '../../redis/frontend/scripting/script-cache.ts';
+import { isScript, shaIn } from '../../redis/frontend/scripting/script-args.ts';
 import { stepIn } from '../../redis/search/steps.ts';
 
 /** The argument length from which `checksum` is faster than the loop in `hashOf`. */
@@ -19,8 +19,8 @@ const FNV_PRIME = 0x0100_0193;
 const LOWER_CASE = 0x20;
 const LETTER_E = 0x65;
 
-export const fingerprintOf = (args: readonly Buffer[], book: ScriptBook): number =>
-  hashOf(((args[0]?.[0] ?? 0) | LOWER_CASE) === LETTER_E ? withoutSha(args, book) : args) || 1;
+export const fingerprintOf = (args: readonly Buffer[], scriptCache: ScriptCache): number =>
+  hashOf(((args[0]?.[0] ?? 0) | LOWER_CASE) === LETTER_E ? withoutSha(args, scriptCache) : args) || 1;
 
 /**
  * `pieces` are the packed commands, whose boundaries differ by route. A transaction of one command counts as that
@@ -29,35 +29,35 @@ export const fingerprintOf = (args: readonly Buffer[], book: ScriptBook): number
 export function transactionFingerprintOf(
   commands: readonly Part[],
   pieces: readonly Buffer[],
-  book: ScriptBook,
+  scriptCache: ScriptCache,
 ): number {
   if (commands.length > 1 && !commands.some(({ spec }) => isScript(spec)))
     return pieces.reduce((sum, piece) => checksum(piece, sum), 0) || 1;
   let hash = 0;
   for (const { args } of commands) {
     noteProgress();
-    hash = Math.imul(hash, FNV_PRIME) ^ fingerprintOf(args, book);
+    hash = Math.imul(hash, FNV_PRIME) ^ fingerprintOf(args, scriptCache);
   }
   return hash >>> 0 || 1;
 }
 
 /** Gateways turn EVAL into EVALSHA and back, so a script counts by its text, without the command's name. */
-function withoutSha(args: readonly Buffer[], book: ScriptBook): readonly Buffer[] {
+function withoutSha(args: readonly Buffer[], scriptCache: ScriptCache): readonly Buffer[] {
   const [name = EMPTY] = args;
-  if (isWord(name, 'eval') || isWord(name, 'eval_ro')) return args.slice(1);
+  if (isKeyword(name, 'eval') || isKeyword(name, 'eval_ro')) return args.slice(1);
   const sha = shaIn(args);
-  const script = sha === undefined ? undefined : book.textNamed(sha);
+  const script = sha === undefined ? undefined : scriptCache.textNamed(sha);
   return script === undefined ? args : [Buffer.from(script.text, 'latin1'), ...args.slice(2)];
 }
 
-function hashOf(words: readonly Buffer[]): number {
+function hashOf(args: readonly Buffer[]): number {
   let hash = FNV_PRIME;
-  for (const word of words) {
+  for (const arg of args) {
     // Skip the continuation token of a long search, which differs in each attempt.
-    if (word[0] === 0 && stepIn(word) !== undefined) continue;
-    hash = Math.imul(hash ^ word.length, FNV_PRIME);
-    if (word.length >= LONG_BYTES) hash = checksum(word, hash >>> 0);
-    else for (let at = 0; at < word.length; at += 1) hash = Math.imul(hash ^ (word[at] ?? 0), FNV_PRIME);
+    if (arg[0] === 0 && stepIn(arg) !== undefined) continue;
+    hash = Math.imul(hash ^ arg.length, FNV_PRIME);
+    if (arg.length >= LONG_BYTES) hash = checksum(arg, hash >>> 0);
+    else for (let at = 0; at < arg.length; at += 1) hash = Math.imul(hash ^ (arg[at] ?? 0), FNV_PRIME);
   }
   return hash >>> 0;
 }

@@ -7,7 +7,7 @@
  */
 import { isDocument, NO_WORK, type Work } from './crash-record.ts';
 
-export interface MemoryFigures {
+export interface MemoryStats {
   /** The anonymous memory of the process. */
   readonly bytes: number;
   /** The part of it that is V8's old generation. */
@@ -15,7 +15,7 @@ export interface MemoryFigures {
 }
 
 /** What the main thread has measured when its timer last ran. */
-export interface Baseline extends MemoryFigures {
+export interface Baseline extends MemoryStats {
   /** Counts these measurements. */
   readonly number: number;
   readonly isCrashLoop: boolean;
@@ -46,14 +46,14 @@ const NO_GROWTH: Growth = { work: NO_WORK, bytes: 0 };
 export class MemoryWatch {
   /** The work to blame. The blame stays until the main loop turns, since a reply and a log entry need memory, too. */
   culprit: Work = NO_WORK;
-  readonly #limits: MemoryFigures;
+  readonly #limits: MemoryStats;
   #number: number | undefined;
   /** The first sample of the running work. Growth before it may be that of any other work, or of none. */
   #first: MemorySample | undefined;
   /** The work under which memory has grown most since the baseline. */
   #heaviest = NO_GROWTH;
 
-  constructor(limits: MemoryFigures) {
+  constructor(limits: MemoryStats) {
     this.#limits = limits;
   }
 

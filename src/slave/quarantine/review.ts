@@ -5,7 +5,7 @@ import { databaseMapOf, lookup } from '../tables/tables.ts';
 
 export function reviewQuarantine(state: State): void {
   const { quarantine, links, replicas } = state;
-  quarantine.review((slave) => links.has(slave), replicas[0]?.table.search?.indexes.isBuilding === true);
+  quarantine.review((slave) => links.has(slave), replicas[0]?.table.search?.indexManager.isBuilding === true);
   if (quarantine.documents.size > 0 && !quarantine.isLoading) releaseDeleted(state);
 }
 
@@ -20,7 +20,7 @@ function releaseDeleted({ quarantine, replicas: [replica], host }: State): void 
     for (const name of quarantine.documents) {
       if (lookup(host.tables, table, databaseMapOf(table).storedKey(name)) !== undefined) continue;
       quarantine.release(name);
-      table.search?.indexes.release(name);
+      table.search?.indexManager.release(name);
     }
   });
 }

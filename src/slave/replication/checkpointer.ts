@@ -28,7 +28,7 @@ export const CHECKPOINT_BYTES = 32 << 20;
 
 /** Begins to write everything that the table holds in memory. To be called only if `mayCheckpoint`. */
 function startCheckpoint(replica: Replica, host: Host, then: Continuation = () => undefined): void {
-  forgetAnswers(replica, host);
+  forgetReplies(replica, host);
   // Once this checkpoint is stored, recovery no longer needs the old tables that FLUSHALL or FLUSHDB replaced.
   const leftovers = [...replica.table.leftovers];
   const stored: Continuation = (later) => {
@@ -93,14 +93,14 @@ function commit({ replica, checkpoint, then }: BegunCheckpoint, host: Host): voi
  * How many request timeouts the replies to writes stay cached for retries. A gateway retries only while its client
  * waits, which is longer if a slave is busy (B2).
  */
-const ANSWERS_KEPT_TIMEOUTS = 10;
+const REPLIES_KEPT_TIMEOUTS = 10;
 
-export const answersKeptMs = ({ requestTimeoutMs, now, busy }: Host): number =>
-  ANSWERS_KEPT_TIMEOUTS * requestTimeoutMs +
-  (now - busy.at < ANSWERS_KEPT_TIMEOUTS * requestTimeoutMs ? BUSY_WAIT_MS_MAX : 0);
+export const repliesKeptMs = ({ requestTimeoutMs, now, busy }: Host): number =>
+  REPLIES_KEPT_TIMEOUTS * requestTimeoutMs +
+  (now - busy.at < REPLIES_KEPT_TIMEOUTS * requestTimeoutMs ? BUSY_WAIT_MS_MAX : 0);
 
-function forgetAnswers({ table, role }: Replica, host: Host): void {
-  const keptMs = answersKeptMs(host);
+function forgetReplies({ table, role }: Replica, host: Host): void {
+  const keptMs = repliesKeptMs(host);
   table.dedupTable.forgetIdle(table.stamp, keptMs);
   if (role.kind === 'owner') role.dedupTable.forgetIdle(table.stamp, keptMs);
 }

@@ -63,7 +63,7 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
   const { role } = replica;
   if (role.kind !== 'follower' || isFenced(replica)) return;
   hearStamp(replica, stamp, host.now);
-  // Number each `position` reply. Otherwise, after a duplicate probe, an old `level` could pass for the answer to a new
+  // Number each `position` reply. Otherwise, after a duplicate probe, an old `level` could pass for the reply to a new
   // `position`.
   role.rounds += 1;
   const round = role.rounds;
@@ -144,7 +144,7 @@ interface Durable {
 
 function ackDurable(replica: Replica, to: SlaveId, { seq, epoch, echo }: Durable, host: Host): void {
   // If the replica was fenced or reconfigured meanwhile, do not acknowledge to the old owner. The entries are reported
-  // in the answer to the fence instead.
+  // in the reply to the fence instead.
   if (replica.fence !== epoch || isFenced(replica) || !isInSync(replica)) return;
   replica.durable = Math.max(replica.durable, seq);
   host.protocol.onStored(replica, { from: to, sentAt: echo }, host);

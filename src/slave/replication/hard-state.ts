@@ -16,11 +16,11 @@
 import { seal, unseal } from '../../common/store/sealed.ts';
 import { type Epoch, epoch, type SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { Prepared } from '../log/prepared.ts';
+import { PreparedEffects } from '../log/prepared.ts';
 import { cutAfter, CHANGED_HANDS, TRYAGAIN } from './history.ts';
 import { after, NEVER } from '../../common/time.ts';
 import type { Configuration, Member } from '../../common/view.ts';
-import type { FenceAnswer } from '../../common/message/control.ts';
+import type { FenceReply } from '../../common/message/control.ts';
 import { hardStateKey } from '../log/store-layout.ts';
 import { clearLeftovers } from './leftovers.ts';
 import { afterWipe } from '../tables/generations.ts';
@@ -69,12 +69,12 @@ export const decodeHardState = (bytes: Buffer): HardState =>
 type Persisted = Omit<HardState, 'incarnation' | 'floor' | 'replaced' | 'former'>;
 
 function writeHardState(
-  { partition, table, floor, standing, former }: Replica,
+  { partition, table, floor, electionState, former }: Replica,
   persisted: Persisted,
   host: Host,
 ): void {
   const { epoch: last, seq } = floor;
-  const { replaced } = standing;
+  const { replaced } = electionState;
   const mayReturn = replaced?.epoch === persisted.configuration.epoch && !replaced.isOver;
   const value = seal({
     ...persisted,
@@ -111,7 +111,7 @@ function standStill(replica: Replica, host: Host): void {
   }
   replica.hasCaughtUp ||= replica.role.kind === 'owner' && replica.role.phase === 'open';
   replica.role = atRest(replica.role);
-  replica.standing.candidacy = undefined;
+  replica.electionState.candidacy = undefined;
   // Parked requests may be waiting for something that will no longer happen. Retry them, so that they are refused.
   host.released.add(replica);
 }
@@ -136,7 +136,7 @@ export function adopt(replica: Replica, configuration: Configuration, host: Host
   meetPeers(replica, host);
   dropHeld(replica);
   // Give the new owner time to be heard before standing for election.
-  replica.standing.quietUntil = after(host.now, host.leaseMs);
+  replica.electionState.quietUntil = after(host.now, host.leaseMs);
   persist(replica, host);
 }
 
@@ -197,7 +197,7 @@ export function fence(
   replica: Replica,
   number: Epoch,
   host: Host,
-  answer: (answer: FenceAnswer) => void,
+  answer: (reply: FenceReply) => void,
 ): void {
   if (number > replica.fence) {
     standStill(replica, host);
@@ -207,7 +207,7 @@ export function fence(
   }
   whenDurable(host, () => {
     // A duplicate fence may arrive after the resulting configuration has taken effect. Do not answer it: nobody waits
-    // for the answer, and the log's end may not be durable, since this replica is accepting entries again.
+    // for the reply, and the log's end may not be durable, since this replica is accepting entries again.
     if (replica.fence !== number || !isFenced(replica) || learningOf(replica) !== undefined) return;
     replica.durable = replica.log.end.seq;
     const { partition, log, configuration, given } = replica;
@@ -290,7 +290,7 @@ function startAnew(replica: Replica, base: Position, host: Host): void {
   const leftovers = [...replica.table.leftovers];
   host.out.afterDurable((later) => clearLeftovers(replica, leftovers, later));
   replica.log.reset(base);
-  replica.prepared = new Prepared();
+  replica.prepared = new PreparedEffects();
   replica.durable = replica.committed = replica.committedTold = base.seq;
   replica.afterCheckpoint = undefined;
   host.out.logItems.push(encodeMark('reset', { partition: replica.partition, ...base }));
@@ -331,7 +331,7 @@ export function recallHardState(replica: Replica, hardState: HardState, host: Ho
   replica.former = hardState.former;
   const { replaced: members, configuration } = hardState;
   if (members !== undefined)
-    replica.standing.replaced = { epoch: configuration.epoch, members, at: host.now, isOver: false };
+    replica.electionState.replaced = { epoch: configuration.epoch, members, at: host.now, isOver: false };
   if (isMember(replica)) meetPeers(replica, host);
   replica.authorityUntil = NEVER;
 }

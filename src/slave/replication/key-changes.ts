@@ -1,5 +1,5 @@
 /**
- * Collects notifications ("news") of changed keys, and of the keys read under CLIENT TRACKING (M10). They are delivered
+ * Collects notifications of changed keys, and of the keys read under CLIENT TRACKING (M10). They are delivered
  * in order after the commit, and collected only while there are listeners.
  *
  *     command ─► log entry and keyspace events ─► … ─► committed ─► delivered
@@ -25,16 +25,16 @@ interface Drafted {
 const NOTHING: readonly string[] = [];
 
 /** The partitions whose changes have listeners. */
-export type WantedNews = 'none' | 'owned' | 'all';
+export type WantedNotifications = 'none' | 'owned' | 'all';
 
-export interface NewsOrder {
-  readonly kind: 'news';
-  readonly wanted: WantedNews;
+export interface NotificationRequest {
+  readonly kind: 'notifications';
+  readonly wanted: WantedNotifications;
   /** `notify-keyspace-events`, if it is set. */
   readonly events?: string | undefined;
 }
 
-export class News {
+export class Notifications {
   isOfFollowers = true;
   /** `notify-keyspace-events` */
   events = '';
@@ -95,13 +95,16 @@ export class News {
   }
 }
 
-/** The `News` for a changed subscription. Reuses `before`, so that the changes noted so far are kept. */
-export function newsFor({ wanted, events = '' }: NewsOrder, before: News | undefined): News | undefined {
+/** The `Notifications` for a changed subscription. Reuses `before`, so that the changes noted so far are kept. */
+export function notificationsFor(
+  { wanted, events = '' }: NotificationRequest,
+  before: Notifications | undefined,
+): Notifications | undefined {
   if (wanted === 'none') return undefined;
-  const news = before ?? new News();
-  news.isOfFollowers = wanted === 'all';
-  news.events = events;
-  return news;
+  const notifications = before ?? new Notifications();
+  notifications.isOfFollowers = wanted === 'all';
+  notifications.events = events;
+  return notifications;
 }
 
 const changeOf = ({ key, kind }: LoggedEffect, isOwner: boolean): KeyChange => ({

@@ -163,7 +163,7 @@ export function onPong(find: Find, from: SlaveId, pong: PeerMessage & { kind: 'p
   }
 }
 
-/** The holders and remaining durations of the leases that this slave has granted, for its answer to a fence (F1). */
+/** The holders and remaining durations of the leases that this slave has granted, for its reply to a fence (F1). */
 export function leasesGiven(replica: Replica, now: Instant): readonly { slave: SlaveId; ms: number }[] {
   return [...replica.given]
     .filter(([, until]) => until > now)

@@ -46,7 +46,7 @@ export class ReadsAnywhere implements StrongReads<Replica, Host> {
     if (replica.reads.waiting.length > 0) this.#query(replica, host);
   }
 
-  /** Asks again if no answer has come. */
+  /** Asks again if no reply has come. */
   onTick(replica: Replica, host: Host): void {
     const { waiting, askedAt } = replica.reads;
     if (waiting.length > 0 && host.now >= after(askedAt, ASK_AGAIN_MS)) this.#query(replica, host);

@@ -9,7 +9,7 @@
  * that includes it. Only `hard-state.ts` changes a replica's role. A *fence*, which ends the current epoch, keeps the
  * role but stops all its activity (`atRest`).
  */
-import type { Throttle } from '../migration/throttle.ts';
+import type { WriteThrottle } from '../migration/throttle.ts';
 import type { ColdRanges } from '../tables/cold-ranges.ts';
 import type { Epoch, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
@@ -63,7 +63,7 @@ export interface Follower {
   rounds: number;
   /** The round of the `position` that the source has not answered yet. */
   catchUpRound: number | undefined;
-  /** Since when the follower has waited for the answer to `catchUpRound`, or for its next part. */
+  /** Since when the follower has waited for the reply to `catchUpRound`, or for its next part. */
   waitingSince: Instant;
   /** The log's end at the last catch-up. Other members may already treat entries up to there as committed. */
   caughtUpTo: number;
@@ -94,7 +94,7 @@ export interface Owner {
   elected?: { readonly epoch: Epoch; readonly opening: Opening };
   /** Whether requests are waiting because too many log bytes are unacknowledged. */
   isCongested: boolean;
-  /** The answers to gateways' writes, including those of earlier owners and those not committed yet (E2). */
+  /** The replies to gateways' writes, including those of earlier owners and those not committed yet (E2). */
   dedupTable: DedupTable;
   /** The latest vote of the members on writes (`two-phase/voting.ts`). */
   ballot: Ballot | undefined;
@@ -173,7 +173,7 @@ export interface Grow {
   heldBackUntil: Instant | undefined;
   /** After holding back writes has failed to let the learner catch up, writes run freely until this time. */
   restUntil: Instant;
-  readonly throttle: Throttle;
+  readonly throttle: WriteThrottle;
 }
 
 /** The learner's side of copying a partition (`migration/receiver.ts`). */

@@ -47,14 +47,14 @@ function namesOf(
 ): readonly Key[] | undefined {
   if (search === undefined || isDamaged) return undefined;
   const [start = ''] = pattern.split(/[*?[\\]/, 1);
-  const contents = search.indexes
+  const segment = search.indexManager
     .covering(start)
-    .map((index) => index.contents)
+    .map((index) => index.segment)
     .find(({ listsKeys, isFilled, broken }) => listsKeys && isFilled && broken === undefined);
-  if (contents === undefined) return undefined;
+  if (segment === undefined) return undefined;
   const names: Key[] = [];
-  for (const id of contents.keys.from(start)) {
-    const name = contents.nameOf(id);
+  for (const id of segment.keys.from(start)) {
+    const name = segment.nameOf(id);
     if (!name.startsWith(start)) break;
     if (names.push(name) > countMax) return undefined;
   }

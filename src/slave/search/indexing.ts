@@ -6,11 +6,11 @@ import { scriptTimeLimitMsFor } from '../../common/busy.ts';
 import { INDEXES } from '../../common/ids.ts';
 import { StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { nowhere } from '../../redis/commands/nowhere.ts';
+import { nowhere } from '../../redis/commands/empty-view.ts';
 import { NO_TIME } from '../../redis/keyspace/time.ts';
 import { SearchState } from '../../redis/search/commands/search-state.ts';
 import { QuarantinedDocument } from '../../redis/search/index/guarded-view.ts';
-import { Indexes, type IndexSource } from '../../redis/search/index/indexes.ts';
+import { IndexManager, type IndexSource } from '../../redis/search/index/index-manager.ts';
 import { LayoutCache } from '../../redis/keyspace/layouts.ts';
 import type { Replica } from '../replication/replica.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
@@ -37,14 +37,14 @@ export function indexedReplicaOf({ replicas }: State): Replica | undefined {
 }
 
 /** @throws BrokenStore if the table is damaged, since its indexes may lack documents (protocol, K3). */
-export function indexesOf(state: State, replica: Replica): Indexes {
+export function indexesOf(state: State, replica: Replica): IndexManager {
   const { table } = replica;
   checkComplete(table);
-  if (table.search !== undefined) return table.search.indexes;
+  if (table.search !== undefined) return table.search.indexManager;
   const { created } = searchStateOf(state);
-  const indexes = new Indexes(sourceOf(state, replica));
+  const indexManager = new IndexManager(sourceOf(state, replica));
   const search: TableIndexes = {
-    indexes,
+    indexManager,
     catalog: new Map(),
     database: databaseMapOf(table).stored(0),
     created,
@@ -52,12 +52,12 @@ export function indexesOf(state: State, replica: Replica): Indexes {
   for (const [key, { value }] of committedOf(state, replica).entriesIn(INDEXES, 0))
     noteRecord(search, key, value);
   table.search = search;
-  return indexes;
+  return indexManager;
 }
 
 export function isIndexingDue(state: State): boolean {
   const table = indexedReplicaOf(state)?.table;
-  return table !== undefined && table.search?.indexes.hasWork !== false;
+  return table !== undefined && table.search?.indexManager.hasWork !== false;
 }
 
 export function indexSome(state: State): void {
@@ -87,7 +87,7 @@ function indexReplica(state: State, replica: Replica): void {
     state.isReportDue = true;
   }
   // After the work, so that no report shows an index as unloaded whose reload is due.
-  replica.table.search?.indexes.reload(state.host.now);
+  replica.table.search?.indexManager.reload(state.host.now);
 }
 
 function sourceOf(state: State, replica: Replica): IndexSource {

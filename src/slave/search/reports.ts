@@ -1,6 +1,6 @@
 /** Builds a slave's status reports on its search indexes. */
 import type { IndexReport } from '../../common/index-report.ts';
-import { type Indexes, OVER_LIMIT } from '../../redis/search/index/indexes.ts';
+import { type IndexManager, OVER_LIMIT } from '../../redis/search/index/index-manager.ts';
 import type { SearchIndex } from '../../redis/search/index/search-index.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import type { State } from '../state.ts';
@@ -8,17 +8,19 @@ import { indexedReplicaOf, indexesOf } from './indexing.ts';
 
 export function indexReportsOf(state: State): readonly IndexReport[] {
   const replica = indexedReplicaOf(state);
-  const indexes = replica && unlessBroken(state.host, replica.table, () => indexesOf(state, replica));
-  return indexes === undefined ? [] : [...indexes.byName.values()].map((index) => reportOf(index, indexes));
+  const indexManager = replica && unlessBroken(state.host, replica.table, () => indexesOf(state, replica));
+  return indexManager === undefined
+    ? []
+    : [...indexManager.byName.values()].map((index) => reportOf(index, indexManager));
 }
 
-function reportOf(index: SearchIndex, indexes: Indexes): IndexReport {
-  const { definition, contents, bytes, failures, unloaded } = index;
-  const progress = indexes.progressOf(index);
+function reportOf(index: SearchIndex, indexManager: IndexManager): IndexReport {
+  const { schema, segment, bytes, failures, unloaded } = index;
+  const progress = indexManager.progressOf(index);
   const loaded = progress === undefined ? 'ready' : 'building';
   return {
-    name: definition.name,
-    documents: unloaded === undefined ? contents.live.count : 0,
+    name: schema.name,
+    documents: unloaded === undefined ? segment.live.count : 0,
     bytes: bytes + (index.former?.bytes ?? 0),
     progress: progress ?? Number(unloaded === undefined),
     state: unloaded === undefined ? loaded : unloaded === OVER_LIMIT ? 'over-limit' : 'failed',

@@ -5,7 +5,7 @@ import type { Changed } from '../../redis/keyspace/entry.ts';
 import type { ReadView, WriteSet } from '../../redis/keyspace/write-set.ts';
 import type { SearchHost } from '../../redis/search/commands/call.ts';
 import type { SearchState } from '../../redis/search/commands/search-state.ts';
-import type { Indexes } from '../../redis/search/index/indexes.ts';
+import type { IndexManager } from '../../redis/search/index/index-manager.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import { freezeTable } from '../tables/frozen-table.ts';
@@ -28,7 +28,7 @@ export class SlaveSearchHost implements SearchHost {
     this.#isCommitted = isCommitted;
   }
 
-  indexesFor({ databaseMap }: WriteSet): Indexes | undefined {
+  indexesFor({ databaseMap }: WriteSet): IndexManager | undefined {
     const { prepared, table } = this.#replica;
     const isFlushed = !this.#isCommitted && prepared.hasFlush;
     const isSwapped = databaseMap.stored(0) !== databaseMapOf(table).stored(0);

@@ -77,7 +77,7 @@ export function checkLongDedupEntry(id: TableId, value: Buffer): void {
 /** @throws BrokenStore when a checksum does not match. */
 export function recoverLongDedupEntries(store: OrderedStore, table: DedupEntries): void {
   const { from, to } = longDedupEntriesSpan(table.id);
-  // An unlimited read is safe, since the reply cache is bounded (`slave/serving/writes/kept-answers.ts`).
+  // An unlimited read is safe, since the reply cache is bounded (`slave/serving/writes/reply-cache-admission.ts`).
   for (const { value } of store.range(from, to, { records: Infinity, bytes: Infinity })) {
     checkLongDedupEntry(table.id, value);
     table.dedupTable.take(value, CHECKSUM_BYTES, value.length, table.stamp);

@@ -12,7 +12,7 @@ import type { Difference } from './merge.ts';
 import type { StoredValue } from './record.ts';
 
 /** A temporary view of one row, created for a reader. */
-export class Held {
+export class RowView {
   readonly #memtable: Memtable;
   readonly #row: number;
 
@@ -44,9 +44,9 @@ export class Held {
   }
 }
 
-export function heldIn(memtable: Memtable | undefined, key: Key): Held | undefined {
+export function heldIn(memtable: Memtable | undefined, key: Key): RowView | undefined {
   const row = memtable === undefined ? NO_ROW : memtable.rowOf(key);
-  return memtable === undefined || row === NO_ROW ? undefined : new Held(memtable, row);
+  return memtable === undefined || row === NO_ROW ? undefined : new RowView(memtable, row);
 }
 
 export class Memtables {
@@ -96,7 +96,7 @@ export class Memtables {
     this.frozen = this.#frozenOrder = this.merged = undefined;
   }
 
-  get(key: Key): Held | undefined {
+  get(key: Key): RowView | undefined {
     return heldIn(this.active, key) ?? heldIn(this.frozen, key);
   }
 
@@ -105,16 +105,16 @@ export class Memtables {
   }
 
   /** Yields the latest write or deletion of each key. */
-  *values(): IterableIterator<Held> {
+  *values(): IterableIterator<RowView> {
     const { active, frozen } = this;
     for (let row = 0; frozen !== undefined && row < frozen.size; row += 1)
-      if (!active.hasKeyOf(frozen, row)) yield new Held(frozen, row);
-    for (let row = 0; row < active.size; row += 1) yield new Held(active, row);
+      if (!active.hasKeyOf(frozen, row)) yield new RowView(frozen, row);
+    for (let row = 0; row < active.size; row += 1) yield new RowView(active, row);
   }
 
   /** Yields the rows of internal keys, which clients never see, the frozen memtable first. A key may come twice. */
-  *hidden(): IterableIterator<Held> {
-    for (const memtable of this.#both) for (const row of memtable.hidden) yield new Held(memtable, row);
+  *hidden(): IterableIterator<RowView> {
+    for (const memtable of this.#both) for (const row of memtable.hidden) yield new RowView(memtable, row);
   }
 
   /**
@@ -136,18 +136,18 @@ export class Memtables {
   }
 
   /** Yields a span's rows in store order, each with its store key as a string. Nothing may be added meanwhile. */
-  *within(span: Span): IterableIterator<readonly [place: string, held: Held]> {
+  *within(span: Span): IterableIterator<readonly [place: string, held: RowView]> {
     const { active, frozen } = this;
     const older = frozen && (this.#frozenOrder ??= new MemtableOrder(frozen, this.#id)).within(span);
     const newer = (this.#activeOrder ??= new MemtableOrder(active, this.#id)).within(span);
     let next = older?.next().value;
     for (const [place, row] of newer) {
       for (; next !== undefined && next[0] <= place; next = older?.next().value)
-        if (next[0] < place) yield [next[0], new Held(frozen as Memtable, next[1])];
-      yield [place, new Held(active, row)];
+        if (next[0] < place) yield [next[0], new RowView(frozen as Memtable, next[1])];
+      yield [place, new RowView(active, row)];
     }
     for (; next !== undefined; next = older?.next().value)
-      yield [next[0], new Held(frozen as Memtable, next[1])];
+      yield [next[0], new RowView(frozen as Memtable, next[1])];
   }
 
   get #both(): readonly Memtable[] {

@@ -1,6 +1,6 @@
 /**
  * Caches recently read collections and pages, so that the upper pages of a large collection are not looked up, copied
- * and verified for each command. Strings are cached in `answer-cache.ts`.
+ * and verified for each command. Strings are cached in `read-cache.ts`.
  *
  * All tables of a slave share one cache, which has two halves. When the younger half is full it becomes the older half,
  * and whatever was only in the previous older half is dropped.

@@ -15,7 +15,7 @@ import {
   namedReportsOf,
   quotedEvent,
 } from './observations.ts';
-import { wordingOf } from '../text/machine-words.ts';
+import { wordingOf } from '../text/wording.ts';
 import { named } from '../../common/text/phrase.ts';
 
 /** A slave that dies this often within an hour is flapping. */

@@ -10,7 +10,7 @@ import { graceFindings, holdFindings } from './holds.ts';
 import { isOneRedis } from './machines.ts';
 import { nameOf, type Observations, namedReportsOf, quotedEvent } from './observations.ts';
 import { STARTING } from './quorum.ts';
-import { wordingOf } from '../text/machine-words.ts';
+import { wordingOf } from '../text/wording.ts';
 import { safetyText } from '../text/machines-text.ts';
 import { named } from '../../common/text/phrase.ts';
 

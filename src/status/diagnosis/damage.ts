@@ -9,7 +9,7 @@ import {
   type NamedReport,
   namedReportsOf,
 } from './observations.ts';
-import { wordingOf } from '../text/machine-words.ts';
+import { wordingOf } from '../text/wording.ts';
 import { joined, named } from '../../common/text/phrase.ts';
 import { setAsideAdvice } from '../../common/text/set-aside.ts';
 

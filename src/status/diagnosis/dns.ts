@@ -1,6 +1,6 @@
 /** Findings about the host names by which servers reach each other. */
 import { parseRedisAddress } from '../../common/address.ts';
-import { NAME_TROUBLES, type NameTrouble } from '../../common/name-cache.ts';
+import { NAME_TROUBLES, type NameTrouble } from '../../common/dns-cache.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, namedReportsOf, type Observations } from './observations.ts';
 

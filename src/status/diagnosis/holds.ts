@@ -3,7 +3,7 @@ import type { Status } from '../../common/message/admin.ts';
 import type { Hold } from '../../common/message/holds.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import { named } from '../../common/text/phrase.ts';
-import { wordingOf } from '../text/machine-words.ts';
+import { wordingOf } from '../text/wording.ts';
 import { type Finding, listed } from './finding.ts';
 
 /** Why the live members are not enough, and the risk of going on without the others. */

@@ -7,7 +7,7 @@ import { upgradePhrase } from '../text/upgrade-text.ts';
 import { readOnlyText } from '../../common/move.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations, namedReportsOf } from './observations.ts';
-import { wordingOf } from '../text/machine-words.ts';
+import { wordingOf } from '../text/wording.ts';
 
 /** A backup is overdue after a day, plus some time for the next one to finish. */
 const BACKUP_AGE_MS_MAX = 26 * 3_600_000;

@@ -3,7 +3,7 @@ import { type Address, isLoopback, parseRedisAddress } from '../../common/addres
 import type { ClusterEvent, Status } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { durationText } from '../../common/text/amounts.ts';
-import { phraseOf, wordingOf } from '../text/machine-words.ts';
+import { phraseOf, wordingOf } from '../text/wording.ts';
 import { named } from '../../common/text/phrase.ts';
 
 const HOUR_MS = 3_600_000;
@@ -19,7 +19,9 @@ export interface Probe extends Address {
   readonly address: string;
 }
 
-/** `refused`: the machine is there, and nobody listens. `silent`: no answer, no route, or a name that does not resolve. */
+/**
+ * `refused`: the machine is there, and nobody listens. `silent`: no reply, no route, or a name that does not resolve.
+ */
 export type Reach = 'open' | 'refused' | 'silent';
 
 export interface Observations {

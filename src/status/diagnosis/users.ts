@@ -2,7 +2,7 @@
 import { differingPhrase, outdatedText, overriddenText, SAVE_ADVICE } from '../text/users-text.ts';
 import type { Finding } from './finding.ts';
 import type { Observations } from './observations.ts';
-import { wordingOf } from '../text/machine-words.ts';
+import { wordingOf } from '../text/wording.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
 
 const ALIKE =

@@ -1,6 +1,6 @@
 /** What a status says about the loss of a machine or a zone. */
 import type { Safety, Status } from '../../common/message/admin.ts';
-import { wordingOf } from './machine-words.ts';
+import { wordingOf } from './wording.ts';
 
 /** Says whether it is safe to lose a machine. Undefined if the server's version does not report that. */
 export const safetyText = (status: Status): string | undefined => lossText(status, status.safety, 'machine');

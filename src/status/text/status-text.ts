@@ -6,8 +6,8 @@ import type { Status } from '../../common/message/admin.ts';
 import { counted, durationText } from '../../common/text/amounts.ts';
 import { briefLines } from './findings-text.ts';
 import { indexesText } from './indexes-text.ts';
-import { keepingText } from './keeping-text.ts';
-import { wordingOf } from './machine-words.ts';
+import { quorumText } from './quorum-text.ts';
+import { wordingOf } from './wording.ts';
 import { safetyText, zoneSafetyText } from './machines-text.ts';
 import type { Color, Paint } from './paint.ts';
 import { isMixed, statusTables, versionText } from './status-tables.ts';
@@ -39,7 +39,7 @@ function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
     [safetyText(status), safety?.isSafe === true ? 'green' : 'yellow'],
     [zoneSafetyText(status), zoneSafety?.isSafe === true ? 'green' : 'yellow'],
     ...(isRing ? lostDetails(status) : []),
-    [isRing ? journal && keepingText(journal) : undefined, 'dim'],
+    [isRing ? journal && quorumText(journal) : undefined, 'dim'],
     [archived, 'dim'],
     [versionText(status), 'dim'],
     [upgrading && wordingOf(status)(upgradePhrase(status)), 'yellow'],

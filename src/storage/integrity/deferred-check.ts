@@ -14,7 +14,7 @@ import type { DeferredCheck } from '../table-store.ts';
 import { runTask, type Task } from '../task.ts';
 import { inSlices, type Pacing } from './in-slices.ts';
 import { KeyIndex } from './key-index.ts';
-import type { CheckAnswer } from './table-check.ts';
+import type { CheckReply } from './table-check.ts';
 
 /**
  * LMDB reuses no pages while the snapshot is held. The check is abandoned if the file grows by more than this, or by a
@@ -70,7 +70,7 @@ export class BackgroundCheck implements DeferredCheck {
     this.#tables = tables;
     const growthBytes = Math.max(GROWTH_BYTES_MAX, (meta.lastPage * meta.pageSize) / 10) - reusableBytes;
     this.#lastPageMax = meta.lastPage + Math.max(GROWTH_BYTES_MIN, growthBytes) / meta.pageSize;
-    this.#thread = start({ random, indexBytesMax: limits.indexBytesMax }, (answer) => this.#onAnswer(answer));
+    this.#thread = start({ random, indexBytesMax: limits.indexBytesMax }, (reply) => this.#onReply(reply));
   }
 
   takeAudit(): unknown {
@@ -97,15 +97,15 @@ export class BackgroundCheck implements DeferredCheck {
     yield* this.#thread.stop();
   }
 
-  #onAnswer(answer: CheckAnswer): void {
+  #onReply(reply: CheckReply): void {
     if (this.isOver) return;
-    if (answer.kind === 'failed') return this.#giveUp(answer.why);
-    if (answer.kind === 'damaged') return this.#tables.damaged(answer.why);
+    if (reply.kind === 'failed') return this.#giveUp(reply.why);
+    if (reply.kind === 'damaged') return this.#tables.damaged(reply.why);
     this.#release();
-    this.#audit = answer.audit;
+    this.#audit = reply.audit;
     const { random, limits } = this.#options;
-    if (answer.shards === undefined) this.#finish(undefined);
-    else runTask(this.#catchUp(new KeyIndex(random, limits.indexBytesMax, answer.shards)));
+    if (reply.shards === undefined) this.#finish(undefined);
+    else runTask(this.#catchUp(new KeyIndex(random, limits.indexBytesMax, reply.shards)));
   }
 
   *#catchUp(index: KeyIndex): Task {

@@ -7,7 +7,7 @@
 import { noteProgress } from '../../common/progress.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { damage, EMPTY_TREE, META_PAGES, plainTreeAt, type Tree, TREE_BYTES, u64At } from '../lmdb/meta.ts';
-import { checkPlace, type Overflow, Page, type PageRef, type TreeKind } from '../lmdb/page.ts';
+import { checkPlace, type Overflow, LmdbPage, type PageRef, type TreeKind } from '../lmdb/page.ts';
 import { valueOf, type Version } from '../lmdb/tree-reader.ts';
 
 /** How many pages of a level are sorted together. Their parents are in memory meanwhile. */
@@ -31,7 +31,7 @@ const FREE_LIST_SLACK = 8;
  * `head` is the first `HEAD_BYTES` of a value on overflow pages, and undefined if the value is in the page, after its
  * key.
  */
-export type OnRecord = (page: Page, index: number, head: Buffer | undefined) => void;
+export type OnRecord = (page: LmdbPage, index: number, head: Buffer | undefined) => void;
 
 export const HEAD_BYTES = 4;
 
@@ -136,7 +136,7 @@ export class FileCheck {
     if (children.length > 0) this.#level(children, walk);
   }
 
-  #leaf(page: Page, { seen, onRecord }: Walk): void {
+  #leaf(page: LmdbPage, { seen, onRecord }: Walk): void {
     seen.leafPages += 1;
     seen.records += page.count;
     for (let index = 0; index < page.count; index += 1) {
@@ -147,7 +147,7 @@ export class FileCheck {
     }
   }
 
-  *#pages(refs: PageRef[], kind: TreeKind): IterableIterator<Page> {
+  *#pages(refs: PageRef[], kind: TreeKind): IterableIterator<LmdbPage> {
     const { read, meta } = this.#version;
     const { pageSize } = meta;
     for (const { number } of refs) this.#use({ number, pages: 1 });
@@ -162,7 +162,7 @@ export class FileCheck {
         noteProgress();
         const own = bytes.subarray((ref.number - first) * pageSize, (ref.number - first + 1) * pageSize);
         // Copy branch pages: their keys are kept for a long time, and would otherwise pin the whole read buffer.
-        yield new Page(ref.height > 1 ? Buffer.from(own) : own, ref, kind).checked(meta);
+        yield new LmdbPage(ref.height > 1 ? Buffer.from(own) : own, ref, kind).checked(meta);
       }
     }
   }

@@ -13,7 +13,7 @@ export interface IndexRecipe {
   readonly indexBytesMax: number;
 }
 
-export type CheckAnswer =
+export type CheckReply =
   | { readonly kind: 'sound'; readonly shards: Shards | undefined; readonly audit: unknown }
   | { readonly kind: 'damaged'; readonly why: string }
   /** The thread has failed, which says nothing about the data. */
@@ -24,7 +24,7 @@ export function checkTables(
   forEachRecord: (take: (record: StoredRecord) => void) => void,
   { random, indexBytesMax }: IndexRecipe,
   audit: Audit,
-): CheckAnswer {
+): CheckReply {
   const index = new KeyIndex(Buffer.from(random), indexBytesMax);
   try {
     forEachRecord((record) => {

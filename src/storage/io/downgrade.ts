@@ -19,8 +19,8 @@ export async function leaveToEarlier(dir: string, letter: string | undefined): P
       const earlier = new EarlierLayout(dir, lmdb);
       if (earlier.isLeft) return;
       const log = new SegmentLog({ platform, limits: storageLimits(), letter, isReserved: false });
-      const finding = log.find();
-      log.resume(finding, finding.whole());
+      const recovery = log.find();
+      log.resume(recovery, recovery.whole());
       earlier.writeBack(log.records);
       log.close();
     } finally {

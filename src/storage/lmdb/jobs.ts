@@ -9,7 +9,7 @@ import { checkedMiss, mappedGet } from '../integrity/table-reads.ts';
 import { type Paging, Prefetcher } from '../prefetch/prefetcher.ts';
 import { readTogether } from '../prefetch/read-together.ts';
 import type { JobProgram, Work, WritableTree } from '../table-store.ts';
-import type { CheckedFile, JobAnswer, Trust } from './lmdb.ts';
+import type { CheckedFile, JobReply, Trust } from './lmdb.ts';
 import { FLAT, type Nesting, type Transactor, writeNested } from './nested-writes.ts';
 
 /** LMDB as the thread sees it. */
@@ -25,7 +25,7 @@ export interface ThreadLmdb extends Transactor {
   endRead(): void;
 }
 
-export class Jobs {
+export class StoreJobs {
   readonly #program: JobProgram;
   readonly #lmdb: ThreadLmdb;
   readonly #prefetcher: Prefetcher;
@@ -39,7 +39,7 @@ export class Jobs {
     this.#prefetcher = new Prefetcher(lmdb, (read) => read());
   }
 
-  read(plans: readonly unknown[], { hasIndex, isSuspect }: Trust): JobAnswer {
+  read(plans: readonly unknown[], { hasIndex, isSuspect }: Trust): JobReply {
     const { file } = this.#lmdb;
     file.refresh();
     const heads = new KeyHeads();
@@ -72,7 +72,7 @@ export class Jobs {
     readTogether({ prefetch: (key) => prefetcher.start(key), get: (key) => tables.lookup(key, 0) }, keys());
   }
 
-  write(): JobAnswer {
+  write(): JobReply {
     const lmdb = this.#lmdb;
     const heads = new KeyHeads();
     const change = (key: Buffer, value?: Buffer): void => {

@@ -3,7 +3,7 @@
  * the simulation has fakes.
  */
 import type { Change, StoreFailure } from '../../common/store/ordered-store.ts';
-import type { CheckAnswer, IndexRecipe } from '../integrity/table-check.ts';
+import type { CheckReply, IndexRecipe } from '../integrity/table-check.ts';
 import type { KeyIndex } from '../integrity/key-index.ts';
 import type { Paging } from '../prefetch/prefetcher.ts';
 import type { Images } from '../snapshots/moving-snapshot.ts';
@@ -99,7 +99,7 @@ export interface Trust {
   readonly isSuspect: boolean;
 }
 
-export interface JobAnswer {
+export interface JobReply {
   /**
    * The keys that the job read or wrote, with their records' checksums, for the in-memory key index (`key-heads.ts`). A
    * read lists no keys if there is no such index.
@@ -127,13 +127,13 @@ export interface JobRunner {
   readonly progress: number | undefined;
   /** Starts the thread if needed, and returns whether it is running. */
   start(): boolean;
-  read(jobs: readonly Job[], trust: Trust): Task<JobAnswer>;
+  read(jobs: readonly Job[], trust: Trust): Task<JobReply>;
   /** A write that fails can be repeated. */
-  write(): Task<JobAnswer>;
+  write(): Task<JobReply>;
   close(): Task;
 }
 
-export type StartCheck = (recipe: IndexRecipe, onAnswer: (answer: CheckAnswer) => void) => RunningCheck;
+export type StartCheck = (recipe: IndexRecipe, onReply: (reply: CheckReply) => void) => RunningCheck;
 
 export interface RunningCheck {
   /** Stops the check, and waits until the thread no longer uses the file. */

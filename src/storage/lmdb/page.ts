@@ -35,7 +35,7 @@ export interface Overflow {
   readonly pages: number;
 }
 
-export class Page {
+export class LmdbPage {
   readonly bytes: Buffer;
   readonly ref: PageRef;
   readonly count: number;

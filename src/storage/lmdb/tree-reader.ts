@@ -11,7 +11,7 @@ import {
   checkPlace,
   HEADER_BYTES,
   type Overflow,
-  Page,
+  LmdbPage,
   type PageRef,
   type TreeKind,
 } from './page.ts';
@@ -28,7 +28,7 @@ export interface Version {
 
 /** A record whose value has not been read yet. */
 export interface UnreadRecord {
-  readonly page: Page;
+  readonly page: LmdbPage;
   readonly index: number;
 }
 
@@ -49,7 +49,7 @@ export class TreeReader {
   readonly #version: Version;
   readonly #tree: Tree;
   readonly #kind: TreeKind;
-  readonly #branches = new Map<number, Page>();
+  readonly #branches = new Map<number, LmdbPage>();
 
   constructor(version: Version, tree: Tree, kind: TreeKind = 'records') {
     this.#version = version;
@@ -155,7 +155,7 @@ export class TreeReader {
   }
 
   /** The leaf for `key` or, with `isBelow`, for the keys just below it. */
-  #leafFor(key: Buffer, isBelow: boolean): Page {
+  #leafFor(key: Buffer, isBelow: boolean): LmdbPage {
     let page = this.#page(this.#root);
     while (!page.isLeaf) {
       const index = page.indexFor(key);
@@ -176,7 +176,7 @@ export class TreeReader {
     yield* page === undefined ? this.#remains(ref, search) : this.#within(page, search);
   }
 
-  *#within(page: Page, search: Search): IterableIterator<UnreadRecord> {
+  *#within(page: LmdbPage, search: Search): IterableIterator<UnreadRecord> {
     const first = page.indexFor(search.from);
     for (let index = first; index < page.count; index += 1) {
       if ((page.isLeaf || index > first) && page.compare(index, search.to) >= 0) return;
@@ -204,7 +204,7 @@ export class TreeReader {
       .map((index) => ({ page, index }));
   }
 
-  #page(ref: PageRef): Page {
+  #page(ref: PageRef): LmdbPage {
     const known = this.#branches.get(ref.number);
     if (known !== undefined && isSameRef(known.ref, ref)) return known;
     const page = this.#unchecked(ref).checked(this.#version.meta);
@@ -214,11 +214,11 @@ export class TreeReader {
     return page;
   }
 
-  #unchecked(ref: PageRef): Page {
+  #unchecked(ref: PageRef): LmdbPage {
     const { read, meta } = this.#version;
     noteProgress();
     checkPlace({ number: ref.number, pages: 1 }, meta);
-    return new Page(read(ref.number * meta.pageSize, meta.pageSize), ref, this.#kind);
+    return new LmdbPage(read(ref.number * meta.pageSize, meta.pageSize), ref, this.#kind);
   }
 }
 
@@ -237,7 +237,7 @@ export function valueOf({ read, meta }: Version, { page, index }: UnreadRecord, 
   return bytes.subarray(HEADER_BYTES);
 }
 
-function overflowOf(leaf: Page, key: Buffer): Overflow | undefined {
+function overflowOf(leaf: LmdbPage, key: Buffer): Overflow | undefined {
   const index = leaf.indexFor(key);
   return index < leaf.count && leaf.compare(index, key) === 0 ? leaf.overflowAt(index) : undefined;
 }

@@ -44,9 +44,9 @@ const nothing = (): undefined => undefined;
 
 /** `onCommit` is called each time a commit is queued. */
 export const createMemoryStore = (onCommit: () => void = nothing): MemoryStore =>
-  new Store(new SortedMap(), onCommit);
+  new TreeStore(new SortedMap(), onCommit);
 
-class Store implements MemoryStore {
+class TreeStore implements MemoryStore {
   // A store in memory has no threads, and never waits for a disk.
   readonly isDroppingCommits = false;
   readonly runsJobs = false;
@@ -134,7 +134,7 @@ class Store implements MemoryStore {
     if (isTorn) this.#tear(this.#pending.at(0)?.changes ?? []);
     this.#dead = true;
     this.#pending.clear();
-    return new Store(this.#records, this.#onCommit);
+    return new TreeStore(this.#records, this.#onCommit);
   }
 
   #tear(changes: readonly Change[]): void {

@@ -4,10 +4,10 @@
  * disk: a read queued behind a checkpoint's writes could stall this process until the cluster declares it dead.
  */
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
-import type { Overflow, Page, PageRef } from '../lmdb/page.ts';
+import type { Overflow, LmdbPage, PageRef } from '../lmdb/page.ts';
 
 export interface ProbedTree {
-  page(ref: PageRef): Page;
+  page(ref: PageRef): LmdbPage;
   /** Whether the pages are missing from the page cache. If so, an asynchronous read of them is started. */
   isAwaited(pages: Overflow): boolean;
 }
@@ -62,7 +62,7 @@ export class RangeProbe {
     this.#ahead = this.#leaves;
   }
 
-  #takeLeaf(page: Page): void {
+  #takeLeaf(page: LmdbPage): void {
     const seen = this.#seen;
     const { records, bytes } = this.#limit;
     this.#leaves = Math.ceil(Math.min(records / page.count, (2 * bytes) / page.bytes.length));

@@ -3,11 +3,11 @@
  * disk read. This way a range takes about one wait for each level of the tree.
  */
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
-import type { Overflow, Page, PageRef } from '../lmdb/page.ts';
+import type { Overflow, LmdbPage, PageRef } from '../lmdb/page.ts';
 
 export interface ReadAheadTree {
   /** Reads a page, and waits for the disk. */
-  page(ref: PageRef): Page;
+  page(ref: PageRef): LmdbPage;
   /** Asks the disk for pages, without waiting. */
   request(pages: Overflow): void;
 }
@@ -59,7 +59,7 @@ export class ReadAhead {
     return this.#left.records <= 0 || this.#left.bytes < 0;
   }
 
-  #takeLeaf(page: Page): void {
+  #takeLeaf(page: LmdbPage): void {
     const left = this.#left;
     const { bytes } = left;
     const end = page.indexFor(this.#to);

@@ -25,7 +25,7 @@ import type { OpenFile, Platform } from '../platform.ts';
 import type { Task } from '../task.ts';
 import { bytesIn, writeAll } from '../whole-writes.ts';
 import { changeOfFlushMark, type FlushMark } from './flush-mark.ts';
-import { LogFinding, type Tail } from './log-finding.ts';
+import { LogRecovery, type Tail } from './log-recovery.ts';
 import { MarkFile } from './mark-file.ts';
 import { nameOf, type Put, Records } from './records.ts';
 import type { Part } from './segment-check.ts';
@@ -146,14 +146,14 @@ export class SegmentLog {
   }
 
   /** Reads the segment files. The result takes effect only when it is passed to `resume`. */
-  find(): LogFinding {
-    const finding = new LogFinding(this.#files.all, this.marks.found?.log, this.#options.letter);
-    this.#number = finding.lastNumber;
-    return finding;
+  find(): LogRecovery {
+    const recovery = new LogRecovery(this.#files.all, this.marks.found?.log, this.#options.letter);
+    this.#number = recovery.lastNumber;
+    return recovery;
   }
 
   /** Adopts the recovered log as the current state. */
-  resume(finding: LogFinding, found: RecoveredStore | undefined): void {
+  resume(recovery: LogRecovery, found: RecoveredStore | undefined): void {
     const last = found?.chain.at(-1);
     if (found === undefined || last === undefined) return;
     this.#records = found.records;
@@ -161,13 +161,13 @@ export class SegmentLog {
     this.#sequence = this.#applied = endOf(last);
     this.#flushed = { sequence: this.#sequence, number: last.number };
     for (const { number, sequence: after, logEnd, length } of found.chain) {
-      const file = finding.files.get(number);
+      const file = recovery.files.get(number);
       if (file !== undefined)
         this.#live.push({ number, file, after, isOnward: false, logEnd, length, flushedLength: length });
     }
     const used = new Set(this.#live.map(({ file }) => file));
     this.#free = this.#files.all.filter((file) => !used.has(file));
-    this.#tails = [...finding.tailsOf(found.chain)];
+    this.#tails = [...recovery.tailsOf(found.chain)];
     this.#merge(found.chain);
   }
 

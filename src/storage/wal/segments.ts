@@ -32,7 +32,7 @@ export interface Head {
   readonly log: readonly [string, string];
 }
 
-export interface Segment extends Head {
+export interface WalSegment extends Head {
   /** The last commit whose changes are in the head. */
   readonly sequence: number;
   readonly records: readonly Change[];
@@ -56,7 +56,7 @@ export const encodeHead = (
   );
 
 /** Undefined if the bytes do not begin with the head of a segment. */
-export function decodeSegment(bytes: Buffer): Segment | undefined {
+export function decodeSegment(bytes: Buffer): WalSegment | undefined {
   const { commits: all, length } = decodeRun(bytes, generationIn(bytes));
   const [first, ...commits] = all;
   const [head, ...records] = first?.changes ?? [];
@@ -66,7 +66,7 @@ export function decodeSegment(bytes: Buffer): Segment | undefined {
   return { ...(JSON.parse(head.value.toString()) as Head), sequence, records, commits, length };
 }
 
-export const endOf = ({ commits, sequence }: Segment): number => commits.at(-1)?.sequence ?? sequence;
+export const endOf = ({ commits, sequence }: WalSegment): number => commits.at(-1)?.sequence ?? sequence;
 
 /** A store's state as of its last commit. */
 export interface RecoveredStore {
@@ -75,7 +75,7 @@ export interface RecoveredStore {
   readonly chain: readonly Linked[];
 }
 
-export interface Linked extends Segment {
+export interface Linked extends WalSegment {
   /** The log records in this segment, and the end of the log's key range after them. */
   readonly ofLog: readonly Put[];
   readonly logEnd: string;
@@ -86,7 +86,7 @@ export interface Linked extends Segment {
  * missing.
  */
 export function findLog(
-  segments: readonly Segment[],
+  segments: readonly WalSegment[],
   letter: string | undefined,
 ): RecoveredStore | undefined {
   const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
@@ -103,7 +103,7 @@ export function findLog(
 
 /** Recovers what it can: the last segment, and its predecessors back to the first gap. */
 export function salvageLog(
-  segments: readonly Segment[],
+  segments: readonly WalSegment[],
   letter: string | undefined,
 ): RecoveredStore | undefined {
   const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
@@ -112,10 +112,10 @@ export function salvageLog(
 }
 
 function chainTo(
-  last: Segment,
-  byNumber: ReadonlyMap<number, Segment>,
+  last: WalSegment,
+  byNumber: ReadonlyMap<number, WalSegment>,
   letter: string | undefined,
-): { readonly chain: readonly Segment[]; readonly isWhole: boolean } {
+): { readonly chain: readonly WalSegment[]; readonly isWhole: boolean } {
   // Only the last segment records how far the front of the log has been trimmed.
   const [first] = read([last], letter).records.log;
   const chain = [last];
@@ -128,7 +128,7 @@ function chainTo(
   return { chain, isWhole: true };
 }
 
-function read(chain: readonly Segment[], letter: string | undefined): RecoveredStore {
+function read(chain: readonly WalSegment[], letter: string | undefined): RecoveredStore {
   const records = new Records(letter, chain[0]?.log);
   const linked = chain.map((segment, index): Linked => {
     const next = chain[index + 1];

@@ -69,7 +69,7 @@ class Supervisor {
   /** Resolves with the reason why the supervisor failed, or with undefined after an orderly exit. */
   readonly #ended: Promise<string | undefined>;
   /** The pending calls, which the supervisor answers in order. */
-  readonly #waiting: ((answer: unknown) => void)[] = [];
+  readonly #waiting: ((reply: unknown) => void)[] = [];
   #holds = 0;
 
   constructor(plan: Plan) {
@@ -79,11 +79,11 @@ class Supervisor {
       env: environment(),
       detached: true,
     });
-    this.#child.on('message', (answer) => this.#waiting.shift()?.(answer));
+    this.#child.on('message', (reply) => this.#waiting.shift()?.(reply));
     this.#ended = endOf(this.#child, plan.dir);
   }
 
-  /** Sends an order, and resolves with its answer. Without an order, waits for the answer to the start. */
+  /** Sends an order, and resolves with its reply. Without an order, waits for the reply to the start. */
   async answer(order?: string): Promise<unknown> {
     const answered = new Promise((resolve) => this.#waiting.push(resolve));
     // If the order cannot be sent, the supervisor has ended, and its end says why.

@@ -14,11 +14,11 @@ import { setMaxListeners } from 'node:events';
 
 import { isLibraryNotFound } from '../../redis/frontend/scripting/libraries.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { isWord } from '../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import { newReader, newSkimmingReader } from '../files/dump-file.ts';
 import type { Context } from '../context.ts';
 import { PiazzaError, RefusedError } from '../../client/errors.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { MoveApi } from '../cluster/move-api.ts';
 import { type IsSkipped, skipping, skippingIndexes } from '../skipped-keys.ts';
 import { ApplyError } from './apply-error.ts';
@@ -27,7 +27,7 @@ import { offsetAt, positionInStream, type ResumePoint } from './positions.ts';
 import type { ApplyEnd, ApplyProgress } from './progress.ts';
 import { sweepBytesFor } from './slot-order.ts';
 import { StaleKeys } from './stale-keys.ts';
-import { type Pause, type StreamDeps, StreamReader } from './stream-reader.ts';
+import { type Pause, type StreamDeps, ReplicationStreamReader } from './stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
 import { type DumpDeps, DumpPass } from './dump-passes.ts';
 import { FIRST_FORMAT, type SpoolFormat } from '../spool/records.ts';
@@ -80,7 +80,7 @@ export class Applier {
   readonly #rounds: StaleRounds;
   #isChecked: boolean;
   #dump: DumpPass | undefined;
-  #stream: StreamReader | undefined;
+  #stream: ReplicationStreamReader | undefined;
   #offset: number | undefined;
 
   constructor(context: Context, spool: SpoolReader, options: ApplyOptions) {
@@ -133,7 +133,7 @@ export class Applier {
     const sender = await this.#senderTo(api, resumePoint);
     const from = resumePoint ?? (await this.#copyDump(api, sender));
     this.#stale.add(await this.#spool.staleKeys(), from.offset, from.offset);
-    const stream = (this.#stream = new StreamReader(from, {
+    const stream = (this.#stream = new ReplicationStreamReader(from, {
       queues: sender.queues,
       stale: this.#stale,
       isSkipped: this.#isSkipped,
@@ -165,7 +165,7 @@ export class Applier {
       signal: this.#halt.signal,
       nowMs: () => this.#context.world.monotonicMs(),
       isHeld: () => !this.#rounds.isDurable,
-      onAnswer: () => this.#noteCommitted(queues),
+      onReply: () => this.#noteCommitted(queues),
       onRefused: (batch, index, error) => this.#stream?.onRefused(batch, index, error) === true,
       onFailure: (error) => this.#halt.abort(error),
     });
@@ -208,7 +208,7 @@ export class Applier {
     if (refusal !== undefined) throw refusal;
   }
 
-  async #follow(api: MoveApi, sender: BatchSender, stream: StreamReader): Promise<void> {
+  async #follow(api: MoveApi, sender: BatchSender, stream: ReplicationStreamReader): Promise<void> {
     const { signal } = this.#halt;
     this.#noteCommitted(sender.queues);
     for await (const chunk of this.#spool.readStream(stream.point.offset, signal)) {
@@ -232,7 +232,7 @@ export class Applier {
   }
 
   /** Advances the applied offsets of idle partitions, and lets the spool delete what lies below all applied offsets. */
-  async #keepHouse(sender: BatchSender, stream: StreamReader): Promise<void> {
+  async #keepHouse(sender: BatchSender, stream: ReplicationStreamReader): Promise<void> {
     const { world, call } = this.#context;
     let released = this.#spool.resumePoint;
     let next = stream.point;
@@ -262,14 +262,14 @@ export class Applier {
     for (const args of commands) await this.#changeFunctions(api, repeatable(args));
   }
 
-  async #changeFunctions(api: MoveApi, words: Words): Promise<void> {
+  async #changeFunctions(api: MoveApi, args: Args): Promise<void> {
     try {
-      await api.changeFunctions(this.#options.moveId, words);
+      await api.changeFunctions(this.#options.moveId, args);
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       // An earlier attempt has already deleted the library.
       if (isLibraryNotFound(error)) return;
-      throw new ApplyError(`Piazza refuses FUNCTION ${String(words[0]).toUpperCase()}: ${error.message}`);
+      throw new ApplyError(`Piazza refuses FUNCTION ${String(args[0]).toUpperCase()}: ${error.message}`);
     }
   }
 
@@ -297,9 +297,9 @@ class Ended extends Error {
 const STOPPED = new Ended({ kind: 'stopped' });
 
 /** Rewrites the arguments of a FUNCTION command to make it idempotent. */
-export function repeatable([, word = EMPTY, ...rest]: readonly Buffer[]): Words {
-  if (isWord(word, 'load')) return [word, 'REPLACE', rest.at(-1) ?? EMPTY];
+export function repeatable([, arg = EMPTY, ...rest]: readonly Buffer[]): Args {
+  if (isKeyword(arg, 'load')) return [arg, 'REPLACE', rest.at(-1) ?? EMPTY];
   const [payload = EMPTY, policy = EMPTY] = rest;
-  if (isWord(word, 'restore') && !isWord(policy, 'flush')) return [word, payload, 'REPLACE'];
-  return [word, ...rest];
+  if (isKeyword(arg, 'restore') && !isKeyword(policy, 'flush')) return [arg, payload, 'REPLACE'];
+  return [arg, ...rest];
 }

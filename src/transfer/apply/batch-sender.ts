@@ -4,7 +4,7 @@
  */
 import { invariant, unreachable } from '../../common/invariant.ts';
 import type { MoveApi } from '../cluster/move-api.ts';
-import { Changes } from '../changes.ts';
+import { ConditionVariable } from '../condition.ts';
 import { ApplyError, commandText } from './apply-error.ts';
 import type { Batch, PartitionQueues } from './partition-queues.ts';
 
@@ -16,7 +16,7 @@ export interface Sending {
   nowMs(): number;
   /** No batch is sent while this returns true. */
   isHeld(): boolean;
-  onAnswer(): void;
+  onReply(): void;
   /**
    * Removes the command that made its batch fail from the queues. Returns false if the move cannot do without the
    * command.
@@ -29,7 +29,7 @@ export interface Sending {
 export class BatchSender {
   readonly queues: PartitionQueues;
   readonly #sending: Sending;
-  readonly #answers = new Changes();
+  readonly #replies = new ConditionVariable();
 
   constructor(queues: PartitionQueues, sending: Sending) {
     this.queues = queues;
@@ -59,34 +59,34 @@ export class BatchSender {
   async until(isReached: () => boolean): Promise<void> {
     const { signal } = this.#sending;
     this.sendDue();
-    await this.#answers.until(isReached, signal);
+    await this.#replies.until(isReached, signal);
     signal.throwIfAborted();
   }
 
   async #send(batch: Batch): Promise<void> {
     const { api, id, source } = this.#sending;
     const { partition, to } = batch;
-    const answer = await api.apply({ id, source, ...batch });
-    switch (answer.kind) {
+    const reply = await api.apply({ id, source, ...batch });
+    switch (reply.kind) {
       case 'done':
         this.queues.onAppliedOffset(partition, to);
         break;
       case 'other-offset':
-        this.queues.onAppliedOffset(partition, answer.appliedOffset);
+        this.queues.onAppliedOffset(partition, reply.appliedOffset);
         break;
       case 'too-large':
-        if (!this.queues.onTooLarge(batch)) this.#leaveOut(batch, 0, answer.error);
+        if (!this.queues.onTooLarge(batch)) this.#leaveOut(batch, 0, reply.error);
         break;
       case 'failed':
-        this.#leaveOut(batch, answer.index, answer.error);
+        this.#leaveOut(batch, reply.index, reply.error);
         break;
       default:
-        return unreachable(answer);
+        return unreachable(reply);
     }
     // Send first, so that the slave has its next batch before the reader continues.
     this.sendDue();
-    this.#sending.onAnswer();
-    this.#answers.notify();
+    this.#sending.onReply();
+    this.#replies.notify();
   }
 
   #leaveOut(batch: Batch, index: number, error: string): void {

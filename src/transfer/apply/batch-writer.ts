@@ -49,7 +49,7 @@ export class BatchWriter<Origin extends object> {
       // The clock only schedules empty batches, which only a replication stream needs.
       nowMs: () => 0,
       isHeld: () => false,
-      onAnswer: () => this.#forgetCommitted(),
+      onReply: () => this.#forgetCommitted(),
       onRefused: (batch, index, error) => this.#leaveOut(batch, index, error),
       onFailure: (error) => failure.abort(error),
     });
@@ -79,8 +79,8 @@ export class BatchWriter<Origin extends object> {
 
   async #write({ partition, commands }: SentBatch): Promise<Applied> {
     const { api, id, source } = this.#writing;
-    const answer = await api.write({ id, source, partition, commands });
-    return answer.kind === 'too-large' ? { ...answer, error: `LIMIT ${answer.error}` } : answer;
+    const reply = await api.write({ id, source, partition, commands });
+    return reply.kind === 'too-large' ? { ...reply, error: `LIMIT ${reply.error}` } : reply;
   }
 
   #forgetCommitted(): void {

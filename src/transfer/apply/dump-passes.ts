@@ -11,8 +11,8 @@ import { DumpError } from '../../redis/rdb/dump-error.ts';
 import type { DumpReader, DumpRecord } from '../../redis/dumps/reader.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { DumpedLibraries } from '../cluster/dumped-libraries.ts';
-import { BAD_LIBRARY, type Kind, misfitOf, Misfits, MISSING } from '../misfits.ts';
-import type { Words } from '../../client/words.ts';
+import { BAD_LIBRARY, type Kind, misfitOf, UnsupportedData, MISSING } from '../unsupported-data.ts';
+import type { Args } from '../../client/args.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { ApplyError } from './apply-error.ts';
 import { offsetAt } from './positions.ts';
@@ -21,7 +21,7 @@ import type { BatchSender } from './batch-sender.ts';
 import { commandsOf } from './record-commands.ts';
 import type { SpoolReader } from './spool-reader.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
-import { withoutSkipped, obstacleIn } from '../indexes/fitness.ts';
+import { withoutSkipped, obstacleIn } from '../indexes/compatibility.ts';
 
 export interface DumpDeps {
   readonly spool: SpoolReader;
@@ -43,7 +43,7 @@ export class DumpPass {
   readonly #deps: DumpDeps;
   readonly #reader: DumpReader;
   readonly #libraries = new DumpedLibraries();
-  readonly #misfits = new Misfits();
+  readonly #unsupported = new UnsupportedData();
 
   constructor(deps: DumpDeps, reader: DumpReader) {
     this.#reader = reader;
@@ -59,7 +59,7 @@ export class DumpPass {
     await this.#read((records) => {
       for (const record of records) if (record.goesOn !== true && this.#isWanted(record)) this.#fits(record);
     });
-    if (this.#misfits.count > 0) return this.#unfit();
+    if (this.#unsupported.count > 0) return this.#unfit();
     const obstacle = obstacleIn(this.#catalog, this.#deps.partitions);
     return obstacle === undefined ? undefined : new ApplyError(obstacle);
   }
@@ -138,11 +138,11 @@ export class DumpPass {
     return !isSkipped;
   }
 
-  /** Whether Piazza can hold the record. If not, the reason is added to `#misfits`. */
+  /** Whether Piazza can hold the record. If not, the reason is added to `#unsupported`. */
   #fits(record: DumpRecord): boolean {
     const refusal = this.#libraries.refusalOf(record);
     const kind = refusal === undefined ? this.#misfitOf(record) : BAD_LIBRARY;
-    if (kind !== undefined) this.#misfits.add(kind, record.key, refusal);
+    if (kind !== undefined) this.#unsupported.add(kind, record.key, refusal);
     return kind === undefined;
   }
 
@@ -151,17 +151,17 @@ export class DumpPass {
   }
 
   #unfit(): ApplyError {
-    return new ApplyError(`Piazza cannot hold ${this.#misfits.text}; --skip leaves keys out`);
+    return new ApplyError(`Piazza cannot hold ${this.#unsupported.text}; --skip leaves keys out`);
   }
 }
 
 function addCommands(order: SlotOrder, record: DumpRecord, { splitsHeavy }: DumpDeps): void {
   const slot = slotOf(key(record.key));
-  for (const words of commandsOf(record, splitsHeavy)) order.add(slot, partOf(words, record.database));
+  for (const args of commandsOf(record, splitsHeavy)) order.add(slot, partOf(args, record.database));
 }
 
-export function partOf(words: Words, database: number): Part {
-  const args = words.map((word) => (typeof word === 'string' ? Buffer.from(word, 'latin1') : word));
+export function partOf(argv: Args, database: number): Part {
+  const args = argv.map((arg) => (typeof arg === 'string' ? Buffer.from(arg, 'latin1') : arg));
   const spec = commandOf(args[0] ?? EMPTY);
   invariant(spec !== undefined, 'a record is stored with known commands');
   return { spec, args, database };

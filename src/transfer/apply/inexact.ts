@@ -1,5 +1,5 @@
 /** Detects commands that Redis replicates verbatim, but that may give a different result in Piazza. */
-import { isWord } from '../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import type { Part } from '../../redis/commands/part.ts';
 
 /** Piazza's distances can differ from Redis' in the last digit, which changes what lies within a search area. */
@@ -7,10 +7,10 @@ const GEO_SEARCHES = new Set(['geosearchstore', 'georadius', 'georadiusbymember'
 
 export function isInexact({ spec: { name }, args }: Part): boolean {
   // BY and GET patterns read keys that the command does not name, and the order of equal weights is undefined.
-  if (name === 'sort') return args.slice(2).some((word) => isWord(word, 'by') || isWord(word, 'get'));
+  if (name === 'sort') return args.slice(2).some((arg) => isKeyword(arg, 'by') || isKeyword(arg, 'get'));
   // In Redis' regular expressions, character classes such as `\w` also match non-ASCII characters.
-  if (name.startsWith('json.') && args.some((word) => word.includes('=~'))) return true;
+  if (name.startsWith('json.') && args.some((arg) => arg.includes('=~'))) return true;
   // With FPHA, Redis rounds the numbers in arrays, and Piazza does not.
-  if (name === 'json.set') return args.slice(4).some((word) => isWord(word, 'fpha'));
+  if (name === 'json.set') return args.slice(4).some((arg) => isKeyword(arg, 'fpha'));
   return GEO_SEARCHES.has(name);
 }

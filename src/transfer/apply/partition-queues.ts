@@ -20,7 +20,7 @@
 import { invariant } from '../../common/invariant.ts';
 import { Deque } from '../../common/util/deque.ts';
 import type { Part } from '../../redis/commands/part.ts';
-import { type Packed, Packer } from '../../redis/frontend/transactions/packed-commands.ts';
+import { type PackedCommand, CommandPacker } from '../../redis/frontend/transactions/packed-commands.ts';
 import { ApplyError } from './apply-error.ts';
 import { offsetAt } from './positions.ts';
 
@@ -28,7 +28,7 @@ export interface Batch {
   readonly partition: number;
   readonly from: number;
   readonly to: number;
-  readonly commands: readonly Packed[];
+  readonly commands: readonly PackedCommand[];
 }
 
 export interface QueueLimits {
@@ -82,7 +82,7 @@ const weightOf = ({ spec }: Part, bytes: number): number => (spec.name === 'set'
 
 interface Queued {
   readonly partition: number;
-  readonly command: Packed;
+  readonly command: PackedCommand;
   readonly weight: number;
   /** The values of `#position` and `#taken` before this command was added. */
   readonly start: number;
@@ -103,7 +103,7 @@ interface Queue {
 export class PartitionQueues {
   readonly #limits: QueueLimits;
   readonly #queues: readonly Queue[];
-  readonly #packer = new Packer();
+  readonly #packer = new CommandPacker();
   /** The commands whose end position is not known yet. */
   #open: Queued[] = [];
   #oldest: Queued | undefined;
@@ -157,7 +157,7 @@ export class PartitionQueues {
     return this.appliedOffsetMin >= this.#position;
   }
 
-  /** Adds a command. Its arguments are copied, unless it is already `Packed`. */
+  /** Adds a command. Its arguments are copied, unless it is already `PackedCommand`. */
   add(partition: number, part: Part): void {
     const command = this.#packer.pack(part);
     const bytes = command.to - command.from;
@@ -228,7 +228,7 @@ export class PartitionQueues {
    * Handles a rejected batch. Calls `isLeftOut` for the partition's commands from `index` on, in order, and drops those
    * for which it returns true.
    */
-  withdraw({ partition }: Batch, index: number, isLeftOut: (command: Packed) => boolean): void {
+  withdraw({ partition }: Batch, index: number, isLeftOut: (command: PackedCommand) => boolean): void {
     const queue = this.#queueOf(partition);
     const rest = [...queue.commands].slice(index);
     queue.commands.truncate(index);
@@ -276,7 +276,7 @@ export class PartitionQueues {
 
   #batchOf({ partition, appliedOffset: from, commands: queued, commandsMax }: Queue): Batch {
     const { bytesMax } = this.#limits;
-    const commands: Packed[] = [];
+    const commands: PackedCommand[] = [];
     let bytes = 0;
     // The number of commands that end at or before `to`.
     let whole = 0;

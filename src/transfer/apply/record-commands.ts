@@ -8,7 +8,7 @@
  */
 import { invariant } from '../../common/invariant.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { type Contents, decodeContents } from '../../redis/keyspace/record.ts';
+import { type RecordContents, decodeContents } from '../../redis/keyspace/record.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import type { DumpRecord } from '../../redis/dumps/reader.ts';
 import type { TypeDescriptor } from '../../redis/datatypes/descriptor.ts';
@@ -16,12 +16,12 @@ import { hashType } from '../../redis/datatypes/hash/type.ts';
 import { typeOfRecord } from '../../redis/datatypes/table.ts';
 import { isHeavy, isPart } from '../load/large-collection.ts';
 import { restoring } from '../load/restoring.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 
 /**
  * With `splitsHeavy`, a collection that would fit one RESTORE is still stored in steps if the RESTORE would be slow.
  */
-export function commandsOf(record: DumpRecord, splitsHeavy = false): Iterable<Words> {
+export function commandsOf(record: DumpRecord, splitsHeavy = false): Iterable<Args> {
   const { key, value = EMPTY, isCollection } = record;
   // Commands accept no expiry time before 1970.
   const expiresAtMs = record.expiresAtMs === undefined ? undefined : Math.max(1, record.expiresAtMs);
@@ -30,7 +30,7 @@ export function commandsOf(record: DumpRecord, splitsHeavy = false): Iterable<Wo
   return commandsOfPart(key, value, record.goesOn === true ? undefined : expiresAtMs);
 }
 
-function* commandsOfPart(key: Buffer, value: Buffer, expiresAtMs: number | undefined): Generator<Words> {
+function* commandsOfPart(key: Buffer, value: Buffer, expiresAtMs: number | undefined): Generator<Args> {
   const type = typeOfRecord(value);
   const part = type && decodeContents(type.layout, value);
   invariant(type !== undefined && part !== undefined, 'a record is whole');
@@ -39,17 +39,21 @@ function* commandsOfPart(key: Buffer, value: Buffer, expiresAtMs: number | undef
 }
 
 /** The commands that add these elements to the key. */
-export function* commandsOfContents(key: Buffer, type: TypeDescriptor, part: Contents): Generator<Words> {
+export function* commandsOfContents(
+  key: Buffer,
+  type: TypeDescriptor,
+  part: RecordContents,
+): Generator<Args> {
   if (type.hasTimes === true) yield* commandsOfTimedHash(key, part);
-  else for (const { words } of type.restore.commands(key, part)) yield words;
+  else for (const { args } of type.restore.commands(key, part)) yield args;
 }
 
 /**
  * Stores a hash with expiring fields. The `restore` command uses a script for that, but a migration's batches cannot
  * contain scripts. HSETEX is no option: Redis 7.4 lacks it, and Valkey's HSETEX misreads a key named `fields`.
  */
-function* commandsOfTimedHash(key: Buffer, { texts, scores }: Contents): Generator<Words> {
-  for (const { words } of hashType.restore.commands(key, { texts, scores: [] })) yield words;
+function* commandsOfTimedHash(key: Buffer, { texts, scores }: RecordContents): Generator<Args> {
+  for (const { args } of hashType.restore.commands(key, { texts, scores: [] })) yield args;
   for (const [index, time] of scores.entries())
     if (time !== NEVER) yield ['HPEXPIREAT', key, `${time}`, 'FIELDS', '1', texts[2 * index] ?? EMPTY];
 }

@@ -22,7 +22,7 @@ export interface Routing {
 export type Routes = readonly (readonly [partition: number, command: Part])[];
 
 /**
- * Commands that can be split by key. `width` is the number of words per key. With `isCounted`, the number of keys
+ * Commands that can be split by key. `width` is the number of arguments per key. With `isCounted`, the number of keys
  * precedes them, and options may follow.
  */
 const DIVISIBLE: ReadonlyMap<string, { readonly width: number; readonly isCounted: boolean }> = new Map([

@@ -13,7 +13,7 @@
 import { type Slot, SLOTS } from '../../common/ids.ts';
 import { partitionOf } from '../../common/slot.ts';
 import type { Part } from '../../redis/commands/part.ts';
-import { type Packed, Packer } from '../../redis/frontend/transactions/packed-commands.ts';
+import { type PackedCommand, CommandPacker } from '../../redis/frontend/transactions/packed-commands.ts';
 
 /**
  * The bytes added during one sweep. Sorting helps only if a sweep has more keys than a replica writes in one
@@ -30,15 +30,15 @@ const COMMAND_BYTES = 80;
 /** Commands of one slot. */
 export interface Run {
   readonly partition: number;
-  readonly commands: readonly Packed[];
+  readonly commands: readonly PackedCommand[];
 }
 
 export class SlotOrder {
   readonly #partitions: number;
   readonly #bytesPerStep: number;
-  readonly #packer = new Packer();
+  readonly #packer = new CommandPacker();
   /** The waiting commands, indexed by their slot's place in a sweep. The partitions take turns in a sweep. */
-  readonly #waiting = new Array<Packed[] | undefined>(SLOTS).fill(undefined);
+  readonly #waiting = new Array<PackedCommand[] | undefined>(SLOTS).fill(undefined);
   #addedBytes = 0;
   /** How many steps the cursor has made, and how many it should have made. */
   #steps = 0;

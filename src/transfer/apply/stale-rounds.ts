@@ -9,10 +9,10 @@
 import type { Key } from '../../common/ids.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import type { World } from '../context.ts';
-import { Changes } from '../changes.ts';
+import { ConditionVariable } from '../condition.ts';
 import { positionInStream } from './positions.ts';
 import type { StaleKeys } from './stale-keys.ts';
-import type { StreamReader } from './stream-reader.ts';
+import type { ReplicationStreamReader } from './stream-reader.ts';
 import type { BatchSender } from './batch-sender.ts';
 import type { SpoolReader } from './spool-reader.ts';
 
@@ -41,7 +41,7 @@ export interface RoundDeps {
 
 export class StaleRounds {
   readonly #deps: RoundDeps;
-  readonly #changes = new Changes();
+  readonly #changes = new ConditionVariable();
   /** The last `StaleKeys.version` that is durable in the spool. */
   #version = 0;
   #hasFewer = false;
@@ -82,7 +82,7 @@ export class StaleRounds {
   }
 
   /** Copies the stale keys in rounds, until the signal aborts. */
-  async copy(sender: BatchSender, stream: StreamReader, onCopied: () => void): Promise<void> {
+  async copy(sender: BatchSender, stream: ReplicationStreamReader, onCopied: () => void): Promise<void> {
     const { stale, world, signal } = this.#deps;
     while (await this.#changes.until(() => stale.size > 0, signal)) {
       await this.#round(sender, stream);
@@ -91,7 +91,7 @@ export class StaleRounds {
     }
   }
 
-  async #round(sender: BatchSender, stream: StreamReader): Promise<void> {
+  async #round(sender: BatchSender, stream: ReplicationStreamReader): Promise<void> {
     const { stale, spool, copier, signal } = this.#deps;
     const { queues } = sender;
     const { offset } = stream.point;

@@ -12,23 +12,23 @@ import { Failure } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { checkCommand, foundBy, keysOf } from '../../redis/commands/check.ts';
 import { databaseFrom } from '../../redis/keyspace/database.ts';
-import { facts } from '../../redis/commands/facts.ts';
+import { commandMetadata } from '../../redis/commands/command-metadata.ts';
 import { STRING_BYTES_MAX } from '../../common/limits.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { adviceFor } from '../../redis/commands/refused.ts';
 import { commandOf, runOf } from '../../redis/commands/registry.ts';
 import { requestLimits, RequestParser } from '../../redis/resp/request.ts';
-import { isScript } from '../../redis/frontend/scripting/script-words.ts';
+import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import { isSwapdb } from '../../redis/commands/generic/swap.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { ApplyError, commandText, nameText } from './apply-error.ts';
-import { decided, PASSED_OVER } from './decided.ts';
+import { decided, PASSED_OVER } from './unconditional.ts';
 import { isInexact } from './inexact.ts';
 import type { Batch, PartitionQueues } from './partition-queues.ts';
 import { offsetAt, positionInStream, type ResumePoint } from './positions.ts';
 import { isDivisible, type Routes, routesOf, type Routing, writtenKeysOf } from './routing.ts';
 import type { StaleKeys } from './stale-keys.ts';
-import { SKIP_ADVICE } from '../indexes/fitness.ts';
+import { SKIP_ADVICE } from '../indexes/compatibility.ts';
 import { isOnIndex, translated, type IndexRouting } from '../indexes/logged-commands.ts';
 
 /** The reason why `read` has returned. */
@@ -77,7 +77,7 @@ const MIGRATING = new Set(['restore-asking', 'trimslots', 'cluster']);
 export const VERBATIM_SCRIPTS =
   'the source replicates scripts instead of their effects: set lua-replicate-commands to yes, or use --by scan';
 
-export class StreamReader {
+export class ReplicationStreamReader {
   readonly counts = { commands: 0, divided: 0, skipped: 0 };
   readonly #queues: PartitionQueues;
   readonly #routing: Routing;
@@ -171,9 +171,9 @@ export class StreamReader {
   }
 
   #take(args: readonly Buffer[]): Pause | undefined {
-    const word = args[0] ?? EMPTY;
-    const spec = commandOf(word);
-    const name = spec?.name ?? key(word).toLowerCase();
+    const arg = args[0] ?? EMPTY;
+    const spec = commandOf(arg);
+    const name = spec?.name ?? key(arg).toLowerCase();
     if (this.#beginsAnew(name)) return { kind: 'flushed', command: name.toUpperCase() };
     if (MIGRATING.has(name))
       throw new ApplyError('keys are moving between the masters of the source: begin anew when that is over');
@@ -194,10 +194,10 @@ export class StreamReader {
     this.#isInMulti = name === 'multi';
   }
 
-  #select([, word = EMPTY]: readonly Buffer[]): void {
-    const database = databaseFrom(word, DATABASES_MAX);
+  #select([, arg = EMPTY]: readonly Buffer[]): void {
+    const database = databaseFrom(arg, DATABASES_MAX);
     if (database instanceof Failure)
-      throw new ApplyError(`database ${nameText(word)} is used, and Piazza has at most ${DATABASES_MAX}`);
+      throw new ApplyError(`database ${nameText(arg)} is used, and Piazza has at most ${DATABASES_MAX}`);
     this.#database = database;
   }
 
@@ -259,7 +259,8 @@ export class StreamReader {
    * as it nearly always is. To copy keys a guess is not enough, so the source is asked.
    */
   #onUnknown(name: string, args: readonly Buffer[], failure: Failure | undefined): Pause | undefined {
-    const keys = facts.get(name)?.keys.flatMap((search) => foundBy(search, args)) ?? args.slice(1, 2);
+    const keys =
+      commandMetadata.get(name)?.keys.flatMap((search) => foundBy(search, args)) ?? args.slice(1, 2);
     if (keys.length > 0 && keys.map(key).every(this.#routing.isSkipped)) {
       this.counts.skipped += 1;
       return undefined;

@@ -6,13 +6,13 @@
 import { isUnderWay } from '../../common/move.ts';
 import { isList, type Reply } from '../../common/reply.ts';
 import { TYPE_MODULES } from '../../redis/datatypes/table.ts';
-import { Misfits } from '../misfits.ts';
+import { UnsupportedData } from '../unsupported-data.ts';
 import type { Context } from '../context.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { numberSetting } from '../cluster/number-setting.ts';
 import { NOT_EMPTY, MoveApi } from '../cluster/move-api.ts';
 import { skipping, skippingIndexes } from '../skipped-keys.ts';
-import type { Server } from '../remote/server.ts';
+import type { RemoteServer } from '../remote/server.ts';
 import { keyspaceOf } from '../remote/keyspace.ts';
 import { capacityFindings } from './capacity.ts';
 import { type CheckFinding, type ClusterFacts, type SourceFacts } from './finding.ts';
@@ -28,7 +28,7 @@ import { addAll } from '../../common/util/add-to.ts';
 export type { CheckFinding };
 
 /** One server, or one master of a Redis Cluster. */
-export type CheckedSource = Pick<Server, 'name' | 'ask' | 'demand' | 'info'>;
+export type CheckedSource = Pick<RemoteServer, 'name' | 'ask' | 'demand' | 'info'>;
 
 export interface CheckOptions {
   readonly sources: readonly CheckedSource[];
@@ -59,17 +59,17 @@ export async function checkMove(context: Context, options: CheckOptions): Promis
   const sampling = {
     databases: cluster.databases,
     isSkipped: skipping(options.skip),
-    misfits: new Misfits(),
+    unsupported: new UnsupportedData(),
     partitions: api.partitions,
     isIndexSkipped: skippingIndexes(options.skip),
   };
   const checked = await Promise.all(options.sources.map((server) => checkSource(server, sampling)));
   const sources = checked.flatMap(({ facts }) => facts ?? []);
-  const { misfits } = sampling;
+  const { unsupported } = sampling;
   const obstacles = [
     ...(isInUse ? [NOT_EMPTY] : []),
     ...(hasIndexes ? ['a move needs an empty cluster, and this one has search indexes'] : []),
-    ...(misfits.count > 0 ? [`Piazza cannot hold ${misfits.text}; --skip leaves keys out`] : []),
+    ...(unsupported.count > 0 ? [`Piazza cannot hold ${unsupported.text}; --skip leaves keys out`] : []),
   ];
   const findings = [
     ...obstacles.map((text) => ({ severity: 'obstacle', text }) as const),

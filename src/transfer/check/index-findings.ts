@@ -1,14 +1,14 @@
 /** Checks, before a live migration, whether Piazza can take over the search indexes of a source Redis. */
 import { isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
-import { obstacleIn, withoutSkipped } from '../indexes/fitness.ts';
+import { obstacleIn, withoutSkipped } from '../indexes/compatibility.ts';
 import { listIn, textIn } from '../indexes/info-reader.ts';
 import { catalogOfRedis, hidesAliases } from '../indexes/remote-catalog.ts';
-import type { Server } from '../remote/server.ts';
+import type { RemoteServer } from '../remote/server.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import type { CheckFinding } from './finding.ts';
 
 export async function indexFindings(
-  server: Pick<Server, 'name' | 'ask'>,
+  server: Pick<RemoteServer, 'name' | 'ask'>,
   partitions: number,
   isSkipped: IsSkipped,
 ): Promise<readonly CheckFinding[]> {

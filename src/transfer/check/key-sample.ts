@@ -6,12 +6,12 @@ import { key } from '../../common/ids.ts';
 import { isList, type Reply, Simple } from '../../common/reply.ts';
 import { KEY_BYTES_MAX } from '../../common/limits.ts';
 import { isCollectionType } from '../../redis/datatypes/table.ts';
-import { type Kind, type Misfits, MISSING } from '../misfits.ts';
+import { type Kind, type UnsupportedData, MISSING } from '../unsupported-data.ts';
 import { AnswerError } from '../../client/errors.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
-import type { Server } from '../remote/server.ts';
+import type { RemoteServer } from '../remote/server.ts';
 
-export type SampledServer = Pick<Server, 'name' | 'demand'>;
+export type SampledServer = Pick<RemoteServer, 'name' | 'demand'>;
 
 /** The sample size over all databases of a source. Sampling costs the source some tens of milliseconds. */
 const KEYS_MAX = 20_000;
@@ -22,7 +22,7 @@ export interface Sampling {
   readonly used: readonly number[];
   readonly databases: number;
   readonly isSkipped: IsSkipped;
-  readonly misfits: Misfits;
+  readonly unsupported: UnsupportedData;
 }
 
 /** Returns whether the sample covered all keys. The connection is left in database 0. */
@@ -37,7 +37,7 @@ export async function sampleKeys(server: SampledServer, sampling: Sampling): Pro
 }
 
 async function sampleDatabase(server: SampledServer, database: number, sampling: Sampling): Promise<boolean> {
-  const { used, databases, isSkipped, misfits } = sampling;
+  const { used, databases, isSkipped, unsupported } = sampling;
   let cursor = '0';
   for (let pages = KEYS_MAX / PAGE_KEYS / used.length; pages > 0; pages -= 1) {
     const reply = await server.demand(['SCAN', cursor, 'COUNT', `${PAGE_KEYS}`]);
@@ -48,7 +48,7 @@ async function sampleDatabase(server: SampledServer, database: number, sampling:
     const types = await Promise.all(names.map((name) => server.demand(['TYPE', name])));
     for (const [index, name] of names.entries()) {
       const kind = database < databases ? misfitOf(name, types[index]) : MISSING;
-      if (kind !== undefined) misfits.add(kind, name);
+      if (kind !== undefined) unsupported.add(kind, name);
     }
     cursor = next.toString();
     if (cursor === '0') return true;

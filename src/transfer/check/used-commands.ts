@@ -3,7 +3,7 @@
  * their statistics were reset.
  */
 import { counted } from '../../common/text/amounts.ts';
-import { facts } from '../../redis/commands/facts.ts';
+import { commandMetadata } from '../../redis/commands/command-metadata.ts';
 import { adviceFor } from '../../redis/commands/refused.ts';
 import { commandOf, type CommandSpec, subcommandOf } from '../../redis/commands/registry.ts';
 import { ACROSS_PARTITIONS } from '../apply/routing.ts';
@@ -67,7 +67,7 @@ function lackingFindings(lacking: Calls): readonly CheckFinding[] {
   }));
 }
 
-const isForOperators = (name: string): boolean => facts.get(name)?.flags.includes('admin') === true;
+const isForOperators = (name: string): boolean => commandMetadata.get(name)?.flags.includes('admin') === true;
 
 function ringFindings(used: Calls): readonly CheckFinding[] {
   const several = used.filter(([name]) => name === 'exec' || mayCrossPartitions(specOf(name)));

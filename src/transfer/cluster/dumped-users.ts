@@ -40,11 +40,11 @@ export async function addUsers(context: Context, field: Buffer): Promise<void> {
     .split('\n')
     .map((line) => line.split(' ').slice(1));
   const missing = users.filter(([name = '']) => !there.has(name));
-  for (const words of missing) {
+  for (const args of missing) {
     try {
-      await cluster.command(['ACL', 'SETUSER', ...words.map((word) => Buffer.from(word, 'latin1'))], call);
+      await cluster.command(['ACL', 'SETUSER', ...args.map((arg) => Buffer.from(arg, 'latin1'))], call);
     } catch (error) {
-      world.complain(`stopped at user ${words[0] ?? ''}: run it again with --merge keep to add the rest`);
+      world.complain(`stopped at user ${args[0] ?? ''}: run it again with --merge keep to add the rest`);
       throw error;
     }
   }

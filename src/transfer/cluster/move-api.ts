@@ -14,7 +14,7 @@ import { move } from '../../common/message/value-shapes.ts';
 import { failureInBatch, type Move, moveAfter, type MoveChange } from '../../common/move.ts';
 import { isList, type Reply } from '../../common/reply.ts';
 import {
-  type Packed,
+  type PackedCommand,
   packedPieces,
   type Unpacked,
 } from '../../redis/frontend/transactions/packed-commands.ts';
@@ -22,7 +22,7 @@ import { hasKeys } from './databases.ts';
 import type { Context } from '../context.ts';
 import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
 import { judge } from '../../client/retry.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { REFUSED } from '../../common/wire/shape.ts';
 import { addAll } from '../../common/util/add-to.ts';
 
@@ -41,7 +41,7 @@ export interface Batch {
    * All keys must be in the partition. No MULTI, SELECT or FUNCTION. A flush must be alone in its batch, and sent with
    * `write`.
    */
-  readonly commands: readonly (Packed | Unpacked)[];
+  readonly commands: readonly (PackedCommand | Unpacked)[];
 }
 
 /** The batch was rejected, and none of its commands took effect. */
@@ -207,11 +207,11 @@ export class MoveApi {
   }
 
   /**
-   * Runs `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`; `words` follow `FUNCTION`. A retry may run the command twice,
+   * Runs `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`; `args` follow `FUNCTION`. A retry may run the command twice,
    * so pass `REPLACE`.
    */
-  async changeFunctions(id: string, words: Words): Promise<void> {
-    await this.#ask(['MOVE', 'FUNCTION', id, ...words]);
+  async changeFunctions(id: string, args: Args): Promise<void> {
+    await this.#ask(['MOVE', 'FUNCTION', id, ...args]);
   }
 
   hasKeys(): Promise<boolean> {
@@ -267,10 +267,10 @@ export class MoveApi {
   /** Sends the admin command for a step of the move, and returns when the step is in effect on all servers. */
   async #order(change: MoveChange): Promise<Move> {
     const { step, id, previous } = change;
-    const words = ['MOVE', step.toUpperCase(), id, ...(previous === undefined ? [] : [previous])];
+    const args = ['MOVE', step.toUpperCase(), id, ...(previous === undefined ? [] : [previous])];
     const isAllowed = async (): Promise<boolean> => typeof moveAfter(await this.state(), change) !== 'string';
     const reply = await this.#withRetries(
-      () => this.#send(words),
+      () => this.#send(args),
       // If the step is still allowed, the error means that the leader has changed, or a server did not confirm in time.
       async (error) => isPassing(error) || (error.code === 'ERR' && (await isAllowed())),
     );
@@ -280,14 +280,14 @@ export class MoveApi {
     return now;
   }
 
-  #ask(words: Words): Promise<Reply> {
-    return this.#withRetries(() => this.#send(words));
+  #ask(args: Args): Promise<Reply> {
+    return this.#withRetries(() => this.#send(args));
   }
 
-  #send(words: Words): Promise<Reply> {
+  #send(args: Args): Promise<Reply> {
     const { cluster, call } = this.#deps;
     // The PIAZZA commands sent here are idempotent, so they may be retried like reads.
-    return cluster.command(['PIAZZA', ...words], { ...call, database: 0, purpose: 'read' });
+    return cluster.command(['PIAZZA', ...args], { ...call, database: 0, purpose: 'read' });
   }
 
   async #withRetries<T>(
@@ -306,15 +306,15 @@ export class MoveApi {
   }
 
   async #inEachPartition<T>(ask: (partition: Partition) => Promise<T>): Promise<readonly T[]> {
-    const answers: T[] = [];
+    const replies: T[] = [];
     for (let first = 0; first < this.partitions; first += TOGETHER) {
       const length = Math.min(TOGETHER, this.partitions - first);
       addAll(
-        answers,
+        replies,
         await Promise.all(Array.from({ length }, (_, index) => ask(partitionAt(first + index)))),
       );
     }
-    return answers;
+    return replies;
   }
 }
 

@@ -15,7 +15,7 @@ import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { inScope } from '../tasks.ts';
 
 const QUESTIONS = 'piazza:move:catch-up';
-const ANSWERS = 'piazza:move:caught-up';
+const REPLIES = 'piazza:move:caught-up';
 
 /** The pause before repeating a catch-up request, or reopening a broken subscription. */
 const PAUSE_MS = 1_000;
@@ -37,7 +37,7 @@ export async function serveBarriers(
   const answer = async (token: string): Promise<void> => {
     open.add(token);
     await catchUp()
-      .then(() => publish(context, ANSWERS, token))
+      .then(() => publish(context, REPLIES, token))
       .catch(leaveToRepetition);
     open.delete(token);
   };
@@ -63,7 +63,7 @@ function leaveToRepetition(error: unknown): void {
 export function awaitBarrier(context: Context, onSlow: () => void): Promise<boolean> {
   return inScope(context.call.signal, async (signal) => {
     const token = randomUUID();
-    const messages = messagesOf(context, ANSWERS, signal);
+    const messages = messagesOf(context, REPLIES, signal);
     await messages.next();
     const hear = async (): Promise<boolean> => {
       for await (const heard of messages) if (heard === token) return true;

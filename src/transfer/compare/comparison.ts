@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto';
 import { type Key, key as keyOf } from '../../common/ids.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import type { Store } from '../remote/store.ts';
+import type { RemoteStore } from '../remote/store.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { type Difference, type SidesDeps, Sides } from './sides.ts';
 
@@ -118,7 +118,7 @@ export class Comparison {
  * Throws unless the user may read all keys, since Piazza's SCAN hides unreadable keys. Probes random key names that
  * begin and end with every possible byte, so a restricted ACL pattern fails on at least one.
  */
-async function expectAllKeys({ main }: Store): Promise<void> {
+async function expectAllKeys({ main }: RemoteStore): Promise<void> {
   const middle = randomBytes(16).toString('hex');
   const ends = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte));
   await Promise.all(ends.map((end) => main.demand('DUMP', keyOf(Buffer.from(end + middle + end, 'latin1')))));

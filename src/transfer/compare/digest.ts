@@ -9,7 +9,7 @@
 import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { finalise, hash32 } from '../../common/util/hash.ts';
-import { Refusal } from '../../redis/keyspace/refusal.ts';
+import { CommandError } from '../../redis/keyspace/command-error.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { checkHead, mergeInto } from '../../redis/datatypes/hyperloglog/encoding.ts';
 import { REGISTERS } from '../../redis/datatypes/hyperloglog/registers.ts';
@@ -155,7 +155,7 @@ function registersOf(value: Buffer): Buffer | undefined {
     checkHead(value);
     return Buffer.from(mergeInto(new Uint8Array(REGISTERS), value));
   } catch (error) {
-    if (error instanceof Refusal) return undefined;
+    if (error instanceof CommandError) return undefined;
     throw error;
   }
 }

@@ -14,7 +14,7 @@ import type { Endpoint } from '../remote/server.ts';
 import { type Database, pageIn } from '../remote/database.ts';
 import { inScope } from '../tasks.ts';
 import { keysInAll, type Keyspace } from '../remote/keyspace.ts';
-import { ownEndpoints, Store } from '../remote/store.ts';
+import { ownEndpoints, RemoteStore } from '../remote/store.ts';
 import { sizesOf } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
 import { countDifference } from './counts.ts';
@@ -47,8 +47,8 @@ export interface SampleOptions {
 export function sampleDifferences(context: Context, options: SampleOptions): Promise<readonly string[]> {
   return inScope(context.call.signal, async (signal) => {
     const [here, there] = await Promise.all([
-      Store.open(ownEndpoints(context), signal),
-      Store.open([options.other], signal),
+      RemoteStore.open(ownEndpoints(context), signal),
+      RemoteStore.open([options.other], signal),
     ]);
     const [source, target] = options.direction === 'in' ? [there, here] : [here, there];
     const sides = new Sides({
@@ -73,8 +73,8 @@ export function sampleDifferences(context: Context, options: SampleOptions): Pro
 }
 
 async function countDifferences(
-  source: Store,
-  target: Store,
+  source: RemoteStore,
+  target: RemoteStore,
   before: Keyspace,
   { catchUp, direction, skip, mayKeepExpired = false }: SampleOptions,
 ): Promise<readonly string[]> {
@@ -98,12 +98,12 @@ async function countDifferences(
   });
 }
 
-const isReplica = async ({ main }: Store): Promise<boolean> =>
+const isReplica = async ({ main }: RemoteStore): Promise<boolean> =>
   (await main.first.info('replication')).get('role') === 'slave';
 
 /** `inAll` is the number of keys in all databases, and `share` this database's fraction of them. */
 async function sampleOf(
-  source: Store,
+  source: RemoteStore,
   number: number,
   { share, inAll }: { readonly share: number; readonly inAll: number },
   { skip }: SampleOptions,

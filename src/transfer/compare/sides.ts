@@ -11,13 +11,13 @@
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { batchesOf } from '../remote/database.ts';
-import type { Store } from '../remote/store.ts';
-import { Tracking } from '../remote/tracking.ts';
+import type { RemoteStore } from '../remote/store.ts';
+import { RemoteTracking } from '../remote/tracking.ts';
 import { type Value, valuesOf } from '../remote/values.ts';
 import { differenceOf, isUnchanged, libraryDifferences, type Pair, sendsDurations } from './difference.ts';
 import { Digest } from './digest.ts';
 import { ALL_INDEXES, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
-import { withoutSkipped } from '../indexes/fitness.ts';
+import { withoutSkipped } from '../indexes/compatibility.ts';
 import { catalogDifferences } from '../indexes/differences.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 
@@ -37,8 +37,8 @@ export interface Verdict {
 }
 
 export interface SidesDeps {
-  readonly here: Store;
-  readonly there: Store;
+  readonly here: RemoteStore;
+  readonly there: RemoteStore;
   readonly wallMs: () => number;
   /** Resolves when all writes that the source made before the call have reached the target. */
   readonly catchUp: () => Promise<void>;
@@ -117,7 +117,9 @@ export class Sides {
       if (watched.has(key)) touched.set(key, true);
     };
     const listener = { changed, missed: () => keys.forEach(changed) };
-    const trackings = await Promise.all([here, there].map((store) => Tracking.open(store, listener, signal)));
+    const trackings = await Promise.all(
+      [here, there].map((store) => RemoteTracking.open(store, listener, signal)),
+    );
     const before = new KeyMap<Pair>();
     for (const suspect of await this.#unequal(database, keys)) before.set(suspect.key, suspect);
     if (before.size > 0) await catchUp();
@@ -146,7 +148,12 @@ export class Sides {
   }
 
   /** The digests of the keys that exist. */
-  async #digests(store: Store, number: number, keys: readonly Key[], nowMs: number): Promise<KeyMap<Digest>> {
+  async #digests(
+    store: RemoteStore,
+    number: number,
+    keys: readonly Key[],
+    nowMs: number,
+  ): Promise<KeyMap<Digest>> {
     const digests = new KeyMap<Digest>();
     const database = await store.database(number);
     if (database === undefined) return digests;

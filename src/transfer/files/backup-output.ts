@@ -5,13 +5,13 @@
  * written anyway; if its snapshot is then interrupted, the backup fails without writing the dump's end marker.
  */
 import { DumpWriter } from '../../redis/dumps/writer.ts';
-import { type Family, VERSIONS } from '../../redis/rdb/opening.ts';
+import { type Family, VERSIONS } from '../../redis/rdb/header.ts';
 import type { PartsWriter } from '../../redis/rdb/plain.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import type { Sink } from '../context.ts';
 import type { RecordSink } from '../pipeline.ts';
-import { KeptParts } from './kept-parts.ts';
+import { BufferedParts } from './buffered-parts.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
@@ -40,7 +40,7 @@ export class BackupOutput implements RecordSink {
   readonly #sink: Sink;
   readonly #deps: OutputDeps;
   /** The large value that is currently being received in parts. */
-  #large: { readonly writer: PartsWriter; readonly parts: KeptParts } | undefined;
+  #large: { readonly writer: PartsWriter; readonly parts: BufferedParts } | undefined;
   #writer: DumpWriter;
   #mark: KeptEnd;
   #keys = 0;
@@ -125,7 +125,7 @@ export class BackupOutput implements RecordSink {
 
   async #addPart(record: KeyRecord): Promise<void> {
     const dump = this.#writer;
-    this.#large ??= { writer: dump.partsWriterOf(record), parts: new KeptParts(this.#deps.complain) };
+    this.#large ??= { writer: dump.partsWriterOf(record), parts: new BufferedParts(this.#deps.complain) };
     const { writer, parts } = this.#large;
     writer.measure(record.value);
     await parts.add(record.value);

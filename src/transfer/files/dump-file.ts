@@ -3,7 +3,7 @@ import { DumpError } from '../../redis/rdb/dump-error.ts';
 import { DumpReader, type DumpRecord } from '../../redis/dumps/reader.ts';
 import { TextMode } from '../../redis/dumps/text-mode.ts';
 import { ELEMENTS_MAX, PART_BYTES_MAX, STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../../common/limits.ts';
-import { Progress } from '../progress.ts';
+import { ProgressBar } from '../progress.ts';
 import type { KeptSource, World } from '../context.ts';
 
 /** The reader's limits. Larger values are yielded in parts. */
@@ -29,7 +29,7 @@ export async function* dumpRecords(
   world: World,
   reader: DumpReader,
 ): AsyncGenerator<DumpRecord> {
-  const progress = new Progress(name, world);
+  const progress = new ProgressBar(name, world);
   let bytes = 0;
   let keys = 0;
   try {

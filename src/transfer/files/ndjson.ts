@@ -35,7 +35,7 @@ import {
 import type { TypeDescriptor } from '../../redis/datatypes/descriptor.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { partsOfString } from '../../redis/datatypes/string/paged-type.ts';
-import { Items } from '../../redis/rdb/values/items.ts';
+import { ItemCollector } from '../../redis/rdb/values/items.ts';
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { isUtf8 } from '../../common/io/plain-text.ts';
 import { contradictionIn, elementsIn, type Field, fieldsIn } from '../../common/util/json-fields.ts';
@@ -183,8 +183,8 @@ export function parseRecord(line: string): ParsedRecord {
 }
 
 function searchOf(fields: ReadonlyMap<string, unknown>): ParsedRecord {
-  const words = [fields.get('search')].flat().map((word) => bytesOf(word, fields.get('encoding') ?? 'utf8'));
-  const item = words.every((word) => typeof word !== 'string') ? itemOf(words) : undefined;
+  const args = [fields.get('search')].flat().map((arg) => bytesOf(arg, fields.get('encoding') ?? 'utf8'));
+  const item = args.every((arg) => typeof arg !== 'string') ? itemOf(args) : undefined;
   return item === undefined
     ? complaint(
         'has no valid "search", which must list the words of FT.CREATE, FT.ALIASUPDATE or FT.CONFIG SET',
@@ -285,10 +285,10 @@ function chained(parts: readonly Buffer[]): readonly Value[] {
 /** The records of a collection, as if restored from a dump. Like `fill`, returns an error message on failure. */
 function partsOf(
   type: TypeDescriptor,
-  fill: (items: Items) => string | undefined,
+  fill: (items: ItemCollector) => string | undefined,
 ): readonly Buffer[] | string {
   const parts: (Buffer | string)[] = [];
-  const items = new Items(type, PART_BYTES_MAX, {
+  const items = new ItemCollector(type, PART_BYTES_MAX, {
     textsMax: ELEMENTS_MAX,
     take: (part) => parts.push(part),
   });
@@ -308,7 +308,7 @@ function partsOf(
 function addTexts(
   type: CollectionType,
   texts: readonly (Buffer | string)[],
-  items: Items,
+  items: ItemCollector,
   times: readonly number[],
 ): string | undefined {
   const hasScores = typeNamed(type).layout.fixedBytes > 0;

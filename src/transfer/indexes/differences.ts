@@ -4,9 +4,9 @@
  */
 import { quoted } from '../../common/text/quoted.ts';
 import { type CatalogItem, fieldOf, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
-import { type Field, HNSW_PRESET } from '../../redis/search/definition/definition.ts';
-import { commandOf, portableCommandsOf, wordsOf } from '../../redis/search/definition/words.ts';
-import { definitionOf } from './fitness.ts';
+import { type Field, HNSW_PRESET } from '../../redis/search/schema/index-schema.ts';
+import { commandOf, portableCommandsOf, argsOf } from '../../redis/search/schema/create-command.ts';
+import { schemaOf } from './compatibility.ts';
 
 type Items = readonly CatalogItem[];
 type Command = readonly Buffer[];
@@ -26,13 +26,13 @@ export function areEqual(one: CatalogItem, other: CatalogItem | undefined): bool
 
 function shownOf(item: CatalogItem): Buffer {
   if (item.kind !== 'index') return fieldOf(item);
-  const definition = definitionOf(item);
-  if (typeof definition === 'string') return Buffer.from(definition);
+  const schema = schemaOf(item);
+  if (typeof schema === 'string') return Buffer.from(schema);
   // Earlier versions of RediSearch do not show NOHL.
-  const options = new Set([...definition.options].filter((option) => option !== 'NOHL'));
+  const options = new Set([...schema.options].filter((option) => option !== 'NOHL'));
   return fieldOf({
     ...item,
-    command: wordsOf({ ...definition, options, fields: definition.fields.map(shownField) }),
+    command: argsOf({ ...schema, options, fields: schema.fields.map(shownField) }),
   });
 }
 
@@ -61,8 +61,8 @@ export function changesBetween(before: Items, after: Items): readonly Command[] 
   // An index that is dropped loses its aliases.
   const kept = byTitle(before.filter((item) => !changed.has(item) && !dropped.has(item.index)));
   const added = after.filter((item) => !kept.has(titleOf(item)));
-  const removals = (kind: CatalogItem['kind'], word: string): Command[] =>
-    [...changed].filter((item) => item.kind === kind).map(({ name }) => commandOf([word, name]));
+  const removals = (kind: CatalogItem['kind'], arg: string): Command[] =>
+    [...changed].filter((item) => item.kind === kind).map(({ name }) => commandOf([arg, name]));
   return [
     ...removals('alias', 'FT.ALIASDEL'),
     ...removals('index', 'FT.DROPINDEX'),
@@ -74,6 +74,6 @@ export function changesBetween(before: Items, after: Items): readonly Command[] 
 export const isIndex = ({ kind }: CatalogItem): boolean => kind === 'index';
 
 function creationOf(item: CatalogItem): readonly Command[] {
-  const definition = definitionOf(item);
-  return typeof definition === 'string' ? [item.command] : portableCommandsOf(definition);
+  const schema = schemaOf(item);
+  return typeof schema === 'string' ? [item.command] : portableCommandsOf(schema);
 }

@@ -1,15 +1,15 @@
 /** Turns the reply to FT.INFO of RediSearch or valkey-search, in RESP2, back into FT.CREATE. */
 import { isList, type Reply, Simple } from '../../common/reply.ts';
 import { type CatalogItem, unreadIndex } from '../../redis/dumps/indexes/catalog-item.ts';
-import { FIELD_FLAGS, STOPWORDS_PRESET } from '../../redis/search/definition/definition.ts';
+import { FIELD_FLAGS, STOPWORDS_PRESET } from '../../redis/search/schema/index-schema.ts';
 import {
   commandOf,
-  flagWordsOf,
+  flagArgsOf,
   listed,
   optional,
   schemaOf,
-  type Word,
-} from '../../redis/search/definition/words.ts';
+  type Arg,
+} from '../../redis/search/schema/create-command.ts';
 
 /** The names are in upper case, without underscores, because the two modules spell them differently. */
 type Entries = ReadonlyMap<string, Reply>;
@@ -26,8 +26,8 @@ export function textIn(reply: Reply): string {
 export function itemOfInfo(name: string, reply: Reply): CatalogItem {
   const info = entriesIn(reply);
   const rule = entriesIn(info.get('INDEXDEFINITION'));
-  const fields = listIn(info.get('ATTRIBUTES')).map((field) => wordsOfField(entriesIn(field)));
-  if (fields.length === 0 || !fields.every((words) => words !== undefined))
+  const fields = listIn(info.get('ATTRIBUTES')).map((field) => argsOfField(entriesIn(field)));
+  if (fields.length === 0 || !fields.every((args) => args !== undefined))
     return unreadIndex(name, 'FT.INFO does not show all of its fields, so it needs --by psync');
   const command = commandOf([
     'FT.CREATE',
@@ -63,21 +63,21 @@ function lackIn(info: Entries): string | undefined {
 }
 
 /** The STOPWORDS option. Omitted for the default stop words, which valkey-search lists explicitly. */
-function stopwordsOf(info: Entries): Word[] {
+function stopwordsOf(info: Entries): Arg[] {
   const list = info.get('STOPWORDSLIST') ?? info.get('STOPWORDS');
-  const words = listIn(list).map(textIn);
+  const args = listIn(list).map(textIn);
   const isPreset =
     info.has('STOPWORDS') &&
-    words.length === STOPWORDS_PRESET.size &&
-    words.every((word) => STOPWORDS_PRESET.has(word));
-  return list === undefined || isPreset ? [] : listed('STOPWORDS', words);
+    args.length === STOPWORDS_PRESET.size &&
+    args.every((arg) => STOPWORDS_PRESET.has(arg));
+  return list === undefined || isPreset ? [] : listed('STOPWORDS', args);
 }
 
-function wordsOfField(field: Entries): Word[] | undefined {
+function argsOfField(field: Entries): Arg[] | undefined {
   const type = textIn(field.get('TYPE'));
   const settings =
-    type === 'VECTOR' ? wordsOfVector(field) : optionsOf(field, { WEIGHT: 'WEIGHT', SEPARATOR: 'SEPARATOR' });
-  const flags = flagWordsOf((flag) => textIn(field.get(flag)) === '1');
+    type === 'VECTOR' ? argsOfVector(field) : optionsOf(field, { WEIGHT: 'WEIGHT', SEPARATOR: 'SEPARATOR' });
+  const flags = flagArgsOf((flag) => textIn(field.get(flag)) === '1');
   return (
     settings && [
       textIn(field.get('IDENTIFIER')),
@@ -91,7 +91,7 @@ function wordsOfField(field: Entries): Word[] | undefined {
 }
 
 /** valkey-search nests the parameters. Early versions of RediSearch show none. */
-function wordsOfVector(field: Entries): Word[] | undefined {
+function argsOfVector(field: Entries): Arg[] | undefined {
   const index = entriesIn(field.get('INDEX'));
   const all = new Map([...field, ...index, ...entriesIn(index.get('ALGORITHM'))]);
   const algorithm = textIn(all.get('NAME') ?? all.get('ALGORITHM'));
@@ -107,7 +107,7 @@ function wordsOfVector(field: Entries): Word[] | undefined {
 }
 
 /** `names` maps each FT.CREATE option to the name of its FT.INFO entry. */
-const optionsOf = (entries: Entries, names: Readonly<Record<string, string>>): Word[] =>
+const optionsOf = (entries: Entries, names: Readonly<Record<string, string>>): Arg[] =>
   Object.entries(names).flatMap(([option, name]) => optional(option, textIn(entries.get(name)) || undefined));
 
 /** A flag stands alone in RediSearch, and is followed by 0 or 1 in valkey-search. */

@@ -8,8 +8,8 @@ import { type CatalogItem, itemsIn } from '../../redis/dumps/indexes/catalog-ite
 import { nameText } from '../apply/apply-error.ts';
 import type { Context } from '../context.ts';
 import { areEqual, byTitle, changesBetween, titleOf, isIndex } from './differences.ts';
-import { Misfits } from '../misfits.ts';
-import { fitting, withoutSkipped } from './fitness.ts';
+import { UnsupportedData } from '../unsupported-data.ts';
+import { fitting, withoutSkipped } from './compatibility.ts';
 import { lacksSearch } from './remote-catalog.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 
@@ -17,8 +17,8 @@ type Items = readonly CatalogItem[];
 
 export const indexesText = (count: number): string => counted(count, 'search index', 'search indexes');
 
-export const refusalText = ([word = EMPTY, name = EMPTY]: readonly Buffer[], error: string): string =>
-  `${word.toString()} ${nameText(name)} was answered with "${error.replace(/,? with args beginning.*/s, '')}"`;
+export const refusalText = ([arg = EMPTY, name = EMPTY]: readonly Buffer[], error: string): string =>
+  `${arg.toString()} ${nameText(name)} was answered with "${error.replace(/,? with args beginning.*/s, '')}"`;
 
 /** The cluster's search indexes, aliases and settings, or undefined if this user may not list them. */
 export async function catalogOf({ cluster, call }: Context): Promise<Items | undefined> {
@@ -45,9 +45,9 @@ export async function loadCatalog(
 ): Promise<Items | string> {
   if (items.length === 0) return items;
   // Validate first, so that no index is dropped for a definition that the cluster would refuse.
-  const misfits = new Misfits();
-  fitting(items, 1, misfits);
-  if (misfits.count > 0) return misfits.text;
+  const unsupported = new UnsupportedData();
+  fitting(items, 1, unsupported);
+  if (unsupported.count > 0) return unsupported.text;
   const before = (await catalogOf(context)) ?? [];
   const conflicts = conflictsBetween(items, before);
   const rivals = [...conflicts.values()];

@@ -3,11 +3,11 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
 import { checkCommand } from '../../redis/commands/check.ts';
 import type { Part } from '../../redis/commands/part.ts';
-import { isWord } from '../../redis/resp/parse/word.ts';
-import { commandOf } from '../../redis/search/definition/words.ts';
+import { isKeyword } from '../../redis/resp/parse/keyword.ts';
+import { commandOf } from '../../redis/search/schema/create-command.ts';
 import { ApplyError, nameText } from '../apply/apply-error.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
-import { definitionOf, ONE_PARTITION, onlyInDatabase0 } from './fitness.ts';
+import { schemaOf, ONE_PARTITION, onlyInDatabase0 } from './compatibility.ts';
 
 type Args = readonly Buffer[];
 type Logged = Required<Pick<Part, 'args' | 'database'>>;
@@ -32,7 +32,7 @@ export interface IndexRouting {
  * @throws ApplyError if Piazza cannot hold the index.
  */
 export function translated(name: string, logged: Logged, routing: IndexRouting): Part | undefined {
-  const args = wordsFor(name, logged, routing);
+  const args = argsFor(name, logged, routing);
   if (args === undefined) return undefined;
   const checked = checkCommand(args);
   if (checked instanceof Failure)
@@ -41,7 +41,7 @@ export function translated(name: string, logged: Logged, routing: IndexRouting):
   return { spec: checked.spec, args, database: 0 };
 }
 
-function wordsFor(
+function argsFor(
   name: string,
   { args, database }: Logged,
   { partitions, isIndexSkipped, advice }: IndexRouting,
@@ -72,7 +72,7 @@ function removalOf(action: string, [, name = EMPTY, option = EMPTY]: Args): Args
   if (!action.startsWith('drop')) return undefined;
   // RediSearch logs a DEL for each document, and then a drop with _FORCEKEEPDOCS. Only early versions expect the
   // replica to delete the documents.
-  const deletes = action === 'drop' ? option.length === 0 : isWord(option, 'dd');
+  const deletes = action === 'drop' ? option.length === 0 : isKeyword(option, 'dd');
   return [Buffer.from('FT._DROPINDEXIFX'), name, ...commandOf(deletes ? ['DD'] : [])];
 }
 
@@ -81,7 +81,7 @@ function refusalOf(action: string, args: Args): string | undefined {
   if (action === 'internal_update') return 'valkey-search indexes need move-in --by scan';
   if (action.startsWith('alias')) return undefined;
   // With ADD removed, the arguments of FT.ALTER can be validated as an FT.CREATE of the new fields.
-  const addAt = action === 'alter' ? args.findIndex((word, at) => at > 2 && isWord(word, 'add')) : -1;
-  const found = definitionOf({ command: args.filter((_, at) => at !== addAt) });
+  const addAt = action === 'alter' ? args.findIndex((arg, at) => at > 2 && isKeyword(arg, 'add')) : -1;
+  const found = schemaOf({ command: args.filter((_, at) => at !== addAt) });
   return typeof found === 'string' ? found : undefined;
 }

@@ -3,12 +3,12 @@ import { DATABASES_MAX } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { ALL_INDEXES, type CatalogItem, unreadIndex } from '../../redis/dumps/indexes/catalog-item.ts';
-import { commandOf } from '../../redis/search/definition/words.ts';
-import { infoFieldsIn, type Server } from '../remote/server.ts';
-import { onlyInDatabase0 } from './fitness.ts';
+import { commandOf } from '../../redis/search/schema/create-command.ts';
+import { infoFieldsIn, type RemoteServer } from '../remote/server.ts';
+import { onlyInDatabase0 } from './compatibility.ts';
 import { listIn, textIn } from './info-reader.ts';
 
-type Asked = Pick<Server, 'name' | 'ask'>;
+type Asked = Pick<RemoteServer, 'name' | 'ask'>;
 
 /** Returns indexes that Piazza cannot hold, with names such as `db3:jobs`. `listed`: how many database 0 has. */
 export async function indexesOfOtherDatabases(

@@ -14,13 +14,13 @@ import {
   itemsIn,
   unreadIndex,
 } from '../../redis/dumps/indexes/catalog-item.ts';
-import { commandOf } from '../../redis/search/definition/words.ts';
+import { commandOf } from '../../redis/search/schema/create-command.ts';
 import { codeOf, detailOf } from '../../client/retry.ts';
-import type { Server } from '../remote/server.ts';
+import type { RemoteServer } from '../remote/server.ts';
 import { itemOfInfo, listIn, textIn } from './info-reader.ts';
 import { indexesOfOtherDatabases } from './other-databases.ts';
 
-type Asked = Pick<Server, 'name' | 'ask'>;
+type Asked = Pick<RemoteServer, 'name' | 'ask'>;
 type Items = readonly CatalogItem[];
 
 /** An error about permissions may quote the index's name, and so is never taken for a missing index. */
@@ -55,8 +55,7 @@ export const hidesAliases = async (server: Asked, index: string): Promise<boolea
   (await server.ask(commandOf(['FT.ALIASLIST', index]))) instanceof Failure;
 
 async function indexAt(server: Asked, name: string): Promise<Items> {
-  const ask = (word: string, ...rest: string[]): Promise<Reply> =>
-    server.ask(commandOf([word, name, ...rest]));
+  const ask = (arg: string, ...rest: string[]): Promise<Reply> => server.ask(commandOf([arg, name, ...rest]));
   const [info, synonyms, plan, aliases] = await Promise.all([
     ask('FT.INFO'),
     ask('FT.SYNDUMP'),

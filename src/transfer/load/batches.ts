@@ -36,7 +36,7 @@ export const isShort = ({ value }: Item): boolean => value.length <= VALUE_BYTES
 
 const copyOf = (bytes: Buffer): Buffer => copyOfPart(bytes, 0, bytes.length);
 
-export class Batches {
+export class LoadBatches {
   readonly #partitions: number;
   /** The open batches, by database and partition. */
   readonly #batches = new Map<number, Map<Key, Item>>();

@@ -10,7 +10,7 @@
 import { randomBytes } from 'node:crypto';
 
 import type { TypeDescriptor } from '../../redis/datatypes/descriptor.ts';
-import { type Contents, decodeContents } from '../../redis/keyspace/record.ts';
+import { type RecordContents, decodeContents } from '../../redis/keyspace/record.ts';
 import type { DumpRecord } from '../../redis/dumps/reader.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -20,7 +20,7 @@ import { OK, type Reply } from '../../common/reply.ts';
 import { slotOf } from '../../common/slot.ts';
 import { PART_BYTES_MAX } from '../../common/limits.ts';
 import { RefusedError } from '../../client/errors.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import type { Context } from '../context.ts';
 import { TEXTS_MAX } from '../parts.ts';
 import { clusterSupports } from '../cluster/features.ts';
@@ -68,7 +68,7 @@ export function isHeavy({ value, isCollection }: Pick<KeyRecord, 'value' | 'isCo
 }
 
 export interface Destination {
-  readonly send: (words: Words) => Promise<Reply>;
+  readonly send: (args: Args) => Promise<Reply>;
   /** If true, an existing key is not overwritten. */
   readonly keeps: boolean;
   /** Milliseconds since 1970. */
@@ -130,15 +130,15 @@ export class LargeCollection {
     }
   }
 
-  async #store({ name, restore, hasTimes }: TypeDescriptor, part: Contents): Promise<void> {
+  async #store({ name, restore, hasTimes }: TypeDescriptor, part: RecordContents): Promise<void> {
     const { send } = this.#to;
     // Set the temporary key's TTL only while a write may have created the key, that is, until the key holds an
     // unexpired element. If the TTL is missing later, the key must have been evicted.
     const earlier = { count: this.#count, times: new Map(this.#expiringIn) };
     const mayGo = (): boolean => earlier.count <= this.#expiredOf(earlier.times) && this.#mayBeGone;
     if (hasTimes === true && this.#mayExpire) this.#noteTimes(part.scores);
-    for (const { words, added } of restore.commands(this.#beside, part)) {
-      const reply = await send(words);
+    for (const { args, added } of restore.commands(this.#beside, part)) {
+      const reply = await send(args);
       if (mayGo()) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       // Use the length that SETRANGE returns: a string may have zeros between two parts, which neither part contains.
       this.#count = name === 'string' ? Number(reply) : this.#count + added;

@@ -13,9 +13,9 @@
  */
 import type { Reply } from '../../common/reply.ts';
 import { RefusedError } from '../../client/errors.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { isPagedString } from '../../redis/keyspace/strings/pieces.ts';
-import { type Batch, Batches, isShort, type Item, nameOf } from './batches.ts';
+import { type Batch, LoadBatches, isShort, type Item, nameOf } from './batches.ts';
 import type { Context } from '../context.ts';
 import { isHeavy, isPart, LargeCollection } from './large-collection.ts';
 import { isThere, restoring, restoringAll } from './restoring.ts';
@@ -50,7 +50,7 @@ export class Loader {
   readonly #context: Context;
   readonly #keeps: boolean;
   readonly #window = new WriteWindow();
-  #batches: Batches | undefined;
+  #batches: LoadBatches | undefined;
   #refusals = 0;
   #large: LargeCollection | undefined;
   #stored = 0;
@@ -87,7 +87,7 @@ export class Loader {
 
   /** Resolves when there is room for more, or with false if a write has failed and no more are accepted. */
   async put(item: Item): Promise<boolean> {
-    const batches = (this.#batches ??= new Batches(await partitionsOf(this.#context)));
+    const batches = (this.#batches ??= new LoadBatches(await partitionsOf(this.#context)));
     const name = nameOf(item);
     if (item.isRest !== true)
       this.#large = isPart(item) || isPagedString(item) ? this.#largeOf(item) : undefined;
@@ -108,7 +108,7 @@ export class Loader {
     await this.#window.drain();
   }
 
-  async #sendAll(batches: Batches): Promise<void> {
+  async #sendAll(batches: LoadBatches): Promise<void> {
     for (const batch of batches.takeAll()) await this.#send(batch);
   }
 
@@ -172,15 +172,15 @@ export class Loader {
     return isHeavy(item) ? this.#largeOf(item).addWhole(item, atOnce) : atOnce();
   }
 
-  #command(words: Words, database: number | undefined): Promise<Reply> {
+  #command(args: Args, database: number | undefined): Promise<Reply> {
     const { cluster, call } = this.#context;
     const timeoutMs = Math.max(call.timeoutMs, WRITE_MS);
-    return cluster.command(words, { database, timeoutMs, signal: call.signal });
+    return cluster.command(args, { database, timeoutMs, signal: call.signal });
   }
 
   #largeOf({ key, database }: Item): LargeCollection {
     const { world } = this.#context;
-    const send = (words: Words): Promise<Reply> => this.#command(words, database);
+    const send = (args: Args): Promise<Reply> => this.#command(args, database);
     return new LargeCollection(key, { send, keeps: this.#keeps, wallMs: () => world.wallMs() });
   }
 }

@@ -7,10 +7,10 @@
 import { payloadOf } from '../../redis/dumps/payload.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { RefusedError, UncertainError } from '../../client/errors.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 
 /** The command that stores one record. With `keeps`, an existing key is not overwritten. */
-export function restoring(record: KeyRecord, keeps = false): Words {
+export function restoring(record: KeyRecord, keeps = false): Args {
   const { key, value, expiresAtMs } = record;
   if (record.isCollection !== true) {
     const expiry = expiresAtMs === undefined ? [] : ['PXAT', String(expiresAtMs)];
@@ -22,7 +22,8 @@ export function restoring(record: KeyRecord, keeps = false): Words {
 
 /**
  * Runs one command per key. ARGV has `keep` or `replace`, which says what happens to existing keys, and then for each
- * key a word count and the command's words without the key. Returns the number of existing keys that were kept.
+ * key an argument count and the command's arguments without the key. Returns the number of existing keys that were
+ * kept.
  */
 const SCRIPT = `
 local kept, at = 0, 2
@@ -38,13 +39,13 @@ return kept`;
  * Like `restoring`, for several keys of one partition. If the command is a script, it replies with the number of keys
  * kept.
  */
-export function restoringAll(records: readonly KeyRecord[], keeps: boolean): Words {
+export function restoringAll(records: readonly KeyRecord[], keeps: boolean): Args {
   const isPlain =
     !keeps && records.every((one) => one.isCollection !== true && one.expiresAtMs === undefined);
   if (isPlain) return ['MSET', ...records.flatMap(({ key, value }) => [key, value])];
   const commands = records.flatMap((record) => {
-    const [word = '', , ...rest] = restoring(record);
-    return [`${1 + rest.length}`, word, ...rest];
+    const [arg = '', , ...rest] = restoring(record);
+    return [`${1 + rest.length}`, arg, ...rest];
   });
   const keys = records.map(({ key }) => key);
   return ['EVAL', SCRIPT, `${keys.length}`, ...keys, keeps ? 'keep' : 'replace', ...commands];

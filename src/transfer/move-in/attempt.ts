@@ -12,12 +12,12 @@ import type { Mover, Plan } from '../move/plan.ts';
 import { type Outcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
 import { firstOf, unlessAborted, withSignal } from '../tasks.ts';
 import { scanMoverIn } from '../scan/movers.ts';
-import type { Endpoint, Server } from '../remote/server.ts';
+import type { Endpoint, RemoteServer } from '../remote/server.ts';
 import { Sources } from '../remote/sources.ts';
 import { RestartError } from '../psync/restart.ts';
 import { deleteSources, type Spool } from '../spool/spool.ts';
 import { wayBackOf } from './endings.ts';
-import { Replica } from './replica.ts';
+import { PsyncReplica } from './replica.ts';
 import { SourceFence } from './source-fence.ts';
 import { CountWriteDetector, StreamWriteDetector, type WriteDetector } from './write-detectors.ts';
 
@@ -36,10 +36,10 @@ export interface AttemptDeps extends SupervisorDeps {
   readonly listenMs: number;
 }
 
-interface Way {
+interface Strategy {
   readonly mover: Mover & Pick<SampleOptions, 'mayKeepExpired'>;
   readonly writeDetector: WriteDetector;
-  masters(): Promise<readonly Server[]>;
+  masters(): Promise<readonly RemoteServer[]>;
   /** Messages to print after the cut-over. */
   notes(): readonly string[];
 }
@@ -81,10 +81,10 @@ export class Attempt {
     const { signal } = context.call;
     sources.expectSlots(spool.record.slots);
     const replica = await unlessAborted(
-      Replica.open({ context, sources, spool, say: reporter.say }, spool.record, isNew),
+      PsyncReplica.open({ context, sources, spool, say: reporter.say }, spool.record, isNew),
       signal,
     );
-    const way: Way = {
+    const strategy: Strategy = {
       mover: replica,
       writeDetector: new StreamWriteDetector(replica.feeds),
       masters: () =>
@@ -94,7 +94,7 @@ export class Attempt {
     try {
       return await firstOf<Outcome>(signal, [
         (stop) => replica.receive(stop).then(() => 'interrupted'),
-        (stop) => this.#supervise(way, stop),
+        (stop) => this.#supervise(strategy, stop),
       ]);
     } finally {
       if (!replica.isResumable) await deleteSources(spool);
@@ -107,7 +107,7 @@ export class Attempt {
     const mover = scanMoverIn(context, { from: endpoint, moveId, skip, say: reporter.say });
     // Slots may migrate during a scan, so the masters are rediscovered on each call.
     let { sources } = this.#deps;
-    const masters = async (): Promise<readonly Server[]> => {
+    const masters = async (): Promise<readonly RemoteServer[]> => {
       const now = await Sources.open(endpoint, context.call);
       if (namesOf(now) !== namesOf(sources)) {
         sources.close();
@@ -125,25 +125,25 @@ export class Attempt {
     }
   }
 
-  async #supervise(way: Way, signal: AbortSignal): Promise<Outcome> {
+  async #supervise(strategy: Strategy, signal: AbortSignal): Promise<Outcome> {
     const { context, endpoint, spool, reporter, orders } = this.#deps;
     const fence = new SourceFence(
       { endpoint, spool, world: context.world, say: reporter.say },
-      () => way.masters(),
-      way.writeDetector,
+      () => strategy.masters(),
+      strategy.writeDetector,
     );
-    const outcome = await supervise(this.#planOf(way, fence), this.#deps, signal).finally(() => {
-      this.hasFollowed = way.mover.progress.phase === 'following';
+    const outcome = await supervise(this.#planOf(strategy, fence), this.#deps, signal).finally(() => {
+      this.hasFollowed = strategy.mover.progress.phase === 'following';
     });
     if (outcome !== 'cut-over') return outcome;
     this.#isCutOver = true;
-    for (const line of [...way.notes(), ...wayBackOf(spool.record)]) reporter.say(line);
+    for (const line of [...strategy.notes(), ...wayBackOf(spool.record)]) reporter.say(line);
     await spool.update({ stage: 'done' }).finally(() => orders.end());
     await this.#listen(fence, signal);
     return outcome;
   }
 
-  #planOf({ mover }: Way, fence: SourceFence): Plan {
+  #planOf({ mover }: Strategy, fence: SourceFence): Plan {
     const { context, endpoint, spool } = this.#deps;
     const { id, skip } = spool.record;
     return {
@@ -187,7 +187,7 @@ export class Attempt {
 
 const namesOf = ({ all }: Sources): string => all.map(({ name }) => name).join();
 
-function notesAbout({ divided, refusals }: Replica): readonly string[] {
+function notesAbout({ divided, refusals }: PsyncReplica): readonly string[] {
   const warnings = refusals.map((why) => `warning: ${why}`);
   if (divided === 0) return warnings;
   return [

@@ -1,7 +1,7 @@
 /** Runs the preflight check of `move-in` against the source servers. */
 import type { Context } from '../context.ts';
 import { type CheckFinding, checkMove } from '../check/check.ts';
-import { type Endpoint, Server } from '../remote/server.ts';
+import { type Endpoint, RemoteServer } from '../remote/server.ts';
 import type { Sources } from '../remote/sources.ts';
 import { freeBytesAt } from '../spool/spool.ts';
 
@@ -17,9 +17,9 @@ export async function findingsAbout(
   { skip, dir }: CheckOptions,
   context: Context,
 ): Promise<readonly CheckFinding[]> {
-  const open = (endpoint: Endpoint): Promise<Server> =>
-    Server.open(endpoint, { signal: context.call.signal });
-  const servers: Server[] = [];
+  const open = (endpoint: Endpoint): Promise<RemoteServer> =>
+    RemoteServer.open(endpoint, { signal: context.call.signal });
+  const servers: RemoteServer[] = [];
   try {
     for (const { endpoint } of sources.all) servers.push(await open(endpoint));
     const spoolFreeBytes = dir === undefined ? undefined : await freeBytesAt(dir);

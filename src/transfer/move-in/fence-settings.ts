@@ -7,7 +7,7 @@ import { isList } from '../../common/reply.ts';
 import type { World } from '../context.ts';
 import { PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
-import { type Endpoint, Server } from '../remote/server.ts';
+import { type Endpoint, RemoteServer } from '../remote/server.ts';
 import type { Spool } from '../spool/spool.ts';
 import type { FenceRecord } from '../spool/records.ts';
 
@@ -35,7 +35,7 @@ export interface FenceDeps {
  * Restores the sources' original settings, which are recorded in the migration's directory (the spool). Reuses the
  * `open` connections. A setting that cannot be restored stays recorded, and is reported.
  */
-export async function liftFences(deps: FenceDeps, open: readonly Server[] = []): Promise<void> {
+export async function liftFences(deps: FenceDeps, open: readonly RemoteServer[] = []): Promise<void> {
   const { spool, say } = deps;
   const lift = async (own: FenceRecord): Promise<readonly FenceRecord[]> => {
     const known = open.find(({ name }) => name === formatAddress(own));
@@ -61,14 +61,14 @@ export async function liftFences(deps: FenceDeps, open: readonly Server[] = []):
 
 async function putBack(
   own: FenceRecord,
-  known: Server | undefined,
+  known: RemoteServer | undefined,
   { endpoint, world }: FenceDeps,
 ): Promise<void> {
   // A signal that never aborts: an interrupt must not stop this.
   const { signal } = new AbortController();
   for (let tries = 1, server = known; ; tries += 1, server = undefined) {
     try {
-      server ??= await Server.open({ ...endpoint, host: own.host, port: own.port }, { signal });
+      server ??= await RemoteServer.open({ ...endpoint, host: own.host, port: own.port }, { signal });
       await change(server, own, own);
       if ((await settingsOf(server))?.minReplicas === own.minReplicas) return;
       throw moveError('it refuses CONFIG');
@@ -88,7 +88,7 @@ export async function areFenced(
   signal: AbortSignal,
 ): Promise<boolean> {
   const isFenced = async ({ host, port }: FenceRecord): Promise<boolean> => {
-    const server = await Server.open({ ...endpoint, host, port }, { signal });
+    const server = await RemoteServer.open({ ...endpoint, host, port }, { signal });
     return refusesWrites(server).finally(() => server.close());
   };
   const ofMasters = fences.filter(({ isReplica }) => isReplica !== true);
@@ -100,13 +100,13 @@ export const liftingOf = ({ host, port, minReplicas }: FenceRecord): string =>
   `redis-cli -h ${host} -p ${port} CONFIG SET ${MIN_REPLICAS} ${minReplicas}`;
 
 /** Ignores error replies: the caller checks the result. Redis 6.2 takes only one setting per CONFIG SET. */
-export async function change(server: Server, own: FenceRecord, to: typeof FENCED): Promise<void> {
+export async function change(server: RemoteServer, own: FenceRecord, to: typeof FENCED): Promise<void> {
   const set = (name: string, value: number) => server.ask(['CONFIG', 'SET', name, `${value}`]);
   await Promise.all([own.maxLag === 0 && set(MAX_LAG, to.maxLag), set(MIN_REPLICAS, to.minReplicas)]);
 }
 
 /** The server's `min-replicas` settings, or undefined if it does not reveal them. */
-export async function settingsOf(server: Server): Promise<FenceRecord | undefined> {
+export async function settingsOf(server: RemoteServer): Promise<FenceRecord | undefined> {
   const get = async (name: string): Promise<number> => {
     const reply = await server.ask(['CONFIG', 'GET', name]);
     const [, value] = isList(reply) ? reply : [];
@@ -117,7 +117,7 @@ export async function settingsOf(server: Server): Promise<FenceRecord | undefine
   return minReplicas >= 0 && maxLag >= 0 ? { host, port, minReplicas, maxLag } : undefined;
 }
 
-export async function refusesWrites(server: Server): Promise<boolean> {
+export async function refusesWrites(server: RemoteServer): Promise<boolean> {
   const [info, settings] = await Promise.all([server.info('replication'), settingsOf(server)]);
   return (
     info.get('role') === 'master' &&

@@ -15,7 +15,7 @@ import type { OrderOptions } from '../move/orders.ts';
 import type { Outcome, SupervisorDeps } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import type { Endpoint } from '../remote/server.ts';
-import { Sources, withoutAnswer } from '../remote/sources.ts';
+import { Sources, withoutReply } from '../remote/sources.ts';
 import { RestartError } from '../psync/restart.ts';
 import { deleteSources, type Spool } from '../spool/spool.ts';
 import { type Access, FORMAT, type MoveRecord } from '../spool/records.ts';
@@ -97,7 +97,7 @@ export class MoveIn {
       (await MoveApi.open(withSignal(context, signal))).state();
     const state = await (fences.length === 0
       ? stateAt(context.call.signal)
-      : stateAt(AbortSignal.timeout(STATE_MS_MAX)).catch(withoutAnswer));
+      : stateAt(AbortSignal.timeout(STATE_MS_MAX)).catch(withoutReply));
     const hasEnded = state?.id === id && state.stage === 'ended';
     if (fences.length === 0 && hasEnded) throw moveError(BOTH_OPEN);
     if (fences.length === 0) return false;

@@ -1,6 +1,6 @@
 /**
- * Moves data in by acting as a Redis replica (PSYNC). For each source, a `Link` writes the replication data to local
- * files (the spool), and an `Applier` applies them to the cluster.
+ * Moves data in by acting as a Redis replica (PSYNC). For each source, a `PsyncLink` writes the replication data to
+ * local files (the spool), and an `Applier` applies them to the cluster.
  *
  * `receive` runs the links, and `run` the appliers. They are separate because the links stay open for a while after the
  * cut-over.
@@ -11,13 +11,13 @@ import { Applier } from '../apply/applier.ts';
 import { offsetAt } from '../apply/positions.ts';
 import { MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
-import { Changes } from '../changes.ts';
+import { ConditionVariable } from '../condition.ts';
 import type { Mover } from '../move/plan.ts';
 import { firstOf, unlessAborted } from '../tasks.ts';
 import type { MoveProgress } from '../move/progress.ts';
-import { Link } from '../psync/link.ts';
-import type { Server } from '../remote/server.ts';
-import { replicationIn, type Source, type Sources, withoutAnswer } from '../remote/sources.ts';
+import { PsyncLink } from '../psync/link.ts';
+import type { RemoteServer } from '../remote/server.ts';
+import { replicationIn, type Source, type Sources, withoutReply } from '../remote/sources.ts';
 import { Lag } from '../psync/lag.ts';
 import { RestartError } from '../psync/restart.ts';
 import { SourceSpool } from '../spool/source-spool.ts';
@@ -45,7 +45,7 @@ export interface ReplicaDeps {
 /** The state of one source. */
 export interface Feed {
   readonly source: Source;
-  readonly link: Link;
+  readonly link: PsyncLink;
   readonly lag: Lag;
   /** Whether an earlier run has applied part of this source's dump. */
   readonly isBegun: boolean;
@@ -53,18 +53,18 @@ export interface Feed {
   applier?: Applier;
 }
 
-export class Replica implements Mover {
+export class PsyncReplica implements Mover {
   readonly feeds: readonly Feed[];
   readonly #deps: ReplicaDeps;
   readonly #record: MoveRecord;
-  readonly #commits = new Changes();
+  readonly #commits = new ConditionVariable();
   /** The reason why Piazza refused a command, keyed by command name. */
   readonly #refusals = new Map<string, string>();
   #running = AbortSignal.abort();
   #hasBadDump = false;
 
   /** `isNew` means that no earlier run of this move has requested a dump. */
-  static async open(deps: ReplicaDeps, record: MoveRecord, isNew: boolean): Promise<Replica> {
+  static async open(deps: ReplicaDeps, record: MoveRecord, isNew: boolean): Promise<PsyncReplica> {
     const { context, sources, spool, say } = deps;
     const { world } = context;
     const api = await MoveApi.open(context);
@@ -77,7 +77,7 @@ export class Replica implements Mover {
         throw new RestartError(`the last start has left no usable dump of ${source.name}`);
       const appliedOffsets = isNew ? [] : await api.appliedOffsets(record.id, `${index}`);
       const appliedOffset = offsetAt(Math.max(0, ...appliedOffsets)) ?? 0;
-      const link = new Link({ source, folder, appliedOffset, world, say }, kept);
+      const link = new PsyncLink({ source, folder, appliedOffset, world, say }, kept);
       return {
         source,
         link,
@@ -86,7 +86,7 @@ export class Replica implements Mover {
         keysInAll: keysInAll(await keyspaceOf(server)),
       };
     };
-    return new Replica(deps, record, await Promise.all(sources.all.map(feedOf)));
+    return new PsyncReplica(deps, record, await Promise.all(sources.all.map(feedOf)));
   }
 
   private constructor(deps: ReplicaDeps, record: MoveRecord, feeds: readonly Feed[]) {
@@ -205,7 +205,7 @@ export class Replica implements Mover {
     const { context, sources } = this.#deps;
     for (let round = 1; !signal.aborted; round += 1) {
       const askedMs = context.world.monotonicMs();
-      const offset = await unlessAborted(offsetOf(feed), signal).catch(withoutAnswer);
+      const offset = await unlessAborted(offsetOf(feed), signal).catch(withoutReply);
       if (offset !== undefined) feed.lag.add(askedMs, offset);
       if (offset === undefined || round % SAMPLES_PER_SLOT_CHECK === 0)
         await unlessAborted(sources.locate(feed.source), signal).catch((error: unknown) => {
@@ -235,7 +235,7 @@ export function offsetIn(info: ReadonlyMap<string, string>, { source, link }: Fe
 }
 
 /** Throws if the source hides its replication offset, which is needed to tell when everything is copied. */
-async function expectOffset(server: Server): Promise<void> {
+async function expectOffset(server: RemoteServer): Promise<void> {
   if (!(await server.info('replication')).has('master_repl_offset'))
     throw new RestartError(`${server.name} does not tell its replication offset`, true);
 }

@@ -15,7 +15,7 @@ import { StoreDestination } from '../scan/store-destination.ts';
 import { refusalOf } from '../remote/server.ts';
 import { replicationIn, type Source } from '../remote/sources.ts';
 import { batchesOf } from '../remote/database.ts';
-import { ownEndpoints, Store } from '../remote/store.ts';
+import { ownEndpoints, RemoteStore } from '../remote/store.ts';
 import { valuesOf } from '../remote/values.ts';
 
 const PAUSE_MS = 200;
@@ -32,7 +32,7 @@ export interface CopierDeps {
 }
 
 interface Connections {
-  readonly from: Store;
+  readonly from: RemoteStore;
   readonly to: StoreDestination;
 }
 
@@ -75,10 +75,10 @@ export class SourceCopier implements KeyCopier {
   async #open(outer: AbortSignal): Promise<Connections> {
     const { context, source, moveId, index } = this.#deps;
     const { signal } = (this.#closing = controllerWithin(outer));
-    const from = await Store.open([(await source.master()).endpoint], signal);
+    const from = await RemoteStore.open([(await source.master()).endpoint], signal);
     const api = await MoveApi.open(withSignal(context, signal));
     const writer = await PiazzaWriter.open(api, moveId, `copies of ${index}`);
-    return { from, to: new StoreDestination(await Store.open(ownEndpoints(context), signal), writer) };
+    return { from, to: new StoreDestination(await RemoteStore.open(ownEndpoints(context), signal), writer) };
   }
 
   async #copyIn(number: number, keys: readonly Key[], { from, to }: Connections): Promise<void> {

@@ -14,8 +14,8 @@ import { moveError } from '../move-error.ts';
 import type { CutOverOptions } from '../move/orders.ts';
 import type { Fence } from '../move/plan.ts';
 import { unlessAborted } from '../tasks.ts';
-import type { Server } from '../remote/server.ts';
-import { withoutAnswer } from '../remote/sources.ts';
+import type { RemoteServer } from '../remote/server.ts';
+import { withoutReply } from '../remote/sources.ts';
 import type { FenceRecord } from '../spool/records.ts';
 import {
   change,
@@ -37,9 +37,9 @@ type Raising = 'fenced' | 'unchanged' | 'unknown';
 
 export class SourceFence implements Fence {
   readonly #deps: FenceDeps;
-  readonly #find: () => Promise<readonly Server[]>;
+  readonly #find: () => Promise<readonly RemoteServer[]>;
   readonly #writeDetector: WriteDetector;
-  #masters: readonly Server[] = [];
+  #masters: readonly RemoteServer[] = [];
   #replicas: readonly SourceReplica[] = [];
   #options: CutOverOptions | undefined;
   /** The result of raising the fence at each master and replica, by name. */
@@ -49,14 +49,14 @@ export class SourceFence implements Fence {
   #watched = Promise.resolve();
 
   /** `find` returns the source's masters, and rejects if its topology no longer matches the move's. */
-  constructor(deps: FenceDeps, find: () => Promise<readonly Server[]>, writeDetector: WriteDetector) {
+  constructor(deps: FenceDeps, find: () => Promise<readonly RemoteServer[]>, writeDetector: WriteDetector) {
     this.#deps = deps;
     this.#find = find;
     this.#writeDetector = writeDetector;
   }
 
   /** The masters that the last cut-over found. */
-  get masters(): readonly Server[] {
+  get masters(): readonly RemoteServer[] {
     return this.#masters;
   }
 
@@ -125,7 +125,7 @@ export class SourceFence implements Fence {
   }
 
   /** Sends CONFIG SET before its first await, so that a `lift` on the same connection is ordered after it. */
-  async #raiseAt(server: Server, isMaster: boolean): Promise<Raising> {
+  async #raiseAt(server: RemoteServer, isMaster: boolean): Promise<Raising> {
     const own = this.#recordOf(server);
     if (own === undefined) return 'unchanged';
     await change(server, own, FENCED);
@@ -137,7 +137,7 @@ export class SourceFence implements Fence {
 
   /** A replica takes no writes now, so failing to fence it does not stop the cut-over. */
   async #raiseAtReplica({ server }: SourceReplica): Promise<Raising> {
-    return (server && (await this.#raiseAt(server, false).catch(withoutAnswer))) ?? 'unknown';
+    return (server && (await this.#raiseAt(server, false).catch(withoutReply))) ?? 'unknown';
   }
 
   #expectNoWrites(observations: readonly Observation[]): void {
@@ -159,10 +159,10 @@ export class SourceFence implements Fence {
   }
 }
 
-const refuseWrites = async (masters: readonly Server[]): Promise<boolean> =>
+const refuseWrites = async (masters: readonly RemoteServer[]): Promise<boolean> =>
   !(await Promise.all(masters.map(refusesWrites))).includes(false);
 
-const cannotFence = (server: Server | undefined): PiazzaError =>
+const cannotFence = (server: RemoteServer | undefined): PiazzaError =>
   moveError(
     `${server?.name ?? 'the source'} does not allow CONFIG SET ${MIN_REPLICAS}, or INFO does not show its effect: stop the writers, and run this again with --writers-stopped`,
   );

@@ -1,7 +1,7 @@
 /** Two ways to detect writes at the source Redis during a migration's cut-over, when its writers should be stopped. */
 import { counted } from '../../common/text/amounts.ts';
 import { AbortedError } from '../../client/errors.ts';
-import type { Server } from '../remote/server.ts';
+import type { RemoteServer } from '../remote/server.ts';
 import { LateWrites, type Removed, removedIn } from '../psync/late-writes.ts';
 import { type Feed, offsetIn } from './replica.ts';
 
@@ -13,7 +13,7 @@ export interface Observation {
 
 export interface WriteDetector {
   /** Starts watching for writes. */
-  begin(masters: readonly Server[]): Promise<void>;
+  begin(masters: readonly RemoteServer[]): Promise<void>;
   /**
    * Reports the first few writes since the last call. `isFenced` says that the masters were set to refuse writes
    * throughout.
@@ -96,7 +96,7 @@ async function writesUpTo(end: number, { link: { spool } }: Feed, signal: AbortS
   return late;
 }
 
-type Counted = Pick<Server, 'name' | 'info'>;
+type Counted = Pick<RemoteServer, 'name' | 'info'>;
 
 interface ChangeCount {
   /** NaN if the server does not report the count. */

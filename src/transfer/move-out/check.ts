@@ -5,13 +5,13 @@ import type { CheckFinding } from '../check/finding.ts';
 import { type Calls, callsAt } from '../check/used-commands.ts';
 import { nameText } from '../apply/apply-error.ts';
 import { MoveApi } from '../cluster/move-api.ts';
-import type { Endpoint, Server } from '../remote/server.ts';
+import type { Endpoint, RemoteServer } from '../remote/server.ts';
 import { inScope } from '../tasks.ts';
 import { keysInAll } from '../remote/keyspace.ts';
-import { ownEndpoints, Store } from '../remote/store.ts';
+import { ownEndpoints, RemoteStore } from '../remote/store.ts';
 import { outFindings } from './findings.ts';
 import { ALL_INDEXES } from '../../redis/dumps/indexes/catalog-item.ts';
-import { withoutSkipped } from '../indexes/fitness.ts';
+import { withoutSkipped } from '../indexes/compatibility.ts';
 import { isIndex } from '../indexes/differences.ts';
 import { skippingIndexes, skipsKeys } from '../skipped-keys.ts';
 
@@ -22,8 +22,8 @@ export function checkMoveOut(
 ): Promise<readonly CheckFinding[]> {
   return inScope(context.call.signal, async (signal) => {
     const { partitions } = await MoveApi.open(context);
-    const own = await Store.open(ownEndpoints(context), signal);
-    const other = await Store.open([to], signal);
+    const own = await RemoteStore.open(ownEndpoints(context), signal);
+    const other = await RemoteStore.open([to], signal);
     const { first, abilities } = other.main;
     const memory = await first.info('memory');
     const policy = memory.get('maxmemory_policy');
@@ -50,13 +50,17 @@ export function checkMoveOut(
   });
 }
 
-async function unfitIndexes(own: Store, other: Store, skip: readonly string[]): Promise<readonly string[]> {
+async function unfitIndexes(
+  own: RemoteStore,
+  other: RemoteStore,
+  skip: readonly string[],
+): Promise<readonly string[]> {
   const indexes = withoutSkipped(await own.catalog(), skippingIndexes(skip)).filter(isIndex);
   if (indexes.length === 0 || isList(await other.main.first.ask(['FT._LIST']))) return [];
   return indexes.map(({ name }) => nameText(Buffer.from(name, 'latin1')));
 }
 
-async function missingDatabases(own: Store, other: Store): Promise<readonly number[]> {
+async function missingDatabases(own: RemoteStore, other: RemoteStore): Promise<readonly number[]> {
   const missing: number[] = [];
   for (const number of (await own.counts()).keys())
     if ((await other.database(number)) === undefined) missing.push(number);
@@ -67,14 +71,14 @@ async function missingDatabases(own: Store, other: Store): Promise<readonly numb
  * How far the target's clock is ahead. The source's clock is read last, so that the delay between the requests cannot
  * inflate the result.
  */
-async function aheadMsOf(own: Store, other: Store): Promise<number | undefined> {
+async function aheadMsOf(own: RemoteStore, other: RemoteStore): Promise<number | undefined> {
   const theirs = await Promise.all(other.main.servers.map(wallMsAt));
   const ours = await wallMsAt(own.main.first);
   if (ours === undefined || !theirs.every((ms) => ms !== undefined)) return undefined;
   return Math.max(0, ...theirs.map((ms) => ms - ours));
 }
 
-async function wallMsAt(server: Server): Promise<number | undefined> {
+async function wallMsAt(server: RemoteServer): Promise<number | undefined> {
   const reply = await server.ask(['TIME']);
   const [seconds, microseconds] = isList(reply) ? reply.map(Number) : [];
   return seconds === undefined ? undefined : 1_000 * seconds + (microseconds ?? 0) / 1_000;
@@ -83,7 +87,7 @@ async function wallMsAt(server: Server): Promise<number | undefined> {
 /** Commands that moves send themselves, and that therefore do not count as used by applications. */
 const OF_MOVES = /^(piazza|ft\._catalog|xrestore|hpexpiretime)\b/;
 
-async function lackingCommands(own: Server, other: Server): Promise<Calls> {
+async function lackingCommands(own: RemoteServer, other: RemoteServer): Promise<Calls> {
   const used = callsAt([{ info: await own.info('commandstats') }]).filter(([name]) => !OF_MOVES.test(name));
   const known = await other.ask(['COMMAND', 'INFO', ...used.map(([name]) => name)]);
   return isList(known) ? used.filter((_, index) => known[index] === undefined) : [];

@@ -5,7 +5,7 @@
 import { counted, durationText } from '../../common/text/amounts.ts';
 import type { CheckFinding } from '../check/finding.ts';
 import { type Calls, callsText } from '../check/used-commands.ts';
-import { SKIP_ADVICE } from '../indexes/fitness.ts';
+import { SKIP_ADVICE } from '../indexes/compatibility.ts';
 
 /** The first Redis version that has streams and functions as Piazza writes them. */
 const VERSION_MIN = 7;

@@ -20,7 +20,7 @@ import type { OrderOptions } from '../move/orders.ts';
 import { type Outcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import { scanMoverOut } from '../scan/movers.ts';
-import { type Endpoint, Server, tlsOf } from '../remote/server.ts';
+import { type Endpoint, RemoteServer, tlsOf } from '../remote/server.ts';
 import type { Access } from '../spool/records.ts';
 import { FORMAT, type OutDirectory } from './record.ts';
 import { checkMoveOut } from './check.ts';
@@ -199,7 +199,7 @@ async function hasEnded(piazza: Context, id: string): Promise<boolean> {
 }
 
 async function isPiazza(endpoint: Endpoint, signal: AbortSignal): Promise<boolean> {
-  const server = await Server.open(endpoint, { signal });
+  const server = await RemoteServer.open(endpoint, { signal });
   return server
     .info('server')
     .then((about) => about.has('piazza_version'))

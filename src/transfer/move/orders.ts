@@ -11,7 +11,7 @@ import { flag, integer, optional, record, text, union } from '../../common/wire/
 import { PiazzaError, RefusedError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
 import { parsed } from '../spool/records.ts';
-import { Changes } from '../changes.ts';
+import { ConditionVariable } from '../condition.ts';
 import type { Reporter } from './reporter.ts';
 
 export interface CutOverOptions {
@@ -36,7 +36,7 @@ export interface Order {
   readonly signal: AbortSignal;
 }
 
-interface Answer {
+interface OrderReply {
   readonly line?: string | undefined;
   readonly isDone?: boolean | undefined;
   /** The error code, if `line` is an error. */
@@ -48,7 +48,7 @@ const optionsShape = union<OrderOptions>({
   'give-up': {},
 });
 
-const answerShape = record<Answer>({
+const replyShape = record<OrderReply>({
   line: optional(text(Infinity)),
   isDone: optional(flag),
   code: optional(text(64)),
@@ -58,7 +58,7 @@ const answerShape = record<Answer>({
 export class Orders {
   readonly #reporter: Reporter;
   #current: (Order & { readonly socket?: Socket }) | undefined;
-  readonly #changes = new Changes();
+  readonly #changes = new ConditionVariable();
 
   constructor(reporter: Reporter, own: OrderOptions | undefined) {
     this.#reporter = reporter;
@@ -111,7 +111,7 @@ export async function sendOrder(
   holder.write(jsonLine(options));
   try {
     for await (const received of holder.destroyed ? [] : linesFrom(holder)) {
-      const { line = '', isDone, code } = parsed(received, answerShape) ?? {};
+      const { line = '', isDone, code } = parsed(received, replyShape) ?? {};
       if (code === 'UNCERTAIN') throw new PiazzaError(code, line, false);
       if (code !== undefined) throw new RefusedError(code, line);
       if (isDone === true) return;
@@ -127,7 +127,7 @@ export async function sendOrder(
   throw new PiazzaError('UNCERTAIN', why, false);
 }
 
-const jsonLine = (value: OrderOptions | Answer): string => `${JSON.stringify(value)}\n`;
+const jsonLine = (value: OrderOptions | OrderReply): string => `${JSON.stringify(value)}\n`;
 
 function answer(socket: Socket, error: PiazzaError | undefined): void {
   socket.end(jsonLine(error === undefined ? { isDone: true } : { code: error.code, line: error.message }));

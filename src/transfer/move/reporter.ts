@@ -3,8 +3,8 @@
  * periodic lines.
  */
 import type { Context } from '../context.ts';
-import { Pace } from '../pace.ts';
-import { barText, Progress } from '../progress.ts';
+import { RateEstimator } from '../rate-estimator.ts';
+import { barText, ProgressBar } from '../progress.ts';
 import { isCaughtUp, leftOf, type MoveProgress, progressLine, secondsText } from './progress.ts';
 
 const LOOK_MS = 100;
@@ -26,11 +26,11 @@ export class Reporter {
    */
   echo: ((line: string) => void) | undefined;
   readonly #context: Pick<Context, 'world' | 'json'>;
-  readonly #bar: Progress;
+  readonly #bar: ProgressBar;
 
   constructor(context: Pick<Context, 'world' | 'json'>) {
     this.#context = context;
-    this.#bar = new Progress('', context.world);
+    this.#bar = new ProgressBar('', context.world);
   }
 
   readonly say = (line: string): void => {
@@ -41,23 +41,23 @@ export class Reporter {
   /** Shows the progress until the signal aborts, and says `caught up`. */
   async follow(mover: { readonly progress: MoveProgress }, signal: AbortSignal): Promise<void> {
     const { world, json } = this.#context;
-    const shown = { phase: '', pace: new Pace(), pacedMs: 0, printedMs: 0, isCaughtUp: false };
+    const shown = { phase: '', rate: new RateEstimator(), pacedMs: 0, printedMs: 0, isCaughtUp: false };
     for (; !signal.aborted; await world.sleep(LOOK_MS, signal)) {
       const { progress } = mover;
       const nowMs = world.monotonicMs();
       if (progress.phase !== shown.phase)
         Object.assign(shown, {
           phase: progress.phase,
-          pace: new Pace(),
+          rate: new RateEstimator(),
           pacedMs: -Infinity,
           printedMs: -Infinity,
         });
       if (nowMs - shown.pacedMs >= PACE_MS && Number.isFinite(leftOf(progress))) {
-        shown.pace.add(nowMs, leftOf(progress));
+        shown.rate.add(nowMs, leftOf(progress));
         shown.pacedMs = nowMs;
       }
       shown.isCaughtUp = this.#noteLag(progress, shown.isCaughtUp);
-      const { leftMs } = shown.pace;
+      const { leftMs } = shown.rate;
       if (world.terminal.err && !json) this.#bar.draw(() => this.#barLine(progress, leftMs));
       else if (!shown.isCaughtUp && nowMs - shown.printedMs >= PLAIN_LINE_MS) {
         this.#print(progressLine(progress, leftMs, percentText), { ...progress, leftMs });

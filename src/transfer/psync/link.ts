@@ -10,7 +10,7 @@ import type { World } from '../context.ts';
 import { PiazzaError, RefusedError } from '../../client/errors.ts';
 import { ConnectionError } from '../../client/io/replies.ts';
 import { moveError } from '../move-error.ts';
-import { Changes } from '../changes.ts';
+import { ConditionVariable } from '../condition.ts';
 import { SourceSpool } from '../spool/source-spool.ts';
 import { RestartError } from './restart.ts';
 import type { Received } from './sync-reader.ts';
@@ -50,14 +50,14 @@ export interface LinkDeps {
   readonly say: (line: string) => void;
 }
 
-export class Link {
+export class PsyncLink {
   readonly #deps: LinkDeps;
   #spool: SourceSpool | undefined;
   /** The socket, once the source accepts acknowledgements on it. */
   #online: ReplicaSocket | undefined;
   #committed = 0;
   #isBroken = false;
-  readonly #changes = new Changes();
+  readonly #changes = new ConditionVariable();
 
   /** `spool` is the spool left by an earlier run, if any. */
   constructor(deps: LinkDeps, spool: SourceSpool | undefined) {
@@ -77,7 +77,7 @@ export class Link {
     return (await this.#changes.until(() => this.#spool !== undefined, signal)) ? this.#spool : undefined;
   }
 
-  /** Each commit is reported at once, so `REPLCONF GETACK` needs no answer of its own. */
+  /** Each commit is reported at once, so `REPLCONF GETACK` needs no reply of its own. */
   acknowledge(committed: number): void {
     this.#committed = committed;
     this.#online?.send(['REPLCONF', 'ACK', `${committed}`]);
@@ -129,8 +129,7 @@ export class Link {
     const name = formatAddress(endpoint);
     const spool = this.#spool;
     const greeting = greetingOf(endpoint);
-    for (const words of [greeting, ['REPLCONF', 'capa', 'eof', 'capa', 'psync2'], VERSION])
-      socket.send(words);
+    for (const args of [greeting, ['REPLCONF', 'capa', 'eof', 'capa', 'psync2'], VERSION]) socket.send(args);
     this.#expectOk(await socket.next(), String(greeting[0]), endpoint);
     this.#expectOk(await socket.next(), 'REPLCONF', endpoint);
     await socket.next();
@@ -138,18 +137,18 @@ export class Link {
     socket.send(
       spool === undefined ? ['PSYNC', '?', '-1'] : ['PSYNC', spool.replicationId, `${spool.end + 1}`],
     );
-    const answer = await socket.next();
-    if (answer.kind === 'continue' && spool !== undefined) {
-      await this.#adopt(spool, answer.replicationId ?? spool.replicationId);
+    const reply = await socket.next();
+    if (reply.kind === 'continue' && spool !== undefined) {
+      await this.#adopt(spool, reply.replicationId ?? spool.replicationId);
       this.#online = socket;
       return spool;
     }
-    if (answer.kind !== 'full-resync') throw this.#errorOf(answer, 'PSYNC', endpoint);
+    if (reply.kind !== 'full-resync') throw this.#errorOf(reply, 'PSYNC', endpoint);
     if (spool !== undefined)
       throw new RestartError(
         `${name} cannot go on where the link broke: it was restarted, or its repl-backlog-size is too small`,
       );
-    const start = { replicationId: answer.replicationId, dumpOffset: answer.offset };
+    const start = { replicationId: reply.replicationId, dumpOffset: reply.offset };
     this.#spool = await SourceSpool.create(this.#deps.folder, name, start);
     this.#changes.notify();
     return this.#spool;

@@ -6,7 +6,7 @@ import { reasonOf } from '../../redis/resp/io/client-connection.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import { AbortedError } from '../../client/errors.ts';
 import { ConnectionError } from '../../client/io/replies.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { type Received, SyncReader } from './sync-reader.ts';
 import { type Endpoint, KEEP_ALIVE_MS, tlsOf } from '../remote/server.ts';
 
@@ -42,8 +42,8 @@ export class ReplicaSocket {
   }
 
   /** Drops the command if the socket's buffer is full: a later `ACK` supersedes it. */
-  send(words: Words): void {
-    if (!this.#socket.writableNeedDrain) this.#socket.write(encodeCommand(words));
+  send(args: Args): void {
+    if (!this.#socket.writableNeedDrain) this.#socket.write(encodeCommand(args));
   }
 
   /** @throws ConnectionError if the connection has ended or timed out, or AbortedError if the signal aborts. */

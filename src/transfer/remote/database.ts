@@ -4,8 +4,8 @@ import { invariant } from '../../common/invariant.ts';
 import { isList, type Reply } from '../../common/reply.ts';
 import { slotOf } from '../../common/slot.ts';
 import { AnswerError } from '../../client/errors.ts';
-import type { Words } from '../../client/words.ts';
-import type { Master, Server } from './server.ts';
+import type { Args } from '../../client/args.ts';
+import type { Master, RemoteServer } from './server.ts';
 
 /** A server's capabilities. Old versions lack some commands, and hosted services forbid some. */
 export interface Abilities {
@@ -31,7 +31,7 @@ export const FIRST_CURSOR = '0';
 
 export class Database {
   readonly number: number;
-  readonly servers: readonly Server[];
+  readonly servers: readonly RemoteServer[];
   readonly abilities: Abilities;
   /** For each slot, the index of its server. A slot without a master maps to server 0, which refuses its commands. */
   readonly #places = new Uint16Array(SLOTS);
@@ -39,7 +39,7 @@ export class Database {
   /** `servers` are in the order of the masters. */
   constructor(
     number: number,
-    servers: readonly Server[],
+    servers: readonly RemoteServer[],
     { masters, abilities }: { readonly masters: readonly Master[]; readonly abilities: Abilities },
   ) {
     this.number = number;
@@ -49,16 +49,16 @@ export class Database {
       for (const [first, last] of slots) this.#places.fill(index, first, last + 1);
   }
 
-  get first(): Server {
+  get first(): RemoteServer {
     return this.#serverAt(0);
   }
 
-  serverOf(key: Key): Server {
+  serverOf(key: Key): RemoteServer {
     return this.#serverAt(this.servers.length === 1 ? 0 : (this.#places[slotOf(key)] ?? 0));
   }
 
   /** Sends `command key rest…`. @throws RefusedError for an error reply. */
-  demand(command: string, key: Key, ...rest: Words): Promise<Reply> {
+  demand(command: string, key: Key, ...rest: Args): Promise<Reply> {
     return this.serverOf(key).demand([command, keyBytes(key), ...rest]);
   }
 
@@ -83,7 +83,7 @@ export class Database {
     return keys.filter((_, index) => counts[index] === 0);
   }
 
-  #serverAt(index: number): Server {
+  #serverAt(index: number): RemoteServer {
     const server = this.servers[index];
     invariant(server, 'each master has a connection');
     return server;
@@ -91,18 +91,18 @@ export class Database {
 }
 
 /** Parses the reply to SCAN, HSCAN, SSCAN or ZSCAN. */
-export function pageIn(reply: Reply, server: Server): { cursor: string; texts: readonly Buffer[] } {
+export function pageIn(reply: Reply, server: RemoteServer): { cursor: string; texts: readonly Buffer[] } {
   const [cursor, texts] = isList(reply) ? reply : [];
   if (!(cursor instanceof Buffer)) throw strange(server);
   return { cursor: cursor.toString(), texts: textsOf(texts, server) };
 }
 
-export function textsOf(reply: Reply, server: Server): readonly Buffer[] {
+export function textsOf(reply: Reply, server: RemoteServer): readonly Buffer[] {
   if (isList(reply) && reply.every((text) => Buffer.isBuffer(text))) return reply;
   throw strange(server);
 }
 
-export const strange = ({ name }: Server): AnswerError =>
+export const strange = ({ name }: RemoteServer): AnswerError =>
   new AnswerError(`${name} does not answer as Redis does`);
 
 export function* batchesOf(keys: readonly Key[], size = BATCH_KEYS): Generator<readonly Key[]> {

@@ -7,7 +7,7 @@
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { moveError } from '../move-error.ts';
-import type { Server } from './server.ts';
+import type { RemoteServer } from './server.ts';
 
 /**
  * The number of databases counted in one pipeline. It exceeds Redis' default of 16, so one pipeline usually finds the
@@ -24,7 +24,7 @@ export interface KeyCount {
 /** Key counts by database. Empty databases are left out. */
 export type Keyspace = ReadonlyMap<number, KeyCount>;
 
-type Counted = Pick<Server, 'name' | 'ask' | 'info'>;
+type Counted = Pick<RemoteServer, 'name' | 'ask' | 'info'>;
 
 export const keysInAll = (keyspace: Keyspace): number =>
   [...keyspace.values()].reduce((sum, { keys }) => sum + keys, 0);
@@ -82,9 +82,9 @@ async function countsFrom(first: number, server: Counted): Promise<readonly KeyC
   const asked = Array.from({ length: COUNTED_TOGETHER }, (_, index) =>
     Promise.all([server.ask(['SELECT', `${first + index}`]), server.ask(['DBSIZE'])]),
   );
-  const [answers] = await Promise.all([Promise.all(asked), server.ask(['SELECT', '0'])]);
+  const [replies] = await Promise.all([Promise.all(asked), server.ask(['SELECT', '0'])]);
   const counts: KeyCount[] = [];
-  for (const [selected, size] of answers) {
+  for (const [selected, size] of replies) {
     if (selected instanceof Failure && selected.text.startsWith('ERR')) break;
     counts.push(countIn(selected instanceof Failure ? selected : size, server));
   }

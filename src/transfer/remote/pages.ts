@@ -103,8 +103,8 @@ async function* hashPages(reading: Reading): AsyncGenerator<Part> {
 
 async function timesOf(fields: readonly Buffer[], { database, key }: Reading): Promise<readonly number[]> {
   if (!database.abilities.hasFieldTimes || fields.length === 0) return [];
-  const words = ['FIELDS', `${fields.length}`, ...fields];
-  const times = await database.serverOf(key).demand(['HPEXPIRETIME', keyBytes(key), ...words]);
+  const args = ['FIELDS', `${fields.length}`, ...fields];
+  const times = await database.serverOf(key).demand(['HPEXPIRETIME', keyBytes(key), ...args]);
   if (!isList(times)) throw strange(database.serverOf(key));
   return times.map((time) => (time === GONE ? GONE : (instantIn(time) ?? NEVER)));
 }

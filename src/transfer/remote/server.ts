@@ -16,7 +16,7 @@ import { encodeCommand } from '../../redis/resp/writer.ts';
 import { AbortedError, type PiazzaError, RefusedError } from '../../client/errors.ts';
 import { ConnectionError } from '../../client/io/replies.ts';
 import { codeOf, detailOf } from '../../client/retry.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { moveError } from '../move-error.ts';
 import { shardsIn, type SlotRange } from './slots.ts';
 
@@ -45,7 +45,7 @@ interface Waiting {
   reject(error: PiazzaError): void;
 }
 
-export class Server {
+export class RemoteServer {
   readonly endpoint: Endpoint;
   /** Resolves when the connection has ended, for whatever reason, with the error that commands get from then on. */
   readonly ended: Promise<PiazzaError>;
@@ -60,9 +60,9 @@ export class Server {
    *
    * @throws ConnectionError if the server cannot be reached; RefusedError if it does not let this user in.
    */
-  static async open(endpoint: Endpoint, opening: Opening): Promise<Server> {
+  static async open(endpoint: Endpoint, opening: Opening): Promise<RemoteServer> {
     if (opening.signal.aborted) throw new AbortedError(true);
-    const server = new Server(endpoint, opening);
+    const server = new RemoteServer(endpoint, opening);
     try {
       await server.demand(greetingOf(endpoint));
       if (opening.onPush !== undefined) await server.demand(['HELLO', '3']);
@@ -107,17 +107,17 @@ export class Server {
   }
 
   /** An error reply is returned as a `Failure`. Rejects with a `ConnectionError` if the connection ends first. */
-  ask(words: Words): Promise<Reply> {
+  ask(args: Args): Promise<Reply> {
     if (this.#end !== undefined) return Promise.reject(this.#end);
     if (this.#waiting.length === 0) this.#silence.refresh();
-    this.#wire.send(encodeCommand(words));
+    this.#wire.send(encodeCommand(args));
     return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }));
   }
 
   /** Like `ask`, but throws an error reply as a `RefusedError`. */
-  async demand(words: Words): Promise<Reply> {
-    const reply = await this.ask(words);
-    if (reply instanceof Failure) throw refusalOf(this.endpoint, String(words[0]), reply.text);
+  async demand(args: Args): Promise<Reply> {
+    const reply = await this.ask(args);
+    if (reply instanceof Failure) throw refusalOf(this.endpoint, String(args[0]), reply.text);
     return reply;
   }
 
@@ -170,7 +170,7 @@ export class Server {
 }
 
 /** The first command, which shows whether the server lets this user in. Servers without users take only a password. */
-export function greetingOf({ user, password }: Endpoint): Words {
+export function greetingOf({ user, password }: Endpoint): Args {
   if (user !== undefined) return ['AUTH', user, password ?? ''];
   return password === undefined ? ['PING'] : ['AUTH', password];
 }
@@ -207,7 +207,7 @@ export class CommandRefusedError extends RefusedError {
  * @throws if the server is a Sentinel, which would otherwise look like a server without keys.
  */
 export async function aboutDataServer(
-  server: Pick<Server, 'name' | 'info'>,
+  server: Pick<RemoteServer, 'name' | 'info'>,
 ): Promise<ReadonlyMap<string, string>> {
   const about = await server.info('server');
   if ((about.get('redis_mode') ?? about.get('server_mode')) !== 'sentinel') return about;
@@ -230,7 +230,7 @@ export interface Master {
  * Whether the server is a Redis Cluster node. Tries CLUSTER SLOTS if INFO does not say, since treating a node as
  * standalone would miss the other nodes' keys.
  */
-async function isInCluster(server: Server): Promise<boolean> {
+async function isInCluster(server: RemoteServer): Promise<boolean> {
   const enabled = (await server.info('cluster')).get('cluster_enabled');
   if (enabled !== undefined) return enabled === '1';
   const about = await server.info('server');
@@ -241,7 +241,7 @@ async function isInCluster(server: Server): Promise<boolean> {
 }
 
 /** The masters of the Redis Cluster that the server is part of, in the order of their slots; or else the server itself. */
-export async function mastersOf(server: Server): Promise<readonly Master[]> {
+export async function mastersOf(server: RemoteServer): Promise<readonly Master[]> {
   const { endpoint } = server;
   if (!(await isInCluster(server))) return [{ endpoint, slots: undefined, replicas: [] }];
   const shards = shardsIn(await server.demand(['CLUSTER', 'SLOTS']), endpoint.host);

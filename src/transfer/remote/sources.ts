@@ -9,7 +9,7 @@ import { PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
 import { controllerWithin } from '../tasks.ts';
 import { slotsText } from './slots.ts';
-import { aboutDataServer, type Endpoint, type Master, mastersOf, Server } from './server.ts';
+import { aboutDataServer, type Endpoint, type Master, mastersOf, RemoteServer } from './server.ts';
 
 /** The longest replication chain that is followed to its master. Replicas of replicas are rare. */
 const CHAIN_MAX = 4;
@@ -21,7 +21,7 @@ export interface Replication {
   readonly master: Address | undefined;
 }
 
-const replicationOf = async (server: Server): Promise<Replication> =>
+const replicationOf = async (server: RemoteServer): Promise<Replication> =>
   replicationIn(await server.info('replication'), server.name);
 
 export function replicationIn(info: ReadonlyMap<string, string>, name: string): Replication {
@@ -41,7 +41,7 @@ export class Source {
   endpoint: Endpoint;
   replicas: readonly Address[];
   readonly #signal: AbortSignal;
-  #server: Promise<Server> | undefined;
+  #server: Promise<RemoteServer> | undefined;
 
   constructor({ endpoint, replicas }: Master, signal: AbortSignal) {
     this.endpoint = endpoint;
@@ -53,17 +53,17 @@ export class Source {
     return formatAddress(this.endpoint);
   }
 
-  server(): Promise<Server> {
-    return this.#server ?? this.#use(Server.open(this.endpoint, { signal: this.#signal }));
+  server(): Promise<RemoteServer> {
+    return this.#server ?? this.#use(RemoteServer.open(this.endpoint, { signal: this.#signal }));
   }
 
   /** Finds the master, even if the source is a replica. From then on, `server` returns that master. */
-  async master(): Promise<Server> {
+  async master(): Promise<RemoteServer> {
     for (let step = 0; step < CHAIN_MAX; step += 1) {
       const server = await this.server();
       const { id, master } = await replicationOf(server);
       if (master === undefined) return server;
-      const next = await Server.open({ ...this.endpoint, ...master }, { signal: this.#signal });
+      const next = await RemoteServer.open({ ...this.endpoint, ...master }, { signal: this.#signal });
       const isSame = await replicationOf(next).then(
         (other) => other.id === id,
         () => false,
@@ -79,7 +79,7 @@ export class Source {
    * Like `master`, but throws if the source is a replica. A move that scans keys uses this, because it cannot tell when
    * a replica has caught up with its master.
    */
-  async ownMaster(): Promise<Server> {
+  async ownMaster(): Promise<RemoteServer> {
     const server = await this.server();
     if ((await server.info('replication')).has('master_host')) throw this.#noMaster();
     return server;
@@ -100,7 +100,7 @@ export class Source {
     return moveError(`${this.name} is a replica: run the move again with --from naming its master`);
   }
 
-  #use(opening: Promise<Server>): Promise<Server> {
+  #use(opening: Promise<RemoteServer>): Promise<RemoteServer> {
     const forget = (): void => {
       if (this.#server === opening) this.#server = undefined;
     };
@@ -158,10 +158,10 @@ export class Sources {
       ...source.replicas,
       ...this.all.filter((one) => one !== source).map(({ endpoint }) => endpoint),
     ];
-    let masters = await source.server().then(mastersOf).catch(withoutAnswer);
+    let masters = await source.server().then(mastersOf).catch(withoutReply);
     for (const { host, port } of others)
       masters ??= await mastersAt({ ...source.endpoint, host, port }, this.#closing.signal).catch(
-        withoutAnswer,
+        withoutReply,
       );
     if (masters === undefined) return;
     this.expectSlots(this.slots, slotsOf(masters));
@@ -175,7 +175,7 @@ export class Sources {
 }
 
 async function mastersAt(endpoint: Endpoint, signal: AbortSignal): Promise<readonly Master[]> {
-  const server = await Server.open(endpoint, { signal });
+  const server = await RemoteServer.open(endpoint, { signal });
   try {
     await aboutDataServer(server);
     return await mastersOf(server);
@@ -187,7 +187,7 @@ async function mastersAt(endpoint: Endpoint, signal: AbortSignal): Promise<reado
 /**
  * Ignores the failure of a request that is soon repeated. The replication link already reports an unreachable source.
  */
-export function withoutAnswer(error: unknown): undefined {
+export function withoutReply(error: unknown): undefined {
   if (!(error instanceof PiazzaError)) throw error;
   return undefined;
 }

@@ -13,7 +13,7 @@ import { textsIn } from '../../redis/frontend/scripting/library-dump.ts';
 import { isDisabled } from '../cluster/databases.ts';
 import type { Context } from '../context.ts';
 import { AnswerError, RefusedError, UnreachableError } from '../../client/errors.ts';
-import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, Server } from './server.ts';
+import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, RemoteServer } from './server.ts';
 import { type Abilities, Database, NO_KEY } from './database.ts';
 import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
@@ -37,12 +37,12 @@ export function ownEndpoints({ target }: Pick<Context, 'target'>): readonly Endp
 /** Connects to the first reachable endpoint. */
 export async function firstOpened(
   endpoints: readonly Endpoint[],
-  opening: Parameters<typeof Server.open>[1],
-): Promise<Server> {
+  opening: Parameters<typeof RemoteServer.open>[1],
+): Promise<RemoteServer> {
   const [first, ...others] = endpoints;
   invariant(first, 'there is an address');
   try {
-    return await Server.open(first, opening);
+    return await RemoteServer.open(first, opening);
   } catch (error) {
     if (others.length === 0 || !(error instanceof UnreachableError)) throw error;
     return firstOpened(others, opening);
@@ -56,7 +56,7 @@ interface Facts {
   readonly abilities: Abilities;
 }
 
-export class Store {
+export class RemoteStore {
   /** The `host:port` that accepted the first connection. */
   readonly name: string;
   readonly isPiazza: boolean;
@@ -75,7 +75,7 @@ export class Store {
   readonly #counted = new Set<number>();
 
   /** Tries `endpoints` in turn. Only the signal closes the connections, even if opening fails. */
-  static async open(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Store> {
+  static async open(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<RemoteStore> {
     const first = await firstOpened(endpoints, { signal });
     const about = await aboutDataServer(first);
     const isPiazza = about.has('piazza_version');
@@ -87,10 +87,10 @@ export class Store {
     const servers = isSingle ? [first] : await connectionsTo(masters, signal);
     const abilities = await abilitiesOf(first, isPiazza);
     if (!isSingle) first.close();
-    return new Store(first.name, { about, masters, abilities }, servers, signal);
+    return new RemoteStore(first.name, { about, masters, abilities }, servers, signal);
   }
 
-  private constructor(name: string, facts: Facts, servers: readonly Server[], signal: AbortSignal) {
+  private constructor(name: string, facts: Facts, servers: readonly RemoteServer[], signal: AbortSignal) {
     this.name = name;
     this.isPiazza = facts.about.has('piazza_version');
     this.version = facts.about.get('redis_version') ?? '';
@@ -213,7 +213,7 @@ export class Store {
 }
 
 /** Whether this reply to DBSIZE is an error which implies that no higher database has keys. */
-async function endsDatabases(gateway: Server, reply: Reply): Promise<boolean> {
+async function endsDatabases(gateway: RemoteServer, reply: Reply): Promise<boolean> {
   if (!(reply instanceof Failure) || !reply.text.startsWith('ERR')) return false;
   return (
     !isDisabled(reply.text) || [...(await gateway.info('keyspace')).keys()].every((name) => name === 'db0')
@@ -224,7 +224,7 @@ async function endsDatabases(gateway: Server, reply: Reply): Promise<boolean> {
  * Yields database numbers in groups; the caller stops at the first database that does not exist. PIAZZA KEYSPACE lists
  * the non-empty databases, but is used only beyond 256, since older versions, which have at most 256, lack it.
  */
-async function* databasesOf(gateway: Server): AsyncGenerator<readonly number[]> {
+async function* databasesOf(gateway: RemoteServer): AsyncGenerator<readonly number[]> {
   for (let from = 0; from <= EARLIER_DATABASES_MAX; from += COUNTED_TOGETHER)
     yield Array.from({ length: COUNTED_TOGETHER }, (_, index) => from + index);
   const listed = await gateway.demand(['PIAZZA', 'KEYSPACE']);
@@ -233,22 +233,22 @@ async function* databasesOf(gateway: Server): AsyncGenerator<readonly number[]> 
     yield rest.slice(from, from + COUNTED_TOGETHER);
 }
 
-const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise<readonly Server[]> =>
-  Promise.all(masters.map(({ endpoint }) => Server.open(endpoint, { signal })));
+const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise<readonly RemoteServer[]> =>
+  Promise.all(masters.map(({ endpoint }) => RemoteServer.open(endpoint, { signal })));
 
 /**
  * Throws if the server is a single slave of a partitioned cluster rather than its gateway, since a slave shows only its
  * own keys.
  */
-async function checkGateway(server: Server): Promise<void> {
+async function checkGateway(server: RemoteServer): Promise<void> {
   const reply = await server.ask(['PIAZZA', 'WHERE', NO_KEY]);
   if (reply instanceof Failure && reply.text === askTheGateway.text)
     throw new RefusedError('ERR', `${server.name} is a slave, which has only some keys: name the gateway`);
 }
 
-async function abilitiesOf(server: Server, isPiazza: boolean): Promise<Abilities> {
-  const has = async (...words: readonly string[]): Promise<boolean> => {
-    const reply = await server.ask(words);
+async function abilitiesOf(server: RemoteServer, isPiazza: boolean): Promise<Abilities> {
+  const has = async (...args: readonly string[]): Promise<boolean> => {
+    const reply = await server.ask(args);
     return !(reply instanceof Failure && /^(ERR|NOPERM)/.test(reply.text));
   };
   return {

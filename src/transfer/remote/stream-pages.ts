@@ -30,7 +30,7 @@ import { streamType } from '../../redis/datatypes/stream/type.ts';
 import type { Part } from '../parts.ts';
 import { type Database, strange, textsOf } from './database.ts';
 import { elementsPerPage } from './pages.ts';
-import { refusalOf, type Server } from './server.ts';
+import { refusalOf, type RemoteServer } from './server.ts';
 
 const PENDING_PER_PAGE = 4_096;
 
@@ -87,11 +87,11 @@ function checksumWith(before: number, [key, value]: StreamRow): number {
 const partOf = (rows: readonly StreamRow[]): Part => ({ type: streamType, texts: rows.flat(), scores: [] });
 
 class StreamPages {
-  readonly #server: Server;
+  readonly #server: RemoteServer;
   readonly #key: Buffer;
   readonly #nowMs: number;
 
-  constructor(server: Server, key: Buffer, nowMs: number) {
+  constructor(server: RemoteServer, key: Buffer, nowMs: number) {
     this.#server = server;
     this.#key = key;
     this.#nowMs = Math.floor(nowMs);
@@ -194,12 +194,12 @@ class StreamPages {
    * Returns an empty list if the key or group has gone meanwhile. The caller is notified of that change, and reads the
    * key again.
    */
-  async #list(...words: readonly (string | Buffer)[]): Promise<readonly Reply[]> {
-    const reply = await this.#server.ask(words);
+  async #list(...args: readonly (string | Buffer)[]): Promise<readonly Reply[]> {
+    const reply = await this.#server.ask(args);
     if (isList(reply)) return reply;
     if (!(reply instanceof Failure)) throw strange(this.#server);
     if (GONE.test(reply.text)) return [];
-    throw refusalOf(this.#server.endpoint, String(words[0]), reply.text);
+    throw refusalOf(this.#server.endpoint, String(args[0]), reply.text);
   }
 
   #factsIn(reply: Reply): Facts {

@@ -4,8 +4,8 @@
  */
 import { type Key, key } from '../../common/ids.ts';
 import { isList, type Reply } from '../../common/reply.ts';
-import { CommandRefusedError, Server } from './server.ts';
-import type { Store } from './store.ts';
+import { CommandRefusedError, RemoteServer } from './server.ts';
+import type { RemoteStore } from './store.ts';
 
 export interface Listener {
   changed(key: Key): void;
@@ -13,27 +13,31 @@ export interface Listener {
   missed(): void;
 }
 
-export class Tracking {
-  readonly #servers: readonly Server[];
+export class RemoteTracking {
+  readonly #servers: readonly RemoteServer[];
 
   /**
    * Once this resolves, all changes are reported until the signal aborts. Resolves with undefined if the store forbids
    * tracking.
    */
-  static async open(store: Store, listener: Listener, signal: AbortSignal): Promise<Tracking | undefined> {
+  static async open(
+    store: RemoteStore,
+    listener: Listener,
+    signal: AbortSignal,
+  ): Promise<RemoteTracking | undefined> {
     const onPush = ([kind, keys]: readonly Reply[]): void => {
       if (!(kind instanceof Buffer) || kind.toString() !== 'invalidate') return;
       if (!isList(keys)) return listener.missed();
       for (const name of keys) if (name instanceof Buffer) listener.changed(key(name));
     };
-    const servers: Server[] = [];
+    const servers: RemoteServer[] = [];
     try {
       for (const { endpoint } of store.masters) {
-        const server = await Server.open(endpoint, { signal, onPush });
+        const server = await RemoteServer.open(endpoint, { signal, onPush });
         servers.push(server);
         await server.demand(['CLIENT', 'TRACKING', 'ON', 'BCAST']);
       }
-      return new Tracking(servers);
+      return new RemoteTracking(servers);
     } catch (error) {
       for (const server of servers) server.close();
       if (isForbidden(error)) return undefined;
@@ -41,7 +45,7 @@ export class Tracking {
     }
   }
 
-  private constructor(servers: readonly Server[]) {
+  private constructor(servers: readonly RemoteServer[]) {
     this.#servers = servers;
   }
 

@@ -31,7 +31,7 @@ const CROWDED_SHARE = 1 / 8;
  */
 const SCANNED_SHARE = 1 / 64;
 
-export class Backlog {
+export class KeyBacklog {
   readonly #bytesMax: number;
   #reported = new KeyMap<true>();
   #bytes = 0;

@@ -9,7 +9,7 @@ import { type Key, key as keyOf } from '../../common/ids.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { AnswerError, RefusedError, TimeoutError } from '../../client/errors.ts';
 import type { MoveApi } from '../cluster/move-api.ts';
-import { Changes } from '../changes.ts';
+import { ConditionVariable } from '../condition.ts';
 import type { Listener } from '../remote/tracking.ts';
 
 /** How long to wait for the markers' reports. A gateway reports a lost link much sooner. */
@@ -21,7 +21,7 @@ export class Markers implements Listener {
   readonly #cluster: MoveApi;
   readonly #prefix = `piazza:move:marker:${randomUUID()}:`;
   readonly #awaited = new Set<Key>();
-  readonly #changes = new Changes();
+  readonly #changes = new ConditionVariable();
   #serial = 0;
 
   constructor(listener: Listener, cluster: MoveApi) {
@@ -68,7 +68,7 @@ export class Markers implements Listener {
         const commands = [
           ['SET', marker, ''],
           ['DEL', marker],
-        ].map((words) => ({ database: 0, words }));
+        ].map((args) => ({ database: 0, args }));
         const written = await cluster.write({ id, partition, commands });
         if (written.kind !== 'done') throw new AnswerError(`a marker was refused: ${written.error}`);
       }),

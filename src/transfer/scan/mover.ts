@@ -14,8 +14,8 @@ import type { Mover } from '../move/plan.ts';
 import type { MoveProgress } from '../move/progress.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { inScope } from '../tasks.ts';
-import { Backlog } from './backlog.ts';
-import type { Ends, OpenEnds } from './ends.ts';
+import { KeyBacklog } from './backlog.ts';
+import type { Ends, OpenEnds } from './endpoints.ts';
 import { Rounds, type Tally } from './rounds.ts';
 
 /**
@@ -37,7 +37,7 @@ export interface MoverDeps {
   readonly isSkipped: IsSkipped;
   /** Prints a line for the operator. */
   readonly say: (line: string) => void;
-  readonly backlog?: Backlog;
+  readonly backlog?: KeyBacklog;
 }
 
 interface Waiter {
@@ -48,7 +48,7 @@ interface Waiter {
 
 export class ScanMover implements Mover {
   readonly #deps: MoverDeps;
-  readonly #backlog: Backlog;
+  readonly #backlog: KeyBacklog;
   readonly #tally: Tally = { keys: 0, keysInAll: 0, hasRescanned: false };
   readonly #waiters: Waiter[] = [];
   readonly #said = new Set<string>();
@@ -64,7 +64,7 @@ export class ScanMover implements Mover {
 
   constructor(deps: MoverDeps) {
     this.#deps = deps;
-    this.#backlog = deps.backlog ?? new Backlog();
+    this.#backlog = deps.backlog ?? new KeyBacklog();
   }
 
   get progress(): MoveProgress {

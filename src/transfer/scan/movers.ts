@@ -7,8 +7,8 @@ import { MoveApi } from '../cluster/move-api.ts';
 import { withSignal } from '../tasks.ts';
 import { skipping, skippingIndexes } from '../skipped-keys.ts';
 import type { Endpoint } from '../remote/server.ts';
-import { ownEndpoints, Store } from '../remote/store.ts';
-import type { OpenEnds } from './ends.ts';
+import { ownEndpoints, RemoteStore } from '../remote/store.ts';
+import type { OpenEnds } from './endpoints.ts';
 import { Markers } from './markers.ts';
 import { ScanMover } from './mover.ts';
 import { PiazzaWriter } from './piazza-writer.ts';
@@ -45,7 +45,7 @@ export interface MoveOutOptions extends MoversOptions {
 export function scanMoverIn(context: Context, options: MoveInOptions): ScanMover {
   const openSource = reopening(options.from);
   return moverOf(context, options, async (listener, signal) => {
-    const own = await Store.open(ownEndpoints(context), signal);
+    const own = await RemoteStore.open(ownEndpoints(context), signal);
     const writer = await PiazzaWriter.open(await targetOf(context, signal), options.moveId);
     const store = await openSource(signal);
     const wallMs = () => context.world.wallMs();
@@ -70,7 +70,7 @@ export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMov
       : PiazzaWriter.open(await targetOf(piazza, signal), moveId));
     const markers = new Markers(listener, await targetOf(context, signal));
     const source = await StoreSource.open({
-      store: await Store.open(ownEndpoints(context), signal),
+      store: await RemoteStore.open(ownEndpoints(context), signal),
       listener: markers,
       isIndexSkipped: skippingIndexes(options.skip),
       wallMs: () => context.world.wallMs(),
@@ -96,10 +96,10 @@ const targetOf = (context: Context, signal: AbortSignal): Promise<MoveApi> =>
  * Returns a function that opens the store. If the node `named` is down, it tries the cluster nodes seen on the previous
  * call.
  */
-function reopening(named: Endpoint): (signal: AbortSignal) => Promise<Store> {
+function reopening(named: Endpoint): (signal: AbortSignal) => Promise<RemoteStore> {
   let known: readonly Endpoint[] = [];
   return async (signal) => {
-    const store = await Store.open([named, ...known], signal);
+    const store = await RemoteStore.open([named, ...known], signal);
     known = store.masters
       .filter(({ slots }) => slots !== undefined)
       .flatMap(({ endpoint, replicas }) => [

@@ -3,7 +3,7 @@ import { partitionOfKey } from '../../common/slot.ts';
 import { BatchWriter } from '../apply/batch-writer.ts';
 import { partOf } from '../apply/dump-passes.ts';
 import type { MoveApi } from '../cluster/move-api.ts';
-import { ONE_PARTITION } from '../indexes/fitness.ts';
+import { ONE_PARTITION } from '../indexes/compatibility.ts';
 import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
 
 export class PiazzaWriter implements Writer {
@@ -39,8 +39,8 @@ export class PiazzaWriter implements Writer {
 
   async send(database: number, commands: readonly KeyCommand[]): Promise<void> {
     for (const command of commands) {
-      const words = command.words.map((word) => (typeof word === 'string' ? Buffer.from(word) : word));
-      this.#batches.add(partitionOfKey(command.key, this.#api.partitions), partOf(words, database), command);
+      const args = command.args.map((arg) => (typeof arg === 'string' ? Buffer.from(arg) : arg));
+      this.#batches.add(partitionOfKey(command.key, this.#api.partitions), partOf(args, database), command);
     }
     await this.#batches.untilCommitted();
   }
@@ -55,7 +55,7 @@ export class PiazzaWriter implements Writer {
     const outcome = await this.#api.write({
       id: this.#id,
       partition: 0,
-      commands: [{ words: command, database: 0 }],
+      commands: [{ args: command, database: 0 }],
     });
     return outcome.kind === 'done' ? undefined : outcome.error;
   }

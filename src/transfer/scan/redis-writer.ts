@@ -2,16 +2,16 @@
 import { Failure } from '../../common/reply.ts';
 import { MODULE_VALUE } from '../../redis/rdb/values/module.ts';
 import { RefusedError } from '../../client/errors.ts';
-import type { Server } from '../remote/server.ts';
-import type { Store } from '../remote/store.ts';
+import type { RemoteServer } from '../remote/server.ts';
+import type { RemoteStore } from '../remote/store.ts';
 import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
 
 export class RedisWriter implements Writer {
   readonly dialect = 'redis';
-  readonly #store: Store;
+  readonly #store: RemoteStore;
   /** The client name of the connections that write. */
   readonly #name: string;
-  readonly #named = new WeakSet<Server>();
+  readonly #named = new WeakSet<RemoteServer>();
   /**
    * The target's `evicted_keys` at the start. Undefined if INFO lacks that field; the move's preflight check then
    * warns.
@@ -21,13 +21,13 @@ export class RedisWriter implements Writer {
   /**
    * First kills the connections of earlier runs of this migration (`id`), whose last commands may still be in flight.
    */
-  static async open(store: Store, id: string): Promise<RedisWriter> {
+  static async open(store: RemoteStore, id: string): Promise<RedisWriter> {
     const name = `piazza-move-${id}`;
     await Promise.all(store.main.servers.map((server) => closeNamed(server, name)));
     return new RedisWriter(store, name, await evictedAt(store));
   }
 
-  private constructor(store: Store, name: string, evicted: number | undefined) {
+  private constructor(store: RemoteStore, name: string, evicted: number | undefined) {
     this.#store = store;
     this.#name = name;
     this.#evicted = evicted;
@@ -43,7 +43,7 @@ export class RedisWriter implements Writer {
     await Promise.all([
       ...unnamed.map((server) => server.ask(['CLIENT', 'SETNAME', this.#name])),
       ...commands.map(async (command) => {
-        const reply = await database.serverOf(command.key).ask(command.words);
+        const reply = await database.serverOf(command.key).ask(command.args);
         if (reply instanceof Failure) throw notStored(number, command, explained(reply.text, command));
       }),
     ]);
@@ -71,20 +71,20 @@ export class RedisWriter implements Writer {
 }
 
 /** Adds a hint to the error for a JSON document, since Redis says only "Bad data format" if it lacks the module. */
-function explained(error: string, { words: [name, , , payload] }: KeyCommand): string {
+function explained(error: string, { args: [name, , , payload] }: KeyCommand): string {
   const isDocument = name === 'RESTORE' && payload?.[0] === MODULE_VALUE;
   return isDocument && error.includes('Bad data format')
     ? `${error}; a JSON document needs a JSON module there`
     : error;
 }
 
-const evictedAt = (store: Store): Promise<number | undefined> => store.sumOf('stats', 'evicted_keys');
+const evictedAt = (store: RemoteStore): Promise<number | undefined> => store.sumOf('stats', 'evicted_keys');
 
 /**
  * Kills the connections with this client name. If the target forbids CLIENT, their delayed writes may still take
  * effect, which only `piazza-client compare` would detect.
  */
-async function closeNamed(server: Server, name: string): Promise<void> {
+async function closeNamed(server: RemoteServer, name: string): Promise<void> {
   const list = await server.ask(['CLIENT', 'LIST', 'TYPE', 'NORMAL']);
   const lines = list instanceof Buffer ? list.toString().split('\n') : [];
   for (const line of lines.filter((one) => one.includes(` name=${name} `)))

@@ -8,10 +8,10 @@
 import { keyBytes } from '../../common/ids.ts';
 import { slicesOf } from '../../common/util/slices.ts';
 import { PART_BYTES_MAX } from '../../common/limits.ts';
-import { VERSIONS } from '../../redis/rdb/opening.ts';
+import { VERSIONS } from '../../redis/rdb/header.ts';
 import { formatOfPayload } from '../../redis/dumps/payload.ts';
 import { RefusedError } from '../../client/errors.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { commandsOfContents } from '../apply/record-commands.ts';
 import type { RemoteKey, Value } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
@@ -28,18 +28,18 @@ const SURE_BYTES_MAX = 32 << 10;
 export type Dialect = 'piazza' | 'redis';
 
 /** One command, or several steps. Each step is read from the source after the previous one is written. */
-export type Replacement = { readonly words: Words } | { readonly steps: AsyncIterable<readonly Words[]> };
+export type Replacement = { readonly args: Args } | { readonly steps: AsyncIterable<readonly Args[]> };
 
 export function replacementOf(database: number, { key, value }: RemoteKey, dialect: Dialect): Replacement {
   const name = keyBytes(key);
-  if (value === undefined) return { words: ['UNLINK', name] };
-  const inSteps = (additions: AsyncIterable<Iterable<Words>>): Replacement => ({
+  if (value === undefined) return { args: ['UNLINK', name] };
+  const inSteps = (additions: AsyncIterable<Iterable<Args>>): Replacement => ({
     steps: stepsOf(name, additions, value),
   });
   if ('pages' in value) return inSteps(adderOf(value, dialect)(name, value.pages));
   if ('chunks' in value) return inSteps(addingChunks(name, value.chunks));
   const { payload, expiresAtMs = 0 } = value;
-  const restore = { words: ['RESTORE', name, `${expiresAtMs}`, payload, 'REPLACE', 'ABSTTL'] };
+  const restore = { args: ['RESTORE', name, `${expiresAtMs}`, payload, 'REPLACE', 'ABSTTL'] };
   if (surelyTakes(dialect, payload)) return restore;
   const found = unpacked(payload);
   if (found.kind === 'unknown')
@@ -74,10 +74,10 @@ function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
  */
 async function* stepsOf(
   name: Buffer,
-  additions: AsyncIterable<Iterable<Words>>,
+  additions: AsyncIterable<Iterable<Args>>,
   { expiresAtMs }: Value,
-): AsyncGenerator<readonly Words[]> {
-  let start: readonly Words[] = [['UNLINK', name]];
+): AsyncGenerator<readonly Args[]> {
+  let start: readonly Args[] = [['UNLINK', name]];
   for await (const addition of additions) {
     yield [...start, ...addition];
     start = [];
@@ -88,14 +88,14 @@ async function* stepsOf(
 async function* addingParts(
   name: Buffer,
   parts: Iterable<Part> | AsyncIterable<Part>,
-): AsyncGenerator<Iterable<Words>> {
+): AsyncGenerator<Iterable<Args>> {
   for await (const part of parts) yield commandsOfContents(name, part.type, part);
 }
 
 async function* addingChunks(
   name: Buffer,
   chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
-): AsyncGenerator<readonly Words[]> {
+): AsyncGenerator<readonly Args[]> {
   let at = 0;
   for await (const chunk of chunks) {
     yield [['SETRANGE', name, `${at}`, chunk]];

@@ -15,9 +15,9 @@ import { batchesOf } from '../remote/database.ts';
 import { keysInAll } from '../remote/keyspace.ts';
 import type { RemoteKey } from '../remote/values.ts';
 import { isStream } from '../parts.ts';
-import { type Backlog, weightOf } from './backlog.ts';
+import { type KeyBacklog, weightOf } from './backlog.ts';
 import { KnownStreams } from './known-streams.ts';
-import type { Ends } from './ends.ts';
+import type { Ends } from './endpoints.ts';
 
 /** The progress of the rounds. */
 export interface Tally {
@@ -32,7 +32,7 @@ export interface Tally {
 }
 
 export interface Setting {
-  readonly backlog: Backlog;
+  readonly backlog: KeyBacklog;
   readonly isSkipped: IsSkipped;
   readonly tally: Tally;
 }

@@ -6,22 +6,22 @@ import type { Key } from '../../common/ids.ts';
 import { dumpOf } from '../../redis/frontend/scripting/library-dump.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { codeOf, detailOf } from '../../client/retry.ts';
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
-import type { Store } from '../remote/store.ts';
+import type { RemoteStore } from '../remote/store.ts';
 import type { RemoteKey } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
-import type { Destination, Pages } from './ends.ts';
+import type { Destination, Pages } from './endpoints.ts';
 import { type Dialect, replacementOf } from './replacing.ts';
 import { type CatalogItem, ALL_INDEXES, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
-import { SKIP_ADVICE, withoutSkipped } from '../indexes/fitness.ts';
+import { SKIP_ADVICE, withoutSkipped } from '../indexes/compatibility.ts';
 import { changesBetween } from '../indexes/differences.ts';
 import { refusalText } from '../indexes/loading.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 
 export interface KeyCommand {
   readonly key: Key;
-  readonly words: Words;
+  readonly args: Args;
 }
 
 export interface Writer {
@@ -37,14 +37,14 @@ export interface Writer {
 }
 
 export class StoreDestination implements Destination {
-  readonly #store: Store;
+  readonly #store: RemoteStore;
   readonly #writer: Writer;
   /** The target keeps its own indexes of the names that `--skip-index` matches. */
   readonly #isIndexSkipped: IsSkipped;
   /** The search indexes and aliases as last copied. Remembered because a Redis may be unable to list its aliases. */
   #copied: readonly CatalogItem[] = [];
 
-  constructor(store: Store, writer: Writer, isIndexSkipped: IsSkipped = () => false) {
+  constructor(store: RemoteStore, writer: Writer, isIndexSkipped: IsSkipped = () => false) {
     this.#isIndexSkipped = isIndexSkipped;
     this.#store = store;
     this.#writer = writer;
@@ -61,17 +61,17 @@ export class StoreDestination implements Destination {
   async write(database: number, found: readonly RemoteKey[]): Promise<void> {
     const writer = this.#writer;
     const all = found.map((one) => ({ key: one.key, ...replacementOf(database, one, writer.dialect) }));
-    const inSteps = async (key: Key, steps: AsyncIterable<readonly Words[]>): Promise<void> => {
+    const inSteps = async (key: Key, steps: AsyncIterable<readonly Args[]>): Promise<void> => {
       for await (const step of steps)
         await writer.send(
           database,
-          step.map((words) => ({ key, words })),
+          step.map((args) => ({ key, args })),
         );
     };
     await Promise.all([
       writer.send(
         database,
-        all.filter((one) => 'words' in one),
+        all.filter((one) => 'args' in one),
       ),
       ...all.filter((one) => 'steps' in one).map(({ key, steps }) => inSteps(key, steps)),
     ]);
@@ -105,8 +105,8 @@ export class StoreDestination implements Destination {
 }
 
 /** The error of a command that the target has refused. */
-export const notStored = (database: number, { key, words }: KeyCommand, error: string): RefusedError =>
+export const notStored = (database: number, { key, args }: KeyCommand, error: string): RefusedError =>
   new RefusedError(
     codeOf(error),
-    `the target refuses ${String(words[0])} of ${keyText(database, key)}: ${detailOf(error).replace(/,? with args beginning.*/s, '')}`,
+    `the target refuses ${String(args[0])} of ${keyText(database, key)}: ${detailOf(error).replace(/,? with args beginning.*/s, '')}`,
   );

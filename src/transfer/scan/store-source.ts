@@ -4,17 +4,17 @@
  */
 import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
-import type { Store } from '../remote/store.ts';
-import { type Listener, Tracking } from '../remote/tracking.ts';
+import type { RemoteStore } from '../remote/store.ts';
+import { type Listener, RemoteTracking } from '../remote/tracking.ts';
 import { type RemoteKey, valuesOf } from '../remote/values.ts';
-import type { Pages, Source } from './ends.ts';
+import type { Pages, Source } from './endpoints.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
-import { withoutSkipped, obstacleIn } from '../indexes/fitness.ts';
+import { withoutSkipped, obstacleIn } from '../indexes/compatibility.ts';
 import { moveError } from '../move-error.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 
 export interface SourceOptions {
-  readonly store: Store;
+  readonly store: RemoteStore;
   readonly listener: Listener;
   readonly isIndexSkipped: IsSkipped;
   readonly wallMs: () => number;
@@ -29,7 +29,7 @@ export interface SourceOptions {
 export class StoreSource implements Source {
   readonly reports: Source['reports'];
   readonly #options: SourceOptions;
-  readonly #tracking: Tracking | undefined;
+  readonly #tracking: RemoteTracking | undefined;
   /**
    * The source's count of SWAPDB calls, which is polled because tracking does not report swaps. Undefined if INFO lacks
    * the count; the check before a move warns about that.
@@ -37,10 +37,13 @@ export class StoreSource implements Source {
   #swaps: number | undefined;
 
   static async open(options: SourceOptions): Promise<StoreSource> {
-    return new StoreSource(options, await Tracking.open(options.store, options.listener, options.signal));
+    return new StoreSource(
+      options,
+      await RemoteTracking.open(options.store, options.listener, options.signal),
+    );
   }
 
-  private constructor(options: SourceOptions, tracking: Tracking | undefined) {
+  private constructor(options: SourceOptions, tracking: RemoteTracking | undefined) {
     this.#options = options;
     this.#tracking = tracking;
     this.reports = tracking === undefined ? 'none' : options.store.isPiazza ? 'all' : 'not-groups';

@@ -5,7 +5,7 @@
  *
  * The groups need RESTORE, because no other command can create a pending id whose entry was deleted.
  */
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { payloadOf } from '../../redis/dumps/payload.ts';
 import { recordOf, rowsOf } from '../../redis/datatypes/stream/dumps/contents.ts';
 import { ID_MIN, idText } from '../../redis/datatypes/stream/id.ts';
@@ -34,7 +34,7 @@ const ADDED_MEANWHILE = 2n ** 62n;
 export async function* addingStream(
   name: Buffer,
   pages: AsyncIterable<Part>,
-): AsyncGenerator<readonly Words[]> {
+): AsyncGenerator<readonly Args[]> {
   let head = FIRST_HEAD;
   let length = 0n;
   for await (const page of pages) {

@@ -3,7 +3,7 @@ import { doublingPauseMs } from '../../common/util/doubling-pause.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
-/** How long to retry without an answer: longer than a failover takes. */
+/** How long to retry without a reply: longer than a failover takes. */
 const RETRY_MS_MAX = 30_000;
 
 /**

@@ -18,9 +18,9 @@ import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 import { Backoff } from './backoff.ts';
 import { pagesOf } from './snapshot-pages.ts';
-import type { SnapshotWords } from './snapshot-words.ts';
+import type { SnapshotCommands } from './snapshot-commands.ts';
 import type { Plan } from './snapshots.ts';
-import type { Contents } from '../pipeline.ts';
+import type { PipelineChunk } from '../pipeline.ts';
 
 /** The maximum number of attempts to pause writes on all slaves. Each attempt blocks clients. */
 const TRIES = 3;
@@ -40,18 +40,18 @@ const NO = 'NO ';
 
 export class ExactSnapshots {
   readonly #context: Context;
-  readonly #words: SnapshotWords;
+  readonly #commands: SnapshotCommands;
   readonly #plan: Plan;
   #shares: Share[] = [];
 
   constructor(context: Context, plan: Plan) {
     this.#context = context;
-    this.#words = plan.words;
+    this.#commands = plan.commands;
     this.#plan = plan;
   }
 
   /** @throws RefusedError, before yielding anything, if the slaves cannot take their snapshots at one instant. */
-  async *records(): AsyncGenerator<Contents> {
+  async *records(): AsyncGenerator<PipelineChunk> {
     try {
       await this.#takeAll();
       const lanes = this.#shares.map((share) => this.#pages(share));
@@ -113,7 +113,7 @@ export class ExactSnapshots {
   async #openThese(owned: ReadonlyMap<string, readonly number[]>): Promise<boolean> {
     await allOf(
       Array.from(owned, async ([owner, partitions]) => {
-        const name = await this.#words.open(partitions, this.#plan.backup);
+        const name = await this.#commands.open(partitions, this.#plan.backup);
         this.#shares.push({ owner, partitions, first: partitions[0] ?? 0, name });
       }),
     );
@@ -124,33 +124,33 @@ export class ExactSnapshots {
   async #checkpoint({ first, name }: Share): Promise<boolean> {
     const backoff = new Backoff(this.#context);
     for (;;) {
-      const said = await this.#words.say('FILL', first, name);
+      const said = await this.#commands.say('FILL', first, name);
       if (said !== 'WAIT') return said === 'FILLED';
       await backoff.awaitCheckpoint(first);
-      await this.#words.renew();
+      await this.#commands.renew();
     }
   }
 
   /** Returns undefined if all slaves answer `wanted`, and otherwise the reason why one did not. */
-  async #sayToAll(word: 'HOLD' | 'TAKE', wanted: string): Promise<string | undefined> {
-    const answers = await allOf(this.#shares.map(({ first, name }) => this.#words.say(word, first, name)));
-    const place = answers.findIndex((answer) => answer !== wanted);
-    const answer = answers[place];
-    if (answer === undefined) return undefined;
-    return answer.startsWith(NO)
-      ? answer.slice(NO.length)
+  async #sayToAll(arg: 'HOLD' | 'TAKE', wanted: string): Promise<string | undefined> {
+    const replies = await allOf(this.#shares.map(({ first, name }) => this.#commands.say(arg, first, name)));
+    const place = replies.findIndex((reply) => reply !== wanted);
+    const reply = replies[place];
+    if (reply === undefined) return undefined;
+    return reply.startsWith(NO)
+      ? reply.slice(NO.length)
       : `${this.#shares[place]?.owner ?? ''} has transferred partitions to another owner`;
   }
 
-  async *#pages({ partitions, name }: Share): AsyncGenerator<Contents, undefined> {
-    const source = { words: this.#words, partitions: this.#plan.partitions, name };
+  async *#pages({ partitions, name }: Share): AsyncGenerator<PipelineChunk, undefined> {
+    const source = { commands: this.#commands, partitions: this.#plan.partitions, name };
     for (const index of partitions) yield* pagesOf({ ...source, index });
   }
 
   async #closeAll(): Promise<void> {
     const shares = this.#shares;
     this.#shares = [];
-    await Promise.all(shares.map(({ first, name }) => this.#words.close(first, name)));
+    await Promise.all(shares.map(({ first, name }) => this.#commands.close(first, name)));
   }
 }
 

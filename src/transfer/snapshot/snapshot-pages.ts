@@ -5,12 +5,12 @@
  *
  * All databases must be read from the same snapshot. Otherwise a key that is moved between two of them could be missed.
  */
-import type { Words } from '../../client/words.ts';
+import type { Args } from '../../client/args.ts';
 import { key, partition } from '../../common/ids.ts';
 import { slotOf, slotsOf } from '../../common/slot.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
-import type { SnapshotWords } from './snapshot-words.ts';
-import type { Contents } from '../pipeline.ts';
+import type { SnapshotCommands } from './snapshot-commands.ts';
+import type { PipelineChunk } from '../pipeline.ts';
 
 /** Thrown when a snapshot is lost before it has been read completely. */
 export class TornSnapshot extends Error {
@@ -18,7 +18,7 @@ export class TornSnapshot extends Error {
 }
 
 interface Source {
-  readonly words: Pick<SnapshotWords, 'read'>;
+  readonly commands: Pick<SnapshotCommands, 'read'>;
   /** The partition's index, and the number of partitions. */
   readonly index: number;
   readonly partitions: number;
@@ -31,11 +31,11 @@ interface Source {
 export async function* pagesOf(
   source: Source,
   databases: readonly number[] = [0],
-): AsyncGenerator<Contents, void> {
-  const { words, index, name, after } = source;
+): AsyncGenerator<PipelineChunk, void> {
+  const { commands, index, name, after } = source;
   for (const database of databases) {
-    for (let from: Words | undefined = startOf(source, database); from !== undefined;) {
-      const page = await words.read(index, name, from, database);
+    for (let from: Args | undefined = startOf(source, database); from !== undefined;) {
+      const page = await commands.read(index, name, from, database);
       if (page === undefined) throw new TornSnapshot();
       if (page.catalog.length > 0) yield { catalog: page.catalog };
       if (database >= (after?.database ?? 0))
@@ -50,7 +50,7 @@ export async function* pagesOf(
  * Where to start reading a database. If an interrupted attempt has already read all of it, start at its last slot: only
  * the last page is needed, since that page may list the other databases.
  */
-function startOf({ index, partitions, after }: Source, database: number): Words {
+function startOf({ index, partitions, after }: Source, database: number): Args {
   const { first, last } = slotsOf(partition(index), partitions);
   const begun = after?.database ?? 0;
   if (after === undefined || database > begun) return [`${first}`];

@@ -18,7 +18,7 @@ import type { RecordBatch } from '../pipeline.ts';
 import type { LostPartitions } from './lost-partitions.ts';
 import { Backoff } from './backoff.ts';
 import { pagesOf, TornSnapshot } from './snapshot-pages.ts';
-import type { SnapshotWords } from './snapshot-words.ts';
+import type { SnapshotCommands } from './snapshot-commands.ts';
 
 /**
  * An open snapshot keeps its slave from reusing disk space. So a snapshot covers at most this fraction of all
@@ -36,7 +36,7 @@ export interface Plan {
   readonly backup: string;
   readonly partitions: number;
   readonly lost: LostPartitions;
-  readonly words: SnapshotWords;
+  readonly commands: SnapshotCommands;
   /** With --salvage, collects the damaged partitions, from which only the intact data was read. */
   readonly salvaged?: Set<number> | undefined;
   /**
@@ -46,7 +46,7 @@ export interface Plan {
   readonly resumes?: boolean;
 }
 
-export class Snapshots {
+export class ClusterSnapshots {
   readonly #context: Context;
   readonly #backoff: Backoff;
   readonly #plan: Plan;
@@ -78,8 +78,8 @@ export class Snapshots {
   /** Reads some partitions of one owner from one snapshot. */
   async *#group(group: readonly number[]): AsyncGenerator<RecordBatch> {
     const { world } = this.#context;
-    const { words, backup } = this.#plan;
-    const name = await words.open(group, backup);
+    const { commands, backup } = this.#plan;
+    const name = await commands.open(group, backup);
     const openedMs = world.monotonicMs();
     try {
       for (const index of group) {
@@ -87,17 +87,17 @@ export class Snapshots {
         if (world.monotonicMs() - openedMs > AGE_MS_MAX) return;
       }
     } finally {
-      await words.close(group[0] ?? 0, name);
+      await commands.close(group[0] ?? 0, name);
     }
   }
 
   async *#partition(index: number, name: Buffer): AsyncGenerator<RecordBatch> {
-    const { words, partitions, salvaged } = this.#plan;
-    const isSalvaged = salvaged !== undefined && (await words.say('SALVAGE', index, name)) === 'SALVAGED';
+    const { commands, partitions, salvaged } = this.#plan;
+    const isSalvaged = salvaged !== undefined && (await commands.say('SALVAGE', index, name)) === 'SALVAGED';
     let isBegun = false;
     try {
       const after = this.#lastKeys.get(index);
-      for await (const records of pagesOf({ words, index, partitions, name, after })) {
+      for await (const records of pagesOf({ commands, index, partitions, name, after })) {
         isBegun = true;
         if (!('catalog' in records)) this.#noteLastKey(index, records);
         yield records;

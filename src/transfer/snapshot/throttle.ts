@@ -1,7 +1,7 @@
 /** Limits the rate at which a backup reads. */
 import type { Context } from '../context.ts';
 
-export class Throttle {
+export class ReadThrottle {
   readonly #context: Context;
   readonly #rate: number;
   /** When more may be read without exceeding the rate. */

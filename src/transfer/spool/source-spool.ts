@@ -17,7 +17,7 @@ import type { Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { SpoolReader } from '../apply/spool-reader.ts';
 import type { ResumePoint } from '../apply/positions.ts';
-import { Changes } from '../changes.ts';
+import { ConditionVariable } from '../condition.ts';
 import { type SourceRecord, sourceRecordIn, staleKeysIn } from './records.ts';
 import {
   damaged,
@@ -55,7 +55,7 @@ export class SourceSpool implements SpoolReader {
   #dump: FileHandle | undefined;
   #isWhole: boolean;
   #saved: Promise<unknown> = Promise.resolve();
-  readonly #changes = new Changes();
+  readonly #changes = new ConditionVariable();
 
   /** Opens the spool of an earlier run. Undefined if that run did not receive the whole dump. */
   static open(dir: string, name: string): Promise<SourceSpool | undefined> {

@@ -11,7 +11,7 @@
 import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { Changes } from '../changes.ts';
+import { ConditionVariable } from '../condition.ts';
 import { FRAME_BYTES_MAX, framed, unframed } from './frames.ts';
 import { damaged, FILE_MODE, readAt, syncFolder, withFile } from './files.ts';
 
@@ -20,7 +20,7 @@ const FILE_BYTES_MAX = 16 * 1024 * 1024;
 
 const BLOCK_BYTES = 4 * FRAME_BYTES_MAX;
 
-interface Segment {
+interface SpoolSegment {
   readonly path: string;
   /** The segment holds the stream after `start`, up to `end`. */
   readonly start: number;
@@ -31,18 +31,18 @@ interface Segment {
 
 export class StreamFiles {
   readonly #dir: string;
-  #segments: Segment[];
+  #segments: SpoolSegment[];
   /** The last segment, while it is open for appending. */
-  #open: { readonly segment: Segment; readonly file: FileHandle } | undefined;
+  #open: { readonly segment: SpoolSegment; readonly file: FileHandle } | undefined;
   #end: number;
-  readonly #changes = new Changes();
+  readonly #changes = new ConditionVariable();
 
   /** Opens the existing files, and deletes those that end at or before the offset `start`. */
   static async open(dir: string, start: number): Promise<StreamFiles> {
     const starts = (await readdir(dir))
       .flatMap((name) => /^stream-(\d+)$/.exec(name)?.slice(1) ?? [])
       .map(Number);
-    const segments: Segment[] = [];
+    const segments: SpoolSegment[] = [];
     for (const [index, first] of starts.sort((one, other) => one - other).entries()) {
       const path = pathOf(dir, first);
       segments.push({ path, start: first, end: starts[index + 1] ?? first, size: (await stat(path)).size });
@@ -54,7 +54,7 @@ export class StreamFiles {
     return files;
   }
 
-  constructor(dir: string, segments: Segment[], end: number) {
+  constructor(dir: string, segments: SpoolSegment[], end: number) {
     this.#dir = dir;
     this.#segments = segments;
     this.#end = end;
@@ -99,7 +99,8 @@ export class StreamFiles {
   }
 
   async deleteUpTo(offset: number): Promise<void> {
-    const isNeeded = (segment: Segment): boolean => segment.end > offset || segment === this.#open?.segment;
+    const isNeeded = (segment: SpoolSegment): boolean =>
+      segment.end > offset || segment === this.#open?.segment;
     const old = this.#segments.filter((segment) => !isNeeded(segment));
     this.#segments = this.#segments.filter(isNeeded);
     for (const { path } of old) await rm(path, { force: true });
@@ -112,7 +113,7 @@ export class StreamFiles {
     await file?.close();
   }
 
-  async #begin(): Promise<{ readonly segment: Segment; readonly file: FileHandle }> {
+  async #begin(): Promise<{ readonly segment: SpoolSegment; readonly file: FileHandle }> {
     const segment = { path: pathOf(this.#dir, this.#end), start: this.#end, end: this.#end, size: 0 };
     // An existing file of this name can only be empty, so it is reused.
     this.#segments = this.#segments.filter(({ start }) => start !== segment.start);
@@ -129,7 +130,10 @@ export class StreamFiles {
   }
 
   /** Yields a segment's bytes block by block, and waits for more until the segment is closed. */
-  async *#blocksOf(segment: Segment, signal: AbortSignal): AsyncGenerator<{ bytes: Buffer; end: number }> {
+  async *#blocksOf(
+    segment: SpoolSegment,
+    signal: AbortSignal,
+  ): AsyncGenerator<{ bytes: Buffer; end: number }> {
     const file = await open(segment.path, 'r');
     let at = 0;
     let end = segment.start;
@@ -154,7 +158,7 @@ export class StreamFiles {
 const pathOf = (dir: string, start: number): string => join(dir, `stream-${start}`);
 
 /** Truncates a segment to its last whole frame, and syncs it: what a killed process wrote may not be durable yet. */
-const repair = (segment: Segment): Promise<void> =>
+const repair = (segment: SpoolSegment): Promise<void> =>
   withFile(segment.path, 'r+', async (file) => {
     segment.size = 0;
     for (;;) {

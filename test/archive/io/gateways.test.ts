@@ -9,7 +9,7 @@ function gatewaysTo(servers) {
   const connect = (address) =>
     Promise.resolve({
       close: () => Promise.resolve(),
-      command: (_words, { failFast }) => {
+      command: (_args, { failFast }) => {
         calls.push(failFast ? `${address} fast` : address);
         return servers[address] ? Promise.reject(servers[address]) : Promise.resolve(address);
       },

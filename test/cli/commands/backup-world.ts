@@ -2,7 +2,7 @@
 import type { Cluster } from '../../../src/cli/world.ts';
 import type { Sink } from '../../../src/transfer/context.ts';
 import type { Status } from '../../../src/common/message/admin.ts';
-import type { Words } from '../../../src/client/words.ts';
+import type { Args } from '../../../src/client/args.ts';
 import { type Reply, Simple } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { dumpOf } from '../../../src/redis/frontend/scripting/library-dump.ts';
@@ -43,20 +43,20 @@ export class Slaves {
       const owners = [0, 1, 0, 1].map((owner, index) => (isLost(index) ? -1 : owner));
       return Promise.resolve({ ...ringPicture, partitions: PARTITIONS, owners });
     },
-    command: (words) => Promise.resolve(this.#answer(words)),
+    command: (args) => Promise.resolve(this.#answer(args)),
   });
 
   put(name: string, value: string | Buffer): void {
     this.data.set(name, Buffer.from(value));
   }
 
-  #answer([first, , word, index, name = '', from, after]: Words): Reply {
+  #answer([first, , arg, index, name = '', from, after]: Args): Reply {
     if (first === 'ACL') return this.users;
     if (first === 'FUNCTION') return dumpOf(this.functions);
-    this.said.push(`${String(word)} ${String(index)}`);
-    if (word === 'OPEN') return this.#open();
-    if (word === 'FILL' || word === 'HOLD' || word === 'TAKE') return this.#say(word, String(name));
-    if (word !== 'READ') return this.#other(String(word), Number(index));
+    this.said.push(`${String(arg)} ${String(index)}`);
+    if (arg === 'OPEN') return this.#open();
+    if (arg === 'FILL' || arg === 'HOLD' || arg === 'TAKE') return this.#say(arg, String(name));
+    if (arg !== 'READ') return this.#other(String(arg), Number(index));
     this.#reads += 1;
     const instead = this.instead.get(this.#reads);
     if (instead !== undefined) return instead;
@@ -67,14 +67,14 @@ export class Slaves {
     return this.#page(Number(index), String(name), { from: Number(from), after });
   }
 
-  #other(word: string, index: number): Reply {
-    return new Simple(word === 'SALVAGE' && this.damaged.has(index) ? 'SALVAGED' : 'OK');
+  #other(arg: string, index: number): Reply {
+    return new Simple(arg === 'SALVAGE' && this.damaged.has(index) ? 'SALVAGED' : 'OK');
   }
 
   #page(
     index: number,
     name: string,
-    { from, after }: { from: number; after: Words[number] | undefined },
+    { from, after }: { from: number; after: Args[number] | undefined },
   ): Reply {
     const isNext = ({ name: one }: Held): boolean =>
       after === undefined ? slotOf(one) >= from : compare(one, Buffer.from(after).toString('latin1')) > 0;
@@ -86,13 +86,13 @@ export class Slaves {
     return [second === undefined ? undefined : bytes, [bytes, next.value, 0]];
   }
 
-  #say(word: 'FILL' | 'HOLD' | 'TAKE', name: string): Reply {
-    const count = (this.#counts.get(word) ?? 0) + 1;
-    this.#counts.set(word, count);
-    const refusal = this.refusals.get(`${word} ${count}`);
+  #say(arg: 'FILL' | 'HOLD' | 'TAKE', name: string): Reply {
+    const count = (this.#counts.get(arg) ?? 0) + 1;
+    this.#counts.set(arg, count);
+    const refusal = this.refusals.get(`${arg} ${count}`);
     if (refusal !== undefined) return new Simple(refusal);
-    if (word === 'TAKE') this.#show(name);
-    return new Simple({ FILL: 'FILLED', HOLD: 'HELD', TAKE: 'TAKEN' }[word]);
+    if (arg === 'TAKE') this.#show(name);
+    return new Simple({ FILL: 'FILLED', HOLD: 'HELD', TAKE: 'TAKEN' }[arg]);
   }
 
   #open(): Reply {

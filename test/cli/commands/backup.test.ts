@@ -173,10 +173,10 @@ describe('backup', () => {
     );
 
     const refusing = worldOf(slaves);
-    const command: Cluster['command'] = (words, call) =>
-      words[0] === 'ACL' || words[0] === 'FUNCTION'
+    const command: Cluster['command'] = (args, call) =>
+      args[0] === 'ACL' || args[0] === 'FUNCTION'
         ? Promise.reject(new RefusedError('NOPERM', 'may not see them'))
-        : slaves.cluster.command(words, call);
+        : slaves.cluster.command(args, call);
     const connect = () => Promise.resolve({ ...slaves.cluster, command });
     const { status, err } = await told(Object.assign(refusing.world, { connect }), 'backup', 'f');
     expect([status, ...err.slice(0, 2)]).to.deep.equal([
@@ -188,16 +188,16 @@ describe('backup', () => {
   });
 
   describe('--exact', () => {
-    const wordsOf = (...words: readonly string[]): readonly string[] =>
-      slaves.said.filter((line) => words.some((word) => line.startsWith(word)));
+    const argsOf = (...args: readonly string[]): readonly string[] =>
+      slaves.said.filter((line) => args.some((arg) => line.startsWith(arg)));
 
     it('takes no snapshot before all slaves hold their writes, and reads them by turns', async () => {
       const { world, files } = worldOf(slaves);
       expect((await told(world, 'backup', 'f', '--exact')).status).to.equal(0);
-      expect(wordsOf('OPEN', 'FILL', 'HOLD', 'TAKE', 'CLOSE')).to.deep.equal(
-        ['OPEN', 'FILL', 'HOLD', 'TAKE', 'CLOSE'].flatMap((word) => [`${word} 0`, `${word} 1`]),
+      expect(argsOf('OPEN', 'FILL', 'HOLD', 'TAKE', 'CLOSE')).to.deep.equal(
+        ['OPEN', 'FILL', 'HOLD', 'TAKE', 'CLOSE'].flatMap((arg) => [`${arg} 0`, `${arg} 1`]),
       );
-      expect(wordsOf('READ').slice(0, 4)).to.deep.equal(['READ 0', 'READ 1', 'READ 0', 'READ 1']);
+      expect(argsOf('READ').slice(0, 4)).to.deep.equal(['READ 0', 'READ 1', 'READ 0', 'READ 1']);
       expect(keysIn(files.get('f private'), /k\d\d\d\x04=old/g)).to.deep.equal(all('old'));
     });
 
@@ -207,7 +207,7 @@ describe('backup', () => {
       const { world, files } = worldOf(slaves);
       const { status: exit, err } = await told(world, 'backup', 'f', '--exact');
       expect([exit, ...err, files.size]).to.deep.equal([1, `TRYAGAIN ${why}`, 0]);
-      expect([wordsOf('TAKE').length, wordsOf('CLOSE').length]).to.deep.equal([0, 6]);
+      expect([argsOf('TAKE').length, argsOf('CLOSE').length]).to.deep.equal([0, 6]);
     });
 
     it('begins anew if a slave was not held until the end, or its snapshot is gone', async () => {
@@ -223,10 +223,10 @@ describe('backup', () => {
     it('says so if a server is of an earlier version', async () => {
       const cluster: Cluster = {
         ...slaves.cluster,
-        command: (words, call) =>
-          words[2] === 'FILL'
+        command: (args, call) =>
+          args[2] === 'FILL'
             ? Promise.reject(new RefusedError('ERR', "unknown subcommand 'SNAPSHOT'. Try PIAZZA STATUS."))
-            : slaves.cluster.command(words, call),
+            : slaves.cluster.command(args, call),
       };
       const { err } = await told(stringWorld(cluster), 'backup', 'f', '--exact');
       expect(err).to.deep.equal(['ERR a server is too old for this backup: upgrade all servers first']);
@@ -281,8 +281,8 @@ describe('backup', () => {
     const connect = () =>
       Promise.resolve<Cluster>({
         ...slaves.cluster,
-        command: (words, call) => {
-          if (words[2] !== 'READ' || String(words[3]) !== '2') return command(words, call);
+        command: (args, call) => {
+          if (args[2] !== 'READ' || String(args[3]) !== '2') return command(args, call);
           slaves.lost = [{ partition: 2, slaves: ['s3'] }];
           return Promise.reject(new RefusedError('CLUSTERDOWN', 'partition 2 is lost'));
         },

@@ -3,9 +3,9 @@ import { expect } from 'chai';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 /** Without the descriptions that zsh gets. */
-async function offered(...words: readonly string[]): Promise<readonly string[]> {
+async function offered(...args: readonly string[]): Promise<readonly string[]> {
   const world = stringWorld(mapCluster(), { connect: () => Promise.reject(new Error('it has connected')) });
-  const { status, out, err } = await told(world, '--get-yargs-completions', 'piazza-client', ...words);
+  const { status, out, err } = await told(world, '--get-yargs-completions', 'piazza-client', ...args);
   expect([status, err]).to.deep.equal([0, []]);
   return out.split('\n').flatMap((line) => line.split(':')[0] || []);
 }

@@ -6,7 +6,7 @@ import { fsyncs, NOW, statusOf } from '../../status/diagnosis/scenes.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 /** The last status stays. */
-async function doctor(statuses: Status[], ...words: readonly string[]) {
+async function doctor(statuses: Status[], ...args: readonly string[]) {
   const probed: string[] = [];
   const status = () => Promise.resolve(statuses.length > 1 ? statuses.shift() : statuses[0]);
   const world = stringWorld(mapCluster({ status }), {
@@ -16,7 +16,7 @@ async function doctor(statuses: Status[], ...words: readonly string[]) {
       return Promise.resolve('open');
     },
   });
-  return { ...(await told(world, 'doctor', ...words)), probed };
+  return { ...(await told(world, 'doctor', ...args)), probed };
 }
 
 const SLOW = { b: { usage: fsyncs(9, 300) } };

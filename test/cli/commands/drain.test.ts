@@ -19,17 +19,17 @@ const withS2 = (state: SlaveStatus['state'], left: number): Status => ({
 
 const gone: Status = { ...status, slaves: s1 === undefined ? [] : [s1] };
 
-/** Each look is given the next answer; after the last one it is told to stop. */
-function drained(answers: readonly (Status | Error)[], terminal = false, ...options: readonly string[]) {
+/** Each look is given the next reply; after the last one it is told to stop. */
+function drained(replies: readonly (Status | Error)[], terminal = false, ...options: readonly string[]) {
   const stop = new AbortController();
   const bars: string[] = [];
   let look = 0;
   let ms = 0;
   const cluster = mapCluster({
     status: () => {
-      const answer = answers[look];
+      const reply = replies[look];
       look += 1;
-      return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer ?? gone);
+      return reply instanceof Error ? Promise.reject(reply) : Promise.resolve(reply ?? gone);
     },
   });
   const world = stringWorld(cluster, {
@@ -39,7 +39,7 @@ function drained(answers: readonly (Status | Error)[], terminal = false, ...opti
     monotonicMs: () => ms,
     sleep: () => {
       ms += 1_000;
-      if (look >= answers.length) stop.abort();
+      if (look >= replies.length) stop.abort();
       return Promise.resolve();
     },
   });

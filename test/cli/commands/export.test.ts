@@ -49,8 +49,8 @@ describe('export, from snapshots', () => {
       throw new RefusedError('ERR', 'a slave has too little free disk space for a backup');
     };
     const { command } = slaves.cluster;
-    slaves.cluster.command = (words) =>
-      words[2] === 'OPEN' || words[0] === 'FUNCTION' ? command(words) : Promise.resolve(undefined);
+    slaves.cluster.command = (args) =>
+      args[2] === 'OPEN' || args[0] === 'FUNCTION' ? command(args) : Promise.resolve(undefined);
     expect(await told(worldOf(slaves).world, 'export', 'f')).to.deep.include({
       status: 0,
       err: ['1 exported'],

@@ -54,13 +54,13 @@ describe('forfeit', () => {
     expect(asked).to.deep.equal([[17, 18]]);
   });
 
-  for (const word of ['x', '-1', '1.5', '16384', '', '1e2']) {
-    it(`takes ${JSON.stringify(word)} for no partition`, async () => {
+  for (const arg of ['x', '-1', '1.5', '16384', '', '1e2']) {
+    it(`takes ${JSON.stringify(arg)} for no partition`, async () => {
       const { status: ended, err } = await told(
         stringWorld(mapCluster()),
         'forfeit',
         '1',
-        word,
+        arg,
         '--yes-lose-data',
       );
       expect(ended).to.equal(2);

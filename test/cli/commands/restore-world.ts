@@ -13,8 +13,8 @@ export const instant = (ms: number): Buffer => {
 export function cluster(before: Readonly<Record<string, string>> = {}) {
   const asked: string[] = [];
   const map = mapCluster({
-    command: ([word, key = '', value = '', ...options]) => {
-      if (word === 'DBSIZE' || word === 'PIAZZA') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
+    command: ([arg, key = '', value = '', ...options]) => {
+      if (arg === 'DBSIZE' || arg === 'PIAZZA') return Promise.resolve(arg === 'DBSIZE' ? 0 : []);
       asked.push(['SET', key, value, ...options].join(' '));
       if (options.includes('NX') && map.table.has(key.toString())) return Promise.resolve(undefined);
       map.table.set(key.toString(), Buffer.from(value));

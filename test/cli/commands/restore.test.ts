@@ -73,10 +73,10 @@ describe('restore', () => {
     const dump = dumpOf(250, 'piazza-users', lines, 0, 'a', '1');
     const asked: string[] = [];
     const there = mapCluster({
-      command: (words, options) => {
-        asked.push(words.join(' '));
-        if (words[0] === 'DBSIZE') return emptySize(options);
-        return Promise.resolve(words[1] === 'USERS' ? [Buffer.from('default')] : OK);
+      command: (args, options) => {
+        asked.push(args.join(' '));
+        if (args[0] === 'DBSIZE') return emptySize(options);
+        return Promise.resolve(args[1] === 'USERS' ? [Buffer.from('default')] : OK);
       },
     });
     const { status, err } = await restored(dump, there, ['--users']);
@@ -92,12 +92,12 @@ describe('restore', () => {
     expect(asked).to.deep.equal(['DBSIZE', 'DBSIZE', 'SET a 1']);
 
     const refusing = mapCluster({
-      command: ([name, word], options) =>
+      command: ([name, arg], options) =>
         name === 'DBSIZE'
           ? emptySize(options)
-          : word === 'SETUSER'
+          : arg === 'SETUSER'
             ? Promise.reject(new RefusedError('NOPERM', 'may not'))
-            : Promise.resolve(word === 'USERS' ? [Buffer.from('default')] : OK),
+            : Promise.resolve(arg === 'USERS' ? [Buffer.from('default')] : OK),
     });
     const refused = await restored(dump, refusing, ['--users']);
     expect([refused.status, refused.err.slice(1)]).to.deep.equal([
@@ -236,11 +236,11 @@ describe('restore', () => {
     function having(...names: readonly string[]) {
       const asked: string[] = [];
       const there = mapCluster({
-        command: ([word = '', about, payload, policy = '']) => {
-          if (word === 'DBSIZE' || word === 'PIAZZA') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
+        command: ([arg = '', about, payload, policy = '']) => {
+          if (arg === 'DBSIZE' || arg === 'PIAZZA') return Promise.resolve(arg === 'DBSIZE' ? 0 : []);
           if (about === 'DUMP') return Promise.resolve(libraryDumpOf(names.map((name) => textOf(name))));
           const texts = about === 'RESTORE' ? textsIn(payload as Buffer) : [];
-          asked.push([word, policy, ...(texts as readonly string[])].join(' '));
+          asked.push([arg, policy, ...(texts as readonly string[])].join(' '));
           return Promise.resolve(OK);
         },
       });
@@ -277,10 +277,10 @@ describe('restore', () => {
       const { there, asked } = having();
       const { command } = there;
       const refusing = mapCluster({
-        command: (words, call) =>
-          words[1] === 'RESTORE'
+        command: (args, call) =>
+          args[1] === 'RESTORE'
             ? Promise.reject(new RefusedError('ERR', 'Function one already exists'))
-            : command(words, call),
+            : command(args, call),
       });
       const { status, err } = await restored(dump, refusing);
       expect([status, asked, err]).to.deep.equal([
@@ -301,11 +301,11 @@ describe('restore', () => {
     const asked: (readonly string[])[] = [];
     const there = (refusal?: Error) =>
       mapCluster({
-        command: ([word = '', key = '', ttl = '', payload = '', ...options]) => {
-          if (word !== 'RESTORE') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
+        command: ([arg = '', key = '', ttl = '', payload = '', ...options]) => {
+          if (arg !== 'RESTORE') return Promise.resolve(arg === 'DBSIZE' ? 0 : []);
           const texts =
             decodeCollection(valueIn(payload as Buffer, 1_000)?.value ?? Buffer.of())?.texts ?? [];
-          asked.push([word, key, ttl, ...options, ...texts].map(String));
+          asked.push([arg, key, ttl, ...options, ...texts].map(String));
           return refusal === undefined ? Promise.resolve(OK) : Promise.reject(refusal);
         },
       });

@@ -8,8 +8,8 @@ describe('trace', () => {
   it('sends the command as it was typed, and shows the reply and where the time went', async () => {
     const asked: unknown[] = [];
     const cluster = mapCluster({
-      command: (words) => {
-        asked.push(words);
+      command: (args) => {
+        asked.push(args);
         return Promise.resolve([Buffer.from('7'), Buffer.from(SPANS)]);
       },
     });

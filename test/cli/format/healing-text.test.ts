@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { healingText } from '../../../src/cli/format/healing-text.ts';
-import { Pace } from '../../../src/transfer/pace.ts';
+import { RateEstimator } from '../../../src/transfer/rate-estimator.ts';
 import type { Status } from '../../../src/common/message/admin.ts';
 import { status } from '../string-world.ts';
 
@@ -28,9 +28,9 @@ describe('how far the healing is', () => {
   });
 
   it('says how long it may take to whoever keeps looking', () => {
-    const pace = new Pace();
-    pace.add(0, 128);
-    pace.add(2_000, 64);
-    expect(healingText(healing(64), pace)).to.match(/192 of 256 partitions settled {2}about 2 s$/);
+    const rate = new RateEstimator();
+    rate.add(0, 128);
+    rate.add(2_000, 64);
+    expect(healingText(healing(64), rate)).to.match(/192 of 256 partitions settled {2}about 2 s$/);
   });
 });

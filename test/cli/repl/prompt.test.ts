@@ -106,9 +106,9 @@ describe('the prompt', () => {
   it('hands every other word to the cluster, and prints as redis-cli does', async () => {
     const asked: unknown[] = [];
     const cluster = mapCluster({
-      command: (words, options) => {
-        asked.push([words.map(String), options?.purpose]);
-        return Promise.resolve(words[0]?.toString() === 'GET' ? Buffer.from('v') : OK);
+      command: (args, options) => {
+        asked.push([args.map(String), options?.purpose]);
+        return Promise.resolve(args[0]?.toString() === 'GET' ? Buffer.from('v') : OK);
       },
     });
     const { out } = await typed(cluster, ["GET 'a b'", 'set k "\\x41"']);
@@ -122,8 +122,8 @@ describe('the prompt', () => {
   it('sends the bytes of a line as they are, and refuses those that it would lose', async () => {
     const sent: string[] = [];
     const cluster = mapCluster({
-      command: (words) => {
-        sent.push(words.map((word) => word.toString('latin1')).join(' '));
+      command: (args) => {
+        sent.push(args.map((arg) => arg.toString('latin1')).join(' '));
         return Promise.resolve(OK);
       },
     });

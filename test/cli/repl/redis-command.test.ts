@@ -7,10 +7,10 @@ import { OK, type Reply } from '../../../src/common/reply.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 async function sent(line: string, reply: Reply | Error = OK) {
-  const calls: (CommandOptions & { readonly words: string })[] = [];
+  const calls: (CommandOptions & { readonly args: string })[] = [];
   const cluster = mapCluster({
-    command: (words, options) => {
-      calls.push({ ...options, words: words.join(' ') });
+    command: (args, options) => {
+      calls.push({ ...options, args: args.join(' ') });
       return reply instanceof Error ? Promise.reject(reply) : Promise.resolve(reply);
     },
   });
@@ -27,9 +27,9 @@ describe('a Redis command as the words of piazza-client', () => {
     ['client help', 'client help'],
     ['xadd s * a b', 'xadd s * a b'],
   ] as const;
-  for (const [line, words] of lines)
+  for (const [line, args] of lines)
     it(`is sent as it was typed: ${line}`, async () => {
-      expect((await sent(line)).call?.words).to.equal(words);
+      expect((await sent(line)).call?.args).to.equal(args);
     });
 
   it('runs in the database of -n, if it is about keys', async () => {

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { FRAME_MAX, FrameCutter, frameHeader, gathered } from '../../../src/common/io/link-frames.ts';
+import { FRAME_MAX, FrameSplitter, frameHeader, gathered } from '../../../src/common/io/link-frames.ts';
 
 const onTheWire = (frames: readonly Buffer[]): Buffer =>
   Buffer.concat(frames.flatMap((frame) => [frameHeader(frame.length), frame]));
@@ -22,8 +22,8 @@ describe('frame cutter', () => {
   it('gives back the frames that were sent, wherever the stream is cut', () => {
     fc.assert(
       fc.property(fc.array(frame), fc.array(fc.nat()), (frames, places) => {
-        const cutter = new FrameCutter();
-        const cuts = chunksOf(onTheWire(frames), places).map((chunk) => cutter.push(chunk));
+        const splitter = new FrameSplitter();
+        const cuts = chunksOf(onTheWire(frames), places).map((chunk) => splitter.push(chunk));
         expect(cuts.flatMap((cut) => cut.frames)).to.deep.equal(frames);
         expect(cuts.every((cut) => cut.offence === undefined)).to.equal(true);
       }),
@@ -31,25 +31,25 @@ describe('frame cutter', () => {
   });
 
   it('gives each frame as soon as its last byte is there', () => {
-    const cutter = new FrameCutter();
+    const splitter = new FrameSplitter();
     const bytes = onTheWire([Buffer.from('abc')]);
-    expect(cutter.push(bytes.subarray(0, 6)).frames).to.deep.equal([]);
-    expect(cutter.push(bytes.subarray(6)).frames).to.deep.equal([Buffer.from('abc')]);
+    expect(splitter.push(bytes.subarray(0, 6)).frames).to.deep.equal([]);
+    expect(splitter.push(bytes.subarray(6)).frames).to.deep.equal([Buffer.from('abc')]);
   });
 
   it('does not copy a frame that lies in one chunk', () => {
     const chunk = onTheWire([Buffer.from('abc')]);
-    const [first] = new FrameCutter().push(chunk).frames;
+    const [first] = new FrameSplitter().push(chunk).frames;
     expect(first?.buffer).to.equal(chunk.buffer);
   });
 
   it('takes any bytes, and after an offence nothing more', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 20 })), (chunks) => {
-        const cutter = new FrameCutter();
+        const splitter = new FrameSplitter();
         let offended = false;
         for (const chunk of chunks) {
-          const cut = cutter.push(Buffer.from(chunk));
+          const cut = splitter.push(Buffer.from(chunk));
           if (offended) expect(cut.frames).to.deep.equal([]);
           if (offended) expect(cut.offence).to.be.a('string');
           offended = cut.offence !== undefined;
@@ -59,7 +59,7 @@ describe('frame cutter', () => {
   });
 
   it('refuses a frame without a type, but keeps those before it', () => {
-    const cut = new FrameCutter().push(Buffer.concat([onTheWire([Buffer.from('a')]), Buffer.alloc(4)]));
+    const cut = new FrameSplitter().push(Buffer.concat([onTheWire([Buffer.from('a')]), Buffer.alloc(4)]));
     expect(cut.frames).to.deep.equal([Buffer.from('a')]);
     expect(cut.offence).to.equal('a frame without a type');
   });
@@ -67,8 +67,8 @@ describe('frame cutter', () => {
   it('refuses a frame over the limit by its header alone, and takes one at the limit', () => {
     const header = Buffer.alloc(4);
     header.writeUInt32BE(FRAME_MAX + 1);
-    expect(new FrameCutter().push(header).offence).to.include(`${FRAME_MAX + 1} bytes`);
-    expect(new FrameCutter().push(frameHeader(FRAME_MAX)).offence).to.equal(undefined);
+    expect(new FrameSplitter().push(header).offence).to.include(`${FRAME_MAX + 1} bytes`);
+    expect(new FrameSplitter().push(frameHeader(FRAME_MAX)).offence).to.equal(undefined);
   });
 });
 
@@ -90,13 +90,13 @@ describe('gathered parts', () => {
 
 describe('a chunk that the cutter absorbs', () => {
   it('may be overwritten, since it lies within a frame that has begun', () => {
-    const cutter = new FrameCutter();
-    expect(cutter.absorbs(1)).to.equal(false);
-    cutter.push(Buffer.concat([frameHeader(6), Buffer.from('ab')]));
-    expect([4, 5].map((length) => cutter.absorbs(length))).to.deep.equal([true, false]);
+    const splitter = new FrameSplitter();
+    expect(splitter.absorbs(1)).to.equal(false);
+    splitter.push(Buffer.concat([frameHeader(6), Buffer.from('ab')]));
+    expect([4, 5].map((length) => splitter.absorbs(length))).to.deep.equal([true, false]);
     const chunk = Buffer.from('cdef');
-    const { frames } = cutter.push(chunk);
+    const { frames } = splitter.push(chunk);
     chunk.fill(0);
-    expect([frames.map(String), cutter.absorbs(1)]).to.deep.equal([['abcdef'], false]);
+    expect([frames.map(String), splitter.absorbs(1)]).to.deep.equal([['abcdef'], false]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { storeId } from '../../../src/common/ids.ts';
-import { type Answer, type JournalPart, Voter } from '../../../src/common/journal/voter.ts';
+import { type VoterReply, type JournalPart, Voter } from '../../../src/common/journal/voter.ts';
 import { BEGINNING, type Position } from '../../../src/common/journal/votes.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
@@ -44,33 +44,33 @@ class Bench {
   }
 
   /** What has been answered so far. */
-  ask(question: Parameters<Voter['hear']>[0]): readonly Answer[] {
-    const answers: Answer[] = [];
-    this.voter.hear(question, (answer) => answers.push(answer));
-    return answers;
+  ask(question: Parameters<Voter['hear']>[0]): readonly VoterReply[] {
+    const replies: VoterReply[] = [];
+    this.voter.hear(question, (reply) => replies.push(reply));
+    return replies;
   }
 
   flush(): void {
     while (this.disk.pending > 0) this.disk.completeNext();
   }
 
-  /** The answer when its disk is done. */
-  hear(question: Parameters<Voter['hear']>[0]): Answer | undefined {
-    const answers = this.ask(question);
+  /** The reply when its disk is done. */
+  hear(question: Parameters<Voter['hear']>[0]): VoterReply | undefined {
+    const replies = this.ask(question);
     this.flush();
-    expect(answers.length).to.be.at.most(1);
-    return answers[0];
+    expect(replies.length).to.be.at.most(1);
+    return replies[0];
   }
 
   supports(term: number, leader: string): boolean {
-    const answer = this.hear({ kind: 'support', term, leader });
-    return answer?.kind === 'supported' && answer.isGiven;
+    const reply = this.hear({ kind: 'support', term, leader });
+    return reply?.kind === 'supported' && reply.isGiven;
   }
 
   /** Where it stands after this change. */
   take(part: JournalPart): Position | undefined {
-    const answer = this.hear(part);
-    return answer?.kind === 'kept' ? answer.mark.at : undefined;
+    const reply = this.hear(part);
+    return reply?.kind === 'kept' ? reply.mark.at : undefined;
   }
 
   read(key: string): string | undefined {
@@ -125,17 +125,17 @@ describe('a voter of the journal', () => {
 
   it('answers only what its disk has', () => {
     const bench = new Bench();
-    const answers = [
+    const replies = [
       bench.ask({ kind: 'support', term: 1, leader: 'P' }),
       bench.ask(whole(at(1, 1))),
       bench.ask(change(at(1, 1), at(1, 2))),
       // It has nothing to write for this one, but refuses it because of what is not durable yet.
       bench.ask({ kind: 'support', term: 1, leader: 'Q' }),
     ];
-    const counts = [answers.map(({ length }) => length)];
+    const counts = [replies.map(({ length }) => length)];
     while (bench.disk.pending > 0) {
       bench.disk.completeNext();
-      counts.push(answers.map(({ length }) => length));
+      counts.push(replies.map(({ length }) => length));
     }
     expect(counts).to.deep.equal([
       [0, 0, 0, 0],
@@ -178,8 +178,8 @@ describe('a voter of the journal', () => {
     const sure = { kind: 'is-sure', term: 2, number: 7 };
     expect(bench.hear({ kind: 'sure', term: 2, number: 7 })).to.deep.equal(sure);
     bench.supports(3, 'Q');
-    const answer = bench.hear({ kind: 'sure', term: 2, number: 8 });
-    expect(answer?.kind === 'kept' && answer.mark.term).to.equal(3);
+    const reply = bench.hear({ kind: 'sure', term: 2, number: 8 });
+    expect(reply?.kind === 'kept' && reply.mark.term).to.equal(3);
   });
 });
 

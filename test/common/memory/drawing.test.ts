@@ -144,11 +144,11 @@ describe('a slave without free memory', () => {
   it('keeps an index when the search that adds to it is refused', () => {
     const slave = slaveWith('FT.CREATE i SCHEMA t TAG');
     slave.say('FT.SEARCH i *');
-    const { contents } = slave.indexNamed('i');
+    const { segment } = slave.indexNamed('i');
     const tags = Array.from({ length: 50_000 }, (_, tag) => tag).join();
     whileFull(() => slave.say('MULTI', `HSET h t ${tags}`, 'FT.SEARCH i * NOCONTENT', 'EXEC'));
-    expect(slave.indexNamed('i').contents).to.equal(contents);
-    expect(contents.broken).to.equal(undefined);
+    expect(slave.indexNamed('i').segment).to.equal(segment);
+    expect(segment.broken).to.equal(undefined);
   });
 });
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { limitMemoryTo, scaledToMemory } from '../../../src/common/memory/limits.ts';
-import { Gathering } from '../../../src/redis/keyspace/gathering.ts';
+import { ResultBudget } from '../../../src/redis/keyspace/result-budget.ts';
 
 const MIB = 1 << 20;
 
@@ -22,8 +22,8 @@ describe('limits that follow the memory', () => {
   });
 
   it('refuse a reply that a larger server gathers', () => {
-    new Gathering().add(200 * MIB);
+    new ResultBudget().add(200 * MIB);
     limitMemoryTo(512 * MIB);
-    expect(() => new Gathering().add(200 * MIB)).to.throw('under 2 GiB');
+    expect(() => new ResultBudget().add(200 * MIB)).to.throw('under 2 GiB');
   });
 });

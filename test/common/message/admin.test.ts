@@ -36,8 +36,8 @@ describe("a cluster's answer about itself", () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
         for (const decode of [decodeStatus, decodeWhere, decodeKeyRanges, decodeRing, decodeEvents]) {
-          const answer = decode(text);
-          expect(answer === undefined || Array.isArray(answer)).to.equal(true);
+          const reply = decode(text);
+          expect(reply === undefined || Array.isArray(reply)).to.equal(true);
         }
       }),
     );

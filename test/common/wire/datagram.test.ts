@@ -5,13 +5,13 @@ import { type SlaveId, slaveId, storeId } from '../../../src/common/ids.ts';
 import {
   DATAGRAM_BYTES_MAX,
   decodeHeartbeat,
-  decodeHeartbeatAnswer,
+  decodeHeartbeatReply,
   encodeHeartbeat,
-  encodeHeartbeatAnswer,
+  encodeHeartbeatReply,
   type Heartbeat,
-  type HeartbeatAnswer,
+  type HeartbeatReply,
 } from '../../../src/common/wire/datagram.ts';
-import { answers, heartbeats } from '../../support/datagrams.ts';
+import { replies, heartbeats } from '../../support/datagrams.ts';
 
 const beat: Heartbeat = {
   clusterId: 'c1',
@@ -24,7 +24,7 @@ const beat: Heartbeat = {
   commitHung: true,
   unheard: [slaveId('s2'), slaveId('s3')],
 };
-const answer: HeartbeatAnswer = { clusterId: 'c1', sequence: 8, verdict: 'register-afresh' };
+const reply: HeartbeatReply = { clusterId: 'c1', sequence: 8, verdict: 'register-afresh' };
 
 const longNames = (count: number): readonly SlaveId[] =>
   Array.from({ length: count }, (_, index) => slaveId(`${index}`.padStart(64, 'x')));
@@ -48,7 +48,7 @@ describe('the heartbeat datagram', () => {
   });
 
   it('keeps the layout of its answer', () => {
-    expect(encodeHeartbeatAnswer(answer).toString('hex')).to.equal(
+    expect(encodeHeartbeatReply(reply).toString('hex')).to.equal(
       '505a5a41 03 02 01 026331 000000000008'.replaceAll(' ', ''),
     );
   });
@@ -60,8 +60,8 @@ describe('the heartbeat datagram', () => {
       }),
     );
     fc.assert(
-      fc.property(answers, (one) => {
-        expect(decodeHeartbeatAnswer(encodeHeartbeatAnswer(one))).to.deep.equal(one);
+      fc.property(replies, (one) => {
+        expect(decodeHeartbeatReply(encodeHeartbeatReply(one))).to.deep.equal(one);
       }),
     );
   });
@@ -94,12 +94,12 @@ describe('the heartbeat datagram', () => {
   it('is read without what a later version adds at its end', () => {
     const more = Buffer.of(7, 8, 9);
     expect(decodeHeartbeat(Buffer.concat([encodeHeartbeat(beat), more]))).to.deep.equal(beat);
-    expect(decodeHeartbeatAnswer(Buffer.concat([encodeHeartbeatAnswer(answer), more]))).to.deep.equal(answer);
+    expect(decodeHeartbeatReply(Buffer.concat([encodeHeartbeatReply(reply), more]))).to.deep.equal(reply);
   });
 
   it('takes neither kind for the other', () => {
-    expect(decodeHeartbeat(encodeHeartbeatAnswer(answer))).to.equal(undefined);
-    expect(decodeHeartbeatAnswer(encodeHeartbeat(beat))).to.equal(undefined);
+    expect(decodeHeartbeat(encodeHeartbeatReply(reply))).to.equal(undefined);
+    expect(decodeHeartbeatReply(encodeHeartbeat(beat))).to.equal(undefined);
   });
 
   const spoiled: readonly { readonly what: string; readonly at: number; readonly byte: number }[] = [

@@ -128,9 +128,9 @@ export class Moves {
 
   #listening(): Move {
     const dice = this.#dice;
-    const tracking = (...words: readonly string[]): Move => [
+    const tracking = (...args: readonly string[]): Move => [
       'CLIENT TRACKING OFF',
-      ['CLIENT TRACKING ON', ...words, ...dice.maybe('NOLOOP')].join(' '),
+      ['CLIENT TRACKING ON', ...args, ...dice.maybe('NOLOOP')].join(' '),
     ];
     return dice.pick([
       ...(this.#swaps ? [] : [tracking(), tracking('BCAST'), tracking('BCAST', 'PREFIX', 'p:')]),

@@ -26,20 +26,20 @@ const ROUND_TRIPS = 3;
 
 const PATIENCE_MS = 10_000;
 
-const isPush = (answer: Answer): boolean =>
-  typeof answer !== 'string' && answer.sign === '>' && !/subscribe$/.test(textsIn(answer)[0] ?? '');
+const isPush = (reply: Answer): boolean =>
+  typeof reply !== 'string' && reply.sign === '>' && !/subscribe$/.test(textsIn(reply)[0] ?? '');
 
 /** Errors of Piazza name the script, as those of Redis do. Those of Valkey 9.1 do not. */
 const nameless = (text: string): string => text.replace(/^(-.* script:) [0-9a-f]{40},/, '$1');
 
-const shown = (answer: Answer): string =>
-  typeof answer === 'string' ? nameless(answer) : `${answer.sign}[${answer.items.map(shown).join(' ')}]`;
+const shown = (reply: Answer): string =>
+  typeof reply === 'string' ? nameless(reply) : `${reply.sign}[${reply.items.map(shown).join(' ')}]`;
 
 /** An invalidation of several keys counts as one for each. */
-function pushesIn(answer: Answer): readonly (readonly [subject: string, text: string])[] {
-  const [kind, ...words] = valuesIn(answer);
-  if (kind === '$invalidate') return words.map((key) => [`${kind} ${key}`, '']);
-  return [[[kind, ...words.slice(0, -1)].join(' '), words.at(-1)]];
+function pushesIn(reply: Answer): readonly (readonly [subject: string, text: string])[] {
+  const [kind, ...args] = valuesIn(reply);
+  if (kind === '$invalidate') return args.map((key) => [`${kind} ${key}`, '']);
+  return [[[kind, ...args.slice(0, -1)].join(' '), args.at(-1)]];
 }
 
 class Client {
@@ -68,13 +68,13 @@ class Client {
   }
 
   get heard(): Heard {
-    for (const answer of this.connection.take()) {
-      if (isPush(answer)) this.#pushes.push(...pushesIn(answer).filter(([name]) => !name.includes(BARRIER)));
-      else if (answer !== `$${BARRIER}`) this.#replies.push(shown(answer));
-      this.owed -= Number(!isPush(answer));
+    for (const reply of this.connection.take()) {
+      if (isPush(reply)) this.#pushes.push(...pushesIn(reply).filter(([name]) => !name.includes(BARRIER)));
+      else if (reply !== `$${BARRIER}`) this.#replies.push(shown(reply));
+      this.owed -= Number(!isPush(reply));
     }
     const pushes = this.#pushes.toSorted(([a], [b]) => (a < b ? -1 : Number(a > b)));
-    const texts = pushes.map((words) => words.join(' ').trim());
+    const texts = pushes.map((args) => args.join(' ').trim());
     const isRepeated = (text: string, at: number): boolean => text === texts[at - 1] && this.#mayRepeat(text);
     return { replies: this.#replies, pushes: texts.filter((text, at) => !isRepeated(text, at)) };
   }

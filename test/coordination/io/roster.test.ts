@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { Roster } from '../../../src/coordination/io/roster.ts';
-import { Callers } from '../../../src/coordination/leading/callers.ts';
+import { Callers } from '../../../src/coordination/election/callers.ts';
 
 const serverHello = { keeper: { store: 'other' }, peerPort: 16_379, program: { version: '1' } };
 const state = { view: { slaves: new Map() }, sessions: new Map() };
@@ -17,7 +17,7 @@ describe('the roster', () => {
         own: 'own',
         address: () => ({ host: 'a', port: 16_379 }),
         isOwnHost: () => false,
-        leadership: { callers, leading: { isLeading: true, lists: [] } },
+        leadership: { callers, election: { isLeading: true, lists: [] } },
         links: () => ({ addressOf: () => '10.0.0.2', machineOf: () => '10.0.0.2' }),
         listed: () => [{ address: { host: 'b', port: 16_379 }, store: 'other' }],
         usage: () => undefined,

@@ -66,7 +66,7 @@ describe('a coordination server that stands by', () => {
     const bench = new Bench().hear('new', leads(5, 20));
     const { leader } = bench.standby;
     if (leader === undefined) throw new Error('nobody leads');
-    const ask = (word: string) => bench.standby.ask(leader, [Buffer.from(word)], 'somebody');
+    const ask = (arg: string) => bench.standby.ask(leader, [Buffer.from(arg)], 'somebody');
     const [first, second, third] = [ask('a'), ask('ü'), ask('c')];
     expect(bench.told.map((message) => message.kind === 'errand' && message.words)).to.deep.equal([
       ['a'],

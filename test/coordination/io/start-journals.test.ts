@@ -21,12 +21,12 @@ const log = createLog({ format: 'text', level: 'error' });
 const { config: PRESET } = resolve('coordination-server', { commandLine: {}, env: {} });
 const coordination = [1, 2, 3].map((port) => ({ host: 'localhost', port }));
 
-const keeping = (bytes: number): Maxmemory => ({ bytes, policy: 'noeviction' });
+const quorumStatus = (bytes: number): Maxmemory => ({ bytes, policy: 'noeviction' });
 const evicting = (bytes: number): Maxmemory => ({ bytes, policy: 'allkeys-lru' });
 
 class Machine {
   readonly store: MemoryStore = createMemoryStore(() => this.store.completeNext());
-  file = keeping(1);
+  file = quorumStatus(1);
   heartbeatMs = PRESET.heartbeatMs;
   journals!: StartJournals;
 
@@ -168,8 +168,8 @@ describe('maxmemory at three servers', () => {
     it('follows files that are put back, each time and only once', async () => {
       for (let round = 0; round < 2; round += 1) {
         await rewrite(a, b, c);
-        await startAll(keeping(1));
-        expect(lead(a)).to.deep.equal(keeping(1));
+        await startAll(quorumStatus(1));
+        expect(lead(a)).to.deep.equal(quorumStatus(1));
         set(evicting(3));
         expect(lead(b)).to.deep.equal(evicting(3));
       }
@@ -180,7 +180,7 @@ describe('maxmemory at three servers', () => {
       await startAll({ bytes: 4 });
       lead(a);
       await startAll({ policy: 'noeviction' });
-      expect(lead(b)).to.deep.equal(keeping(4));
+      expect(lead(b)).to.deep.equal(quorumStatus(4));
     });
 
     it('follows an edit back to what was written', async () => {
@@ -199,7 +199,7 @@ describe('maxmemory at three servers', () => {
         set({ bytes: 10 });
         await b.start();
         expect(lead(b)).to.deep.equal(evicting(10));
-        await b.start(isReplaced ? keeping(1) : evicting(3));
+        await b.start(isReplaced ? quorumStatus(1) : evicting(3));
         expect(lead(b)).to.deep.equal(b.file);
       });
 
@@ -237,11 +237,11 @@ describe('maxmemory at three servers', () => {
 
     it('follows it at once, and keeps a later CONFIG SET over every failover and restart', async () => {
       await follow(b, c);
-      expect(inForce()).to.deep.equal(keeping(500));
+      expect(inForce()).to.deep.equal(quorumStatus(500));
       set({ bytes: 4_000 });
-      expect(lead(b)).to.deep.equal(keeping(4_000));
+      expect(lead(b)).to.deep.equal(quorumStatus(4_000));
       await startAll();
-      for (const one of [c, a, b]) expect(lead(one)).to.deep.equal(keeping(4_000));
+      for (const one of [c, a, b]) expect(lead(one)).to.deep.equal(quorumStatus(4_000));
     });
 
     it('keeps the later edit of another server over a failover and a restart', async () => {
@@ -249,7 +249,7 @@ describe('maxmemory at three servers', () => {
       await c.start({ bytes: 600 });
       await follow(c);
       await b.start();
-      expect(lead(b)).to.deep.equal(keeping(600));
+      expect(lead(b)).to.deep.equal(quorumStatus(600));
     });
 
     it('follows it at the next try if the order is lost, also after a crash', async () => {
@@ -257,13 +257,13 @@ describe('maxmemory at three servers', () => {
       await b.start();
       await followInVain(b);
       await follow(b);
-      expect(inForce()).to.deep.equal(keeping(500));
+      expect(inForce()).to.deep.equal(quorumStatus(500));
     });
 
     it('keeps a CONFIG SET that comes between a lost order and a failover', async () => {
       await followInVain(b);
       set({ bytes: 4_000 });
-      expect(lead(b)).to.deep.equal(keeping(4_000));
+      expect(lead(b)).to.deep.equal(quorumStatus(4_000));
     });
 
     it('keeps a CONFIG SET that comes between two tries, also over a restart', async () => {
@@ -271,7 +271,7 @@ describe('maxmemory at three servers', () => {
       set({ bytes: 4_000 });
       await follow(b);
       await b.start();
-      expect(lead(b)).to.deep.equal(keeping(4_000));
+      expect(lead(b)).to.deep.equal(quorumStatus(4_000));
     });
 
     it('follows it although the other option is set between two tries', async () => {
@@ -287,25 +287,25 @@ describe('maxmemory at three servers', () => {
       await startAll(evicting(1));
       expect(lead(a)).to.deep.equal(evicting(1));
       await follow(b, c);
-      await startAll(keeping(bytes));
-      expect(lead(b)).to.deep.equal(keeping(bytes));
+      await startAll(quorumStatus(bytes));
+      expect(lead(b)).to.deep.equal(quorumStatus(bytes));
     });
 
   it('follows the second edit at a server that has missed the first', async () => {
     await a.start(evicting(1));
     lead(a);
-    await startAll(keeping(2));
+    await startAll(quorumStatus(2));
     lead(b);
     await follow(a, c);
-    expect(inForce()).to.deep.equal(keeping(2));
+    expect(inForce()).to.deep.equal(quorumStatus(2));
   });
 
   it('follows an edit of all files once, however late a server restarts', async () => {
     await a.start({ bytes: 2 });
-    expect(lead(a)).to.deep.equal(keeping(2));
+    expect(lead(a)).to.deep.equal(quorumStatus(2));
     set({ bytes: 5 });
     await b.start({ bytes: 2 });
-    expect(lead(b)).to.deep.equal(keeping(5));
+    expect(lead(b)).to.deep.equal(quorumStatus(5));
   });
 
   it('stays if only the options of another server were edited', async () => {
@@ -313,13 +313,13 @@ describe('maxmemory at three servers', () => {
     lead(a);
     b.heartbeatMs += 1;
     await b.start();
-    expect(lead(b)).to.deep.equal(keeping(2));
+    expect(lead(b)).to.deep.equal(quorumStatus(2));
   });
 
   it('goes by the marks and the record of earlier versions', async () => {
-    commit([usersChange({ ...record(), maxmemory: keeping(5), maxmemoryOptions: keeping(2) })]);
+    commit([usersChange({ ...record(), maxmemory: quorumStatus(5), maxmemoryOptions: quorumStatus(2) })]);
     for (const { store } of [a, b, c]) await keepOptions(store, { settled: undefined });
     await Promise.all([a.start(), b.start({ bytes: 2 }), c.start({ bytes: 3 })]);
-    expect([a, b, c].map(lead)).to.deep.equal([5, 5, 3].map(keeping));
+    expect([a, b, c].map(lead)).to.deep.equal([5, 5, 3].map(quorumStatus));
   });
 });

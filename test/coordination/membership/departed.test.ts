@@ -5,7 +5,7 @@ import { type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { decodeToSlave, encodeControl } from '../../../src/common/message/control-codec.ts';
 import type { SlaveRecord } from '../../../src/common/view.ts';
-import { MEMBERS_MAX } from '../../../src/common/wire/sound.ts';
+import { MEMBERS_MAX } from '../../../src/common/wire/configuration-check.ts';
 import { headChange, newJournal, slaveChange } from '../../../src/coordination/journal.ts';
 import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 import { cast } from '../../support/fakes/coordinator-scenes.ts';

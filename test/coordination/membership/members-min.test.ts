@@ -139,7 +139,7 @@ describe('after a power failure', () => {
   });
 
   /** The only live member of three has restarted its kernel. */
-  function alone(answer: object): readonly [SickScene['bench'], readonly string[]] {
+  function alone(reply: object): readonly [SickScene['bench'], readonly string[]] {
     const { bench: before, roles } = new SickScene('abcde');
     const bench = before.restart();
     for (const name of roles.slice(2)) {
@@ -147,7 +147,7 @@ describe('after a power failure', () => {
       start(bench, name, { isSameKernelBoot: false });
     }
     while (bench.sent(roles[2], 'fence').length === 0) bench.wait(100);
-    bench.answers(roles[2], answer);
+    bench.answers(roles[2], reply);
     obey(bench, 5_000);
     return [bench, roles];
   }

@@ -306,7 +306,7 @@ describe('a slave that has persisted more than the journal knows (N4)', () => {
 
   const NOWHERE = { partition: partition(300), epoch: epoch(1) };
   const none = { epoch: epoch(1), members: [], ownerNonce: '' };
-  const answer = { end: { epoch: epoch(0), seq: 0 }, adopted: none, promised: [], promisedAllMs: 0 };
+  const reply = { end: { epoch: epoch(0), seq: 0 }, adopted: none, promised: [], promisedAllMs: 0 };
   const odd: readonly FromSlave[] = [
     { kind: 'unfit', ...NOWHERE, slave: slaveId('a') },
     { kind: 'grown', ...NOWHERE, configuration: none },
@@ -315,7 +315,7 @@ describe('a slave that has persisted more than the journal knows (N4)', () => {
     { kind: 'serving', items: [NOWHERE] },
     { kind: 'elected', items: [{ ...NOWHERE, configuration: none }] },
     { kind: 'confirm', askedAt: instant(0), partitions: [NOWHERE.partition] },
-    { kind: 'fenced', epoch: epoch(1), answers: [{ ...NOWHERE, ...answer }] },
+    { kind: 'fenced', epoch: epoch(1), answers: [{ ...NOWHERE, ...reply }] },
   ];
   for (const message of odd) {
     it(`is cut off if it speaks of a partition that there is not: ${message.kind}`, () => {

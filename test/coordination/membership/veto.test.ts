@@ -12,12 +12,12 @@ const voting = (): Cast => cast('abc', { ...SETTINGS, replication: 'two-phase' }
 function order(bench: CoordinatorBench, name: string): string | undefined {
   bench.effects = [];
   bench.feed({ kind: 'order', request: 7, order: { kind: 'veto', slave: slaveId(name), isOn: true } });
-  return answerOf(bench);
+  return replyOf(bench);
 }
 
-function answerOf(bench: CoordinatorBench): string | undefined {
-  const answer = bench.of('order-answer').at(-1);
-  return answer === undefined ? undefined : (answer.refusal ?? 'taken');
+function replyOf(bench: CoordinatorBench): string | undefined {
+  const reply = bench.of('order-answer').at(-1);
+  return reply === undefined ? undefined : (reply.refusal ?? 'taken');
 }
 
 describe('an order to veto', () => {
@@ -26,16 +26,16 @@ describe('an order to veto', () => {
     expect(order(bench, owner)).to.equal(undefined);
     expect(bench.sent(owner, 'veto')).to.have.length(1);
     bench.says(owner, { kind: 'vetoing', isOn: false });
-    expect(answerOf(bench)).to.equal(undefined);
+    expect(replyOf(bench)).to.equal(undefined);
     bench.says(owner, { kind: 'vetoing', isOn: true });
-    expect(answerOf(bench)).to.equal('taken');
+    expect(replyOf(bench)).to.equal('taken');
   });
 
   it('is refused when the slave says nothing', () => {
     const { bench, owner } = voting();
     order(bench, owner);
     bench.wait(2_100);
-    expect(answerOf(bench)).to.equal(`${owner} did not answer`);
+    expect(replyOf(bench)).to.equal(`${owner} did not answer`);
   });
 
   it('is refused for a slave that nobody knows, and where slaves do not vote', () => {

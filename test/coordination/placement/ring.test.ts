@@ -143,7 +143,7 @@ describe('the ring', () => {
         for (const then of past) expect(vnodesOf(then.ring)).to.deep.equal(then.model);
         expect(vnodesOf(ring)).to.deep.equal(model);
 
-        // A point anywhere, and the points around a virtual node: that is where an answer would be off by one.
+        // A point anywhere, and the points around a virtual node: that is where a reply would be off by one.
         const token = model[pick % Math.max(1, model.length)]?.token ?? 0;
         for (const at of [anywhere, token, (token + 1) % POINTS, (token + POINTS - 1) % POINTS].map(point)) {
           expect(successor(ring, at)).to.deep.equal(model.find((vnode) => vnode.token >= at) ?? model[0]);

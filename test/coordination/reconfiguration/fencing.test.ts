@@ -1,4 +1,4 @@
-/** Fences: who is asked and when, and what comes of the answers. */
+/** Fences: who is asked and when, and what comes of the replies. */
 import { expect } from 'chai';
 
 import { epoch, partition, slaveId } from '../../../src/common/ids.ts';
@@ -125,8 +125,8 @@ describe('a fence', () => {
   it('takes no answer of another number, and each slave’s only once', () => {
     const { bench, owner, copy } = restarted();
     const end = { epoch: epoch(0), seq: 0 };
-    const answer = { partition: P, end, adopted: bench.configuration, promised: [], promisedAllMs: 0 };
-    bench.says(copy, { kind: 'fenced', epoch: epoch(1), answers: [answer] });
+    const reply = { partition: P, end, adopted: bench.configuration, promised: [], promisedAllMs: 0 };
+    bench.says(copy, { kind: 'fenced', epoch: epoch(1), answers: [reply] });
     bench.answers(owner);
     bench.answers(owner, { promisedAllMs: 10_000 });
     bench.persist();

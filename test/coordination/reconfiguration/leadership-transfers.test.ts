@@ -41,14 +41,14 @@ function growAll(bench: CoordinatorBench): void {
 }
 
 function answer(bench: CoordinatorBench, name: string, { epoch: number, partitions }: Quiesce): void {
-  const answers = partitions.map((partition) => ({
+  const replies = partitions.map((partition) => ({
     partition,
     end: { epoch: epoch(0), seq: 0 },
     promised: [],
     promisedAllMs: 0,
     adopted: configurationsOf(bench)[partition] ?? expect.fail(),
   }));
-  bench.says(name, { kind: 'fenced', epoch: number, answers });
+  bench.says(name, { kind: 'fenced', epoch: number, answers: replies });
   bench.persist();
 }
 

@@ -27,14 +27,14 @@ const lastOf = (bench: CoordinatorBench) => bench.state.chronicle.last;
 /** It answers for every partition that it is asked for, of whatever fence. */
 function answerAll(bench: CoordinatorBench, name: string): void {
   for (const { epoch: number, partitions } of bench.sent(name, 'fence')) {
-    const answers = partitions.map((partition) => ({
+    const replies = partitions.map((partition) => ({
       partition,
       end: { epoch: number, seq: 0 },
       promised: [],
       promisedAllMs: 0,
       adopted: bench.state.view.configurations[partition] ?? bench.configuration,
     }));
-    bench.says(name, { kind: 'fenced', epoch: number, answers });
+    bench.says(name, { kind: 'fenced', epoch: number, answers: replies });
   }
 }
 

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 
-import type { Moment } from '../../../src/status/picture.ts';
+import type { PictureUpdate } from '../../../src/status/picture.ts';
 import { messageOf, Recording, RECORDING_BYTES_MAX } from '../../../src/coordination/reporting/recording.ts';
 import { shown } from '../../dashboard/scenes.ts';
 
 const MINUTE_MS = 60_000;
 
-const momentsOf = (recording: Recording): readonly Moment[] =>
-  JSON.parse(recording.text('whole')) as Moment[];
+const momentsOf = (recording: Recording): readonly PictureUpdate[] =>
+  JSON.parse(recording.text('whole')) as PictureUpdate[];
 
 /** One change a second, with so much text. */
 function recorded(minutes: number, text = ''): Recording {
@@ -31,9 +31,9 @@ describe('a recording', () => {
     const events = [{ number: 1, at: 0, level: 'info', kind: 'ordered', text: 'change user ada' }] as const;
     recording.begin(messageOf({ ...shown({}, 0), events }), 0);
     recording.add(messageOf({ kind: 'change', at: 1, events }));
-    expect(momentsOf(recording).map((moment) => moment.events)).to.deep.equal([events, events]);
+    expect(momentsOf(recording).map((update) => update.events)).to.deep.equal([events, events]);
     expect(JSON.parse(recording.text('withoutEvents'))).to.deep.equal(
-      momentsOf(recording).map((moment) => ({ ...moment, events: [] })),
+      momentsOf(recording).map((update) => ({ ...update, events: [] })),
     );
   });
 

@@ -9,7 +9,7 @@ import { afterCommand, type Declared, settled } from '../../../src/coordination/
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import type { Declaration, Declarations } from '../../../src/coordination/settings/machine-files.ts';
 import { OwnFile } from '../../../src/coordination/settings/own-file.ts';
-import { newsOfUsers } from '../../../src/coordination/settings/users-news.ts';
+import { newsOfUsers } from '../../../src/coordination/settings/users-log.ts';
 import { changedUsers } from '../../../src/redis/acl/change.ts';
 import { linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/acl/users.ts';
 
@@ -132,8 +132,8 @@ export class Machines {
   }
 
   setUser(line: string): this {
-    const [name = '', ...words] = hashed(line).split(' ');
-    const all = changedUsers(this.state.all, { kind: 'set', name, words }) as Users;
+    const [name = '', ...args] = hashed(line).split(' ');
+    const all = changedUsers(this.state.all, { kind: 'set', name, words: args }) as Users;
     [this.state, this.version] = [{ all, configured: afterCommand(this.state, all) }, this.version + 1];
     return this;
   }

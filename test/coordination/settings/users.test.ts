@@ -255,14 +255,14 @@ describe('an order that changes no library', () => {
 });
 
 describe('the stage of a dump', () => {
-  /** The answer to each order, when all slaves have heard what there is to hear. */
+  /** The reply to each order, when all slaves have heard what there is to hear. */
   function outcomes(bench: CoordinatorBench, ...steps: readonly (readonly [string, DumpLoad['stage']])[]) {
     for (const [request, [by, stage]] of steps.entries()) {
       bench.feed({ kind: 'order', request, order: { kind: 'dump', change: { by, stage } } });
       bench.persist();
       if (bench.sent('a', 'users').length > 0) hears(bench, 'a', 'b', 'c');
     }
-    return answers(bench).map((answer) => answer.endsWith(' done'));
+    return answers(bench).map((reply) => reply.endsWith(' done'));
   }
 
   it('is claimed by one machine, which alone takes it further, and never back', () => {

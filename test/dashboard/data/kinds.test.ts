@@ -15,7 +15,7 @@ const timedHash = (time = TIME): Model =>
 function change(model: Model, expiresAt: number, cells: readonly string[]): string {
   const row = { cells: ['token', 'a'], expiresAt };
   const edit = KINDS.get('hash')?.change?.('s', { row, rows: [row], size: 2 }, cells);
-  return textOf(edit && model.answer(scriptOf('s', edit).map((word) => Buffer.from(word))));
+  return textOf(edit && model.answer(scriptOf('s', edit).map((arg) => Buffer.from(arg))));
 }
 
 describe('a field of a hash in the data browser', () => {

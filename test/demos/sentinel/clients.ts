@@ -108,8 +108,8 @@ function nodeRedis(site: Site, tally: Tally): void {
   void client.connect().then(() => work(client, tally));
 }
 
-function run([command = '', ...words]: readonly string[], tally: Tally): void {
-  const child = spawn(command, words, { stdio: ['ignore', 'pipe', 'pipe'] });
+function run([command = '', ...args]: readonly string[], tally: Tally): void {
+  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   createInterface(child.stderr).on('line', (line) => tally.failed(line));
   createInterface(child.stdout).on('line', (line) => {
     const [sentAt = 0, heardAt = 0, round = 0, count = 0] = line.split(' ').slice(1).map(Number);
@@ -122,8 +122,8 @@ function run([command = '', ...words]: readonly string[], tally: Tally): void {
 const program =
   (interpreter: string, file: string): Library['start'] =>
   ({ servers, password }, tally) => {
-    const words = [tally.isReader ? 'slave' : 'master', tally.name, password, `${servers[0]?.sentinelPort}`];
-    run([interpreter, join(import.meta.dirname, file), ...words, ...servers.map(({ host }) => host)], tally);
+    const args = [tally.isReader ? 'slave' : 'master', tally.name, password, `${servers[0]?.sentinelPort}`];
+    run([interpreter, join(import.meta.dirname, file), ...args, ...servers.map(({ host }) => host)], tally);
   };
 
 function haproxy({ servers, password, dir }: Site, tally: Tally): void {
@@ -166,6 +166,6 @@ export const libraries: readonly Library[] = [
   { name: 'redis-rb-replica', isReader: true, ...ruby },
 ];
 
-export function isInstalled({ probe: [command, ...words] = [] }: Library): boolean {
-  return command === undefined || spawnSync(command, words).status === 0;
+export function isInstalled({ probe: [command, ...args] = [] }: Library): boolean {
+  return command === undefined || spawnSync(command, args).status === 0;
 }

@@ -9,7 +9,7 @@ import { until } from '../../support/processes/program.ts';
 import type { Site } from './clients.ts';
 
 interface IoServer {
-  emit(event: string, word: string): void;
+  emit(event: string, arg: string): void;
   fetchSockets(): Promise<readonly unknown[]>;
 }
 
@@ -20,7 +20,7 @@ interface Packages {
 }
 
 const FIRST_PORT = 3_000;
-const ANSWER_MS = 500;
+const REPLY_MS = 500;
 
 /** They are no dependencies of this project. Undefined if one is not installed. */
 function packages(): Packages | undefined {
@@ -55,14 +55,14 @@ export class SocketIo {
     if (found === undefined) return undefined;
     const places = servers.map(async (machine, index): Promise<Place> => {
       const { host, port } = machine;
-      const options = { host, port, password, maxRetriesPerRequest: null, connectTimeout: ANSWER_MS };
+      const options = { host, port, password, maxRetriesPerRequest: null, connectTimeout: REPLY_MS };
       // A connection fails when its machine dies, and is made again.
       const connect = (): Redis => new Redis(options).on('error', () => undefined);
-      const adapter = found.createAdapter(connect(), connect(), { requestsTimeout: ANSWER_MS });
+      const adapter = found.createAdapter(connect(), connect(), { requestsTimeout: REPLY_MS });
       const server = new found.Server(FIRST_PORT + index, { adapter });
       const browser = found.io(`http://127.0.0.1:${FIRST_PORT + index}`, { transports: ['websocket'] });
       const heard = new Set<string>();
-      browser.on('news', (word: string) => heard.add(word));
+      browser.on('news', (arg: string) => heard.add(arg));
       await once(browser, 'connect');
       return { machine, server, heard };
     });
@@ -77,9 +77,9 @@ export class SocketIo {
       return found.every((sockets) => sockets.length === places.length);
     });
     for (const { server } of places) {
-      const word = `${(this.#broadcasts += 1)}`;
-      server.emit('news', word);
-      await until('a broadcast of Socket.IO heard', () => places.every(({ heard }) => heard.has(word)));
+      const arg = `${(this.#broadcasts += 1)}`;
+      server.emit('news', arg);
+      await until('a broadcast of Socket.IO heard', () => places.every(({ heard }) => heard.has(arg)));
     }
   }
 }

@@ -153,9 +153,9 @@ class Trial {
   async #untilSafe(): Promise<void> {
     let said = '';
     const isSafe = async (): Promise<boolean> => {
-      const answers = await Promise.all(this.#site.servers.map((server) => server.get('/safez')));
-      said = answers.map(({ text }) => text.trim()).join('; ');
-      return answers.every(({ status }) => status === 200);
+      const replies = await Promise.all(this.#site.servers.map((server) => server.get('/safez')));
+      said = replies.map(({ text }) => text.trim()).join('; ');
+      return replies.every(({ status }) => status === 200);
     };
     await until('safe', isSafe, { now: () => said });
   }

@@ -15,7 +15,7 @@ interface Refused {
 function newsOf(watch: CrossSlots, line: string, refused: Refused = {}): string | undefined {
   const { id = 1, name = '', user = 'default', error = crossSlot.text, at = 1 } = refused;
   const client = { id, name, user: { name: user }, remoteAddress: `10.0.0.1:${id}` };
-  const args = line.split(' ').map((word) => Buffer.from(word));
+  const args = line.split(' ').map((arg) => Buffer.from(arg));
   const news = watch.newsOf(client, args, error, instant(at));
   return news && `${news.command} of ${news.client}`;
 }

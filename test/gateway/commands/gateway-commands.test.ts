@@ -6,7 +6,7 @@ import { usersFrom } from '../../../src/redis/acl/users.ts';
 import { uncertain, type Uncertainty, withCause } from '../../../src/common/fault.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
 import type { GatewayHost } from '../../../src/gateway/commands/gateway-host.ts';
-import type { Routed } from '../../../src/gateway/route.ts';
+import type { Routed } from '../../../src/gateway/routing.ts';
 import type { Forward } from '../../../src/gateway/state.ts';
 import { encodeSpans } from '../../../src/common/message/trace.ts';
 import { key } from '../../../src/common/ids.ts';
@@ -92,8 +92,8 @@ describe('commands at the gateway', () => {
   it('send the leader all partitions, but no words that its link would not take', () => {
     const partitions = Array.from({ length: 16_384 }, (_, index) => index).join(' ');
     expect(client.say(`PIAZZA FORFEIT ${partitions} YES-LOSE-DATA`)).to.deep.equal(['+OK']);
-    for (const words of ['x'.repeat(1 << 20), 'x '.repeat(40_000)])
-      expect(client.say(`PIAZZA WHERE ${words}`)[0]).to.match(/^-LIMIT .* 1 MiB/);
+    for (const args of ['x'.repeat(1 << 20), 'x '.repeat(40_000)])
+      expect(client.say(`PIAZZA WHERE ${args}`)[0]).to.match(/^-LIMIT .* 1 MiB/);
   });
 
   it('get a long answer in parts from the slave that promises it', () => {
@@ -327,7 +327,7 @@ describe('commands at the gateway', () => {
     expect(fed.flat()).to.have.length(4);
   });
 
-  // Libraries of the version before know a lost answer by its text alone. Without that they would go on asking.
+  // Libraries of the version before know a lost reply by its text alone. Without that they would go on asking.
   it('that their client has numbered hear of a lost answer as before, and all others with its word', () => {
     const { text } = uncertain('answer-lost');
     client.say('PIAZZA ONCE 0123456789abcdef 1 5 SET a 1', 'SET a 2');
@@ -396,7 +396,7 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal([]);
     catchingUp = [];
     answer(1, '+OK\r\n');
-    gateway.hearing.changed([{ key: key(Buffer.from('a')), events: ['set'] }], HERE);
+    gateway.notificationOrder.changed([{ key: key(Buffer.from('a')), events: ['set'] }], HERE);
     expect([client.heard(), writer.heard()]).to.deep.equal([['>2 $10 invalidate *1 $1 a'], []]);
     for (const then of catchingUp) then();
     expect(writer.heard()).to.deep.equal(['+OK']);
@@ -404,9 +404,9 @@ describe('commands at the gateway', () => {
 
   it('are refused while it stops, if a slave would have to answer', () => {
     gateway.stop();
-    const answers = client.say('GET a', 'FLUSHALL', 'MULTI', 'SET a 1', 'EXEC', 'PING');
+    const replies = client.say('GET a', 'FLUSHALL', 'MULTI', 'SET a 1', 'EXEC', 'PING');
     const stopping = '-CLUSTERDOWN';
-    expect(answers.map((line) => line.split(' ')[0])).to.deep.equal([
+    expect(replies.map((line) => line.split(' ')[0])).to.deep.equal([
       stopping,
       stopping,
       '+OK',

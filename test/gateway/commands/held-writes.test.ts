@@ -34,11 +34,11 @@ function scene() {
   const send = (client: number, write: boolean, then?: () => void): void =>
     held.feed({ kind: 'commands', client, commands: [{ kind: 'single', write }], cameAt: world.now, then });
   function start(client: number, { takesMs, thinksMs, writes = Infinity }: Habit): void {
-    const onAnswer = (): void => {
+    const onReply = (): void => {
       held.answered(client);
       if (writes > 1) start(client, { takesMs, thinksMs, writes: writes - 1 });
     };
-    world.in(thinksMs(), () => send(client, true, () => world.in(takesMs, onAnswer)));
+    world.in(thinksMs(), () => send(client, true, () => world.in(takesMs, onReply)));
   }
   const crowd = (first: number, count: number, habit: Habit): void => {
     for (let client = first; client < first + count; client += 1) start(client, habit);
@@ -47,7 +47,7 @@ function scene() {
   return { world, held, fed, send, crowd, prompt };
 }
 
-/** Runs until client 0 has had so many answers. */
+/** Runs until client 0 has had so many replies. */
 function untilAnswered(world: World, held: HeldWrites, count: number): void {
   let left = count;
   const answered = held.answered.bind(held);

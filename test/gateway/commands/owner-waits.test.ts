@@ -5,8 +5,8 @@ import { fault, lostPartitionCause } from '../../../src/common/fault.ts';
 import { partition } from '../../../src/common/ids.ts';
 import { Failure, NO_LIST, type Reply } from '../../../src/common/reply.ts';
 import { OwnerWaits } from '../../../src/gateway/commands/owner-waits.ts';
-import { encodeNotice } from '../../../src/redis/frontend/blocking/link-words.ts';
-import type { Ticket } from '../../../src/redis/resp/answer-queue.ts';
+import { encodeNotice } from '../../../src/redis/frontend/blocking/link-messages.ts';
+import type { Ticket } from '../../../src/redis/resp/reply-queue.ts';
 import { decodeReply } from '../../../src/redis/resp/scanner.ts';
 import { encodeReply } from '../../../src/redis/resp/writer.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
@@ -24,8 +24,8 @@ class Scene {
   readonly #written: { readonly line: string; readonly hear: (reply: Reply) => void }[] = [];
   readonly waits = new OwnerWaits({
     clock: this.clock,
-    write: (_, words, hear) => void this.#written.push({ line: words.join(' '), hear }),
-    tell: (_, words) => void this.told.push(words.join(' ')),
+    write: (_, args, hear) => void this.#written.push({ line: args.join(' '), hear }),
+    tell: (_, args) => void this.told.push(args.join(' ')),
   });
 
   /** Its BLOCK is in flight. */

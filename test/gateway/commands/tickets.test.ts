@@ -1,11 +1,11 @@
-/** What is done before a client has its answer, whichever way that comes. */
+/** What is done before a client has its reply, whichever way that comes. */
 import { expect } from 'chai';
 
 import { checkCommand } from '../../../src/redis/commands/check.ts';
-import { answerOfAll, type Queued } from '../../../src/redis/frontend/transactions/transaction.ts';
+import { replyOfAll, type Queued } from '../../../src/redis/frontend/transactions/transaction.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../src/common/reply.ts';
-import type { Ticket } from '../../../src/redis/resp/answer-queue.ts';
+import type { Ticket } from '../../../src/redis/resp/reply-queue.ts';
 import { after, completed, withNulls } from '../../../src/gateway/commands/tickets.ts';
 
 describe('tickets of the gateway', () => {
@@ -31,7 +31,7 @@ describe('tickets of the gateway', () => {
   });
 
   const queued = (line: string): Queued => {
-    const args = line.split(' ').map((word) => Buffer.from(word));
+    const args = line.split(' ').map((arg) => Buffer.from(arg));
     const checked = checkCommand(args);
     invariant(!(checked instanceof Failure), line);
     return { ...checked, args };
@@ -41,7 +41,7 @@ describe('tickets of the gateway', () => {
     const published: string[] = [];
     const answer = ({ spec }: Queued): Reply => published.push(spec.name);
     const all = [queued('SET a 1'), queued('PUBLISH news x')];
-    const whole = completed((theirs) => answerOfAll(all, theirs, answer), ticket);
+    const whole = completed((theirs) => replyOfAll(all, theirs, answer), ticket);
     whole.answer(NO_LIST);
     whole.answerRaw(Buffer.from('-TRYAGAIN\r\n'));
     expect(told).to.deep.equal([NO_LIST, new Failure('TRYAGAIN')]);

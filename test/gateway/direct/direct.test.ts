@@ -111,7 +111,7 @@ describe('commands at a gateway in a slave', () => {
       renewLeases();
       const direct = saidTo(() => client.send(...lines));
       expect(direct.slice(1, 4)).to.deep.equal(['_\r\n', '*2\r\n$1\r\nv\r\n_\r\n', '*2\r\n,1.5\r\n_\r\n']);
-      // The second time, the reads are known to have short answers.
+      // The second time, the reads are known to have short replies.
       expect(saidTo(() => sendIntoFence(client, ...lines, ...lines))).to.deep.equal([...direct, ...direct]);
       expect(redis.cluster.coverage.refusedAndForwarded).to.equal(12);
     });
@@ -258,15 +258,15 @@ describe('commands at a gateway in a slave', () => {
       ],
     ];
 
-    /** The client sends rounds for a while, a few ahead. Returns the answers that it must get. */
+    /** The client sends rounds for a while, a few ahead. Returns the replies that it must get. */
     function keepSending(client: Talker, round: (count: number) => ReturnType<Round>): readonly Answer[] {
       const { world } = redis.cluster;
       const [wanted, end] = [[] as Answer[], world.now + 300];
       const send = (count: number): void => {
         const isFull = wanted.length - client.heard.length > 8;
-        for (const [line, answer] of isFull ? [] : round(count)) {
+        for (const [line, reply] of isFull ? [] : round(count)) {
           client.send(line);
-          wanted.push(answer);
+          wanted.push(reply);
         }
         if (world.now < end) world.in(world.between(0, 6), () => send(isFull ? count : count + 1));
       };
@@ -274,7 +274,7 @@ describe('commands at a gateway in a slave', () => {
       return wanted;
     }
 
-    /** Clients at all machines but `dead` get the right answers, while it dies, or else the master is moved. */
+    /** Clients at all machines but `dead` get the right replies, while it dies, or else the master is moved. */
     function expectNoError(what: string, dead?: SlaveProcess): void {
       const talks = redis.members
         .filter((slave) => slave !== dead)
@@ -308,9 +308,9 @@ describe('commands at a gateway in a slave', () => {
         }
       });
 
-    /** The owner does what it is sent, and dies before the other machine has any of its answers. */
-    function loseAnswers(send: () => void): void {
-      for (const connection of owner.connections) connection.reaches = (isAnswer) => !isAnswer;
+    /** The owner does what it is sent, and dies before the other machine has any of its replies. */
+    function loseReplies(send: () => void): void {
+      for (const connection of owner.connections) connection.reaches = (isReply) => !isReply;
       send();
       redis.wait(200);
       failOver();
@@ -321,14 +321,14 @@ describe('commands at a gateway in a slave', () => {
       // Some simulated slaves take only a few commands at a time.
       for (const { state } of redis.members) Object.assign(state.host, { limits: LIMITS });
       const counts = Array.from({ length: 1_100 }, (_, at) => at + 1);
-      loseAnswers(() => client.send(...counts.map(() => 'INCR n')));
+      loseReplies(() => client.send(...counts.map(() => 'INCR n')));
       expect(client.say()).to.deep.equal(counts);
     });
 
     it('are all answered after a failover, also reads with long answers', () => {
       const client = redis.clientAt(other);
       client.say(`SET k ${LONG}`, 'GET none', 'GET k', 'STRLEN k');
-      loseAnswers(() => client.send('INCR n', 'STRLEN k', 'GET k', 'STRLEN k', 'DEL k'));
+      loseReplies(() => client.send('INCR n', 'STRLEN k', 'GET k', 'STRLEN k', 'DEL k'));
       expect(client.say()).to.deep.equal([1, LONG.length, LONG, LONG.length, 1]);
       expect(redis.cluster.coverage.readsAsTransactions).to.be.above(0);
     });
@@ -337,13 +337,13 @@ describe('commands at a gateway in a slave', () => {
   describe('on all keys, and those that take long', () => {
     const FIELDS = Array.from({ length: 2_000 }, (_, at) => `f${at} ${at}`);
 
-    const CASES: Readonly<Record<string, (answer: Answer) => void>> = {
-      DBSIZE: (answer) => expect(answer).to.equal(2),
-      'KEYS *': (answer) => expect(answer).to.have.members(['h', 'k']),
-      'SCAN 0 MATCH k COUNT 100': (answer) => expect(answer).to.deep.equal(['0', ['k']]),
-      'HGETALL h': (answer) => expect(answer).to.have.length(2 * FIELDS.length),
-      'BLPOP none 0.5': (answer) => expect(answer).to.equal(null),
-      FLUSHALL: (answer) => expect(answer).to.equal('OK'),
+    const CASES: Readonly<Record<string, (reply: Answer) => void>> = {
+      DBSIZE: (reply) => expect(reply).to.equal(2),
+      'KEYS *': (reply) => expect(reply).to.have.members(['h', 'k']),
+      'SCAN 0 MATCH k COUNT 100': (reply) => expect(reply).to.deep.equal(['0', ['k']]),
+      'HGETALL h': (reply) => expect(reply).to.have.length(2 * FIELDS.length),
+      'BLPOP none 0.5': (reply) => expect(reply).to.equal(null),
+      FLUSHALL: (reply) => expect(reply).to.equal('OK'),
     };
 
     for (const [line, check] of Object.entries(CASES))

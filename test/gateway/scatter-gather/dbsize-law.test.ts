@@ -80,7 +80,7 @@ class Ring {
 
   read(slave: string): void {
     const text = this.#unread.get(slave)?.shift();
-    if (text !== undefined) this.#replies.get(slave)?.push(this.#answerOf(slave, text));
+    if (text !== undefined) this.#replies.get(slave)?.push(this.#replyOf(slave, text));
   }
 
   deliver(slave: string): void {
@@ -107,12 +107,12 @@ class Ring {
     }
   }
 
-  #answerOf(slave: string, text: string): string {
-    const [word, place] = text.replace(' COUNTS', '').split(/ (?=\d+$)/);
+  #replyOf(slave: string, text: string): string {
+    const [arg, place] = text.replace(' COUNTS', '').split(/ (?=\d+$)/);
     if (place === undefined) return this.#countAt(slave);
     const name = `${slave} ${place}`;
-    if (word === 'resume') this.#refused.delete(name);
-    if (word === 'resume') return '+OK';
+    if (arg === 'resume') this.#refused.delete(name);
+    if (arg === 'resume') return '+OK';
     const counted = this.#refused.has(name) ? undefined : this.#keysAt(slave, Number(place));
     if (counted === undefined) this.#refused.add(name);
     return counted === undefined ? REFUSAL : `*1\r\n*2\r\n:0\r\n:${counted}`;

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { DBSIZE } from '../../../src/gateway/scatter-gather/dbsize.ts';
-import type { Routed } from '../../../src/gateway/route.ts';
+import type { Routed } from '../../../src/gateway/routing.ts';
 import { quietWorld, viewOf, type World } from '../../support/fakes/gateway-world.ts';
 
 const REFUSAL = '-CLUSTERDOWN changing hands';

@@ -3,16 +3,16 @@ import fc from 'fast-check';
 
 import { partition } from '../../../src/common/ids.ts';
 import { Failure } from '../../../src/common/reply.ts';
-import { routeScan, routeSnapshot, type Routed } from '../../../src/gateway/route.ts';
+import { routeScan, routeSnapshot, type Routed } from '../../../src/gateway/routing.ts';
 import { decodeCursor, encodeCursor } from '../../../src/gateway/scatter-gather/scan.ts';
 import { quietWorld, settings, viewOf } from '../../support/fakes/gateway-world.ts';
 
 const PARTITIONS = settings.partitions;
 
 describe('a part of a backup (PIAZZA SNAPSHOT)', () => {
-  const words = (line: string): readonly Buffer[] => line.split(' ').map((word) => Buffer.from(word));
+  const args = (line: string): readonly Buffer[] => line.split(' ').map((arg) => Buffer.from(arg));
   const read = (line: string): Routed => {
-    const found = routeSnapshot(10, words(line), PARTITIONS);
+    const found = routeSnapshot(10, args(line), PARTITIONS);
     if (found instanceof Failure) throw new Error(found.text);
     return found;
   };
@@ -45,7 +45,7 @@ describe('a part of a backup (PIAZZA SNAPSHOT)', () => {
 
   it('is refused if it names no partition', () => {
     for (const line of ['', ' READ', ' READ x name', ' OPEN 4 backup'])
-      expect(routeSnapshot(1, words(`PIAZZA SNAPSHOT${line}`), PARTITIONS), line).to.be.instanceOf(Failure);
+      expect(routeSnapshot(1, args(`PIAZZA SNAPSHOT${line}`), PARTITIONS), line).to.be.instanceOf(Failure);
   });
 });
 

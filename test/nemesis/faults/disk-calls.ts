@@ -90,7 +90,7 @@ async function detach(tracer: ChildProcess): Promise<void> {
 /** A coordination server may have nothing else to write for minutes. */
 async function changeJournal({ gateways }: World): Promise<void> {
   const client = new RespClient(gateways);
-  // Users are part of the journal. The answer may need the server whose disk fails.
+  // Users are part of the journal. The reply may need the server whose disk fails.
   await client.ask(['ACL', 'SETUSER', 'somebody'], ORDER_MS);
   client.end();
 }

@@ -27,7 +27,7 @@ const encoded = (command: Command): Buffer =>
   encodeCommand(typeof command === 'string' ? command.split(' ') : command);
 
 const titleOf = (command: Command): string =>
-  (typeof command === 'string' ? command : command.map((word) => word.slice(0, 80)).join(' ')).slice(0, 120);
+  (typeof command === 'string' ? command : command.map((arg) => arg.slice(0, 80)).join(' ')).slice(0, 120);
 
 export const inputOf = (...commands: readonly Command[]): Input => ({
   title: commands.map(titleOf).join(' ; '),

@@ -4,7 +4,7 @@
  *
  *   npm run nemesis -- archive-bases [--rounds 20] [--s3 minio|PATH/weed]
  *
- * Every client must get its answer, and every archive must pass `verify`. At the end all is flushed: in Redis, the dump
+ * Every client must get its reply, and every archive must pass `verify`. At the end all is flushed: in Redis, the dump
  * from before must have the `DEBUG DIGEST` of a backup. Without `--s3` the archives are directories.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -57,8 +57,8 @@ const placeOf = (round: number): readonly string[] =>
 const start = (round: number, spool = `spool-${round}`): Program =>
   startArchiver('--connect', addresses, '--dir', join(dir, spool), '--to', ...placeOf(round));
 
-const hasSaid = (archiver: Program, words: string): boolean =>
-  archiver.errors.some((line) => line.includes(words));
+const hasSaid = (archiver: Program, args: string): boolean =>
+  archiver.errors.some((line) => line.includes(args));
 
 const below = (bound: number): number => Math.floor(Math.random() * bound);
 
@@ -86,7 +86,7 @@ async function keepWriting(): Promise<void> {
       WRITES[at % WRITES.length](below(100), below(1_000)),
     );
     const replies = await Promise.allSettled(
-      batch.map(([name, ...words]) => redis.call(String(name), ...words)),
+      batch.map(([name, ...args]) => redis.call(String(name), ...args)),
     );
     for (const { status } of replies) tally[status === 'fulfilled' ? 'written' : 'refused'] += 1;
     tally.longestMs = Math.max(tally.longestMs, Date.now() - sentAt);

@@ -54,8 +54,8 @@ const { values } = parseArgs({
 
 // The archiver asks AWS' chain for its role, so nothing outside may be within reach.
 if (values.s3 === 'mock' && Object.keys(networkInterfaces()).some((name) => name !== 'lo')) {
-  const [command, ...words] = withoutRoute([process.execPath, ...process.execArgv, ...process.argv.slice(1)]);
-  process.exit(spawnSync(command, words, { stdio: 'inherit' }).status ?? 1);
+  const [command, ...args] = withoutRoute([process.execPath, ...process.execArgv, ...process.argv.slice(1)]);
+  process.exit(spawnSync(command, args, { stdio: 'inherit' }).status ?? 1);
 }
 
 const OUTAGE_MS = 60_000;

@@ -19,7 +19,7 @@ import type { Machines } from './machines.ts';
 import { insist } from './pipeline.ts';
 
 /** Longer than a failover followed by the rebuilding of a small replica. */
-const ANSWER_MS = 30_000;
+const REPLY_MS = 30_000;
 
 /** A follower may show what a key held before for so long. */
 const LAG_MS = 10_000;
@@ -32,7 +32,7 @@ function refuseAny(where: string, wrong: Reading['wrong']): void {
     throw new Error(`${where}: ${wrong.length} keys are wrong; ${first.entry.key} ${first.why}`);
 }
 
-/** One read of everything, in which an error is as good as the right answer. */
+/** One read of everything, in which an error is as good as the right reply. */
 export async function glance(ledger: Ledger, { id, spec }: Server): Promise<void> {
   refuseAny(`through ${id}`, (await ledger.read(spec, ledger.entries, 'looks')).wrong);
 }
@@ -55,7 +55,7 @@ export const auditReplica = (ledger: Ledger, server: Server): Promise<void> =>
 async function readAll(ledger: Ledger, { id, spec }: Server, how: 'settles' | 'replica'): Promise<void> {
   const where = how === 'replica' ? `at the replica of ${id}` : `through ${id}`;
   const address = how === 'replica' ? { host: spec.host, port: spec.readPort } : spec;
-  const deadline = performance.now() + ANSWER_MS;
+  const deadline = performance.now() + REPLY_MS;
   for (let left = ledger.entries; ; await pause(AGAIN_MS)) {
     const { wrong, unanswered } = await ledger.read(address, left, how);
     const mayLag = ({ changedAt }: Entry): boolean =>
@@ -67,7 +67,7 @@ async function readAll(ledger: Ledger, { id, spec }: Server, how: 'settles' | 'r
     const open = [...wrong, ...unanswered];
     if (open.length === 0) return;
     if (performance.now() > deadline)
-      throw new Error(`${where}: ${open.length} keys have no answer within ${ANSWER_MS} ms: ${open[0]?.why}`);
+      throw new Error(`${where}: ${open.length} keys have no answer within ${REPLY_MS} ms: ${open[0]?.why}`);
     left = open.map(({ entry }) => entry);
   }
 }

@@ -15,7 +15,7 @@ import type { Page } from 'playwright-core';
 import { openBrowser, openPage } from '../../support/browser.ts';
 import type { Server } from '../server.ts';
 import { HTTP_PORT, Machines } from './machines.ts';
-import { messageOf, wordsOf } from './options.ts';
+import { messageOf, argsOf } from './options.ts';
 import { ask, insist } from './pipeline.ts';
 import { type Perform, type Room, runProgram } from './rooms.ts';
 import {
@@ -94,7 +94,7 @@ async function inside(name: SituationName, room: Room<Report>): Promise<void> {
 }
 
 async function outside(perform: Perform<SituationName, Report>): Promise<boolean> {
-  const names = wordsOf('situations', values.situations, SITUATION_NAMES);
+  const names = argsOf('situations', values.situations, SITUATION_NAMES);
   if (values.pictures !== undefined) mkdirSync(values.pictures, { recursive: true });
   let right = 0;
   for (const name of names)

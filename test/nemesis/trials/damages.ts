@@ -17,7 +17,7 @@ import { untilCheckpointed } from './checkpoints.ts';
 import { DamageRound, type Healing, type Stage } from './damage-round.ts';
 import { isPresent, Ledger } from './ledger.ts';
 import { endText, Machines } from './machines.ts';
-import { messageOf, secondsText, SHAPE_NAMES, SHAPES, tableOf, wholeOf, wordOf } from './options.ts';
+import { messageOf, secondsText, SHAPE_NAMES, SHAPES, tableOf, wholeOf, argOf } from './options.ts';
 import { type Perform, type Room, runProgram } from './rooms.ts';
 
 const { values } = parseArgs({
@@ -31,7 +31,7 @@ const { values } = parseArgs({
   },
 });
 
-const shape = wordOf('shape', values.shape, SHAPE_NAMES);
+const shape = argOf('shape', values.shape, SHAPE_NAMES);
 const scrubIntervalMs = wholeOf('scrub-interval', values['scrub-interval']);
 
 interface Task {
@@ -147,8 +147,8 @@ function summaryOf(reports: readonly Report[], seed: number): string {
   ].join('\n');
 }
 
-const countsOf = (words: readonly string[]): string =>
-  [...new Set(words)].map((word) => `${words.filter((one) => one === word).length} × ${word}`).join(', ') ||
+const countsOf = (args: readonly string[]): string =>
+  [...new Set(args)].map((arg) => `${args.filter((one) => one === arg).length} × ${arg}`).join(', ') ||
   'none';
 
 await runProgram({ outside, inside });

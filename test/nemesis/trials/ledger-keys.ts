@@ -20,7 +20,7 @@ export interface KeyType {
   read(key: string): Command;
   /** What that read gives, as `textsIn` has it. */
   texts(key: string, numbers: readonly number[]): readonly string[];
-  /** Puts the texts of an answer in order, where Redis promises none. */
+  /** Puts the texts of a reply in order, where Redis promises none. */
   order?(texts: readonly string[]): readonly string[];
 }
 
@@ -101,7 +101,7 @@ export type TypeName = keyof typeof keyTypes;
 
 export const TYPE_NAMES = Object.keys(keyTypes) as readonly TypeName[]; // They are its keys.
 
-export function textsIn(answer: Answer): readonly string[] {
-  if (answer === null) return [];
-  return Array.isArray(answer) ? answer.flatMap(textsIn) : [String(answer)];
+export function textsIn(reply: Answer): readonly string[] {
+  if (reply === null) return [];
+  return Array.isArray(reply) ? reply.flatMap(textsIn) : [String(reply)];
 }

@@ -198,18 +198,18 @@ export class Machines {
     let members: readonly Server[] = [];
     await this.until(`told who has ${key}`, async () => {
       const [asked] = this.othersThan(...this.servers.filter(({ isUp }) => !isUp));
-      const [answer] = await insist(asked.spec, [['PIAZZA', 'WHERE', key]]);
-      const { owner, copies = [] } = decodeWhere(String(answer)) ?? {};
+      const [reply] = await insist(asked.spec, [['PIAZZA', 'WHERE', key]]);
+      const { owner, copies = [] } = decodeWhere(String(reply)) ?? {};
       members = owner === undefined ? [] : [owner, ...copies].flatMap((id) => this.namedIn(id));
-      return members[0]?.isUp === true ? undefined : String(answer);
+      return members[0]?.isUp === true ? undefined : String(reply);
     });
     return members as [Server, ...Server[]]; // The first one runs.
   }
 
   /** Runs `piazza-client`. */
-  client({ spec }: Server, ...words: readonly string[]): Promise<ToolEnd> {
+  client({ spec }: Server, ...args: readonly string[]): Promise<ToolEnd> {
     const target = ['--connect', `${spec.host}:${spec.port}`];
-    return runTool(process.execPath, [programFile('piazza-client'), ...target, ...words]);
+    return runTool(process.execPath, [programFile('piazza-client'), ...target, ...args]);
   }
 
   /** Ends the servers, copies their logs and directories to a place that stays, and names it. */

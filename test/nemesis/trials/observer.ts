@@ -69,8 +69,8 @@ export class Observer {
 
   /** One entry for each time that a slave was declared dead since this began. */
   async deaths(): Promise<readonly Server[]> {
-    const [answer] = await insist(this.#at.spec, [['PIAZZA', 'EVENTS']]);
-    return (decodeEvents(String(answer)) ?? [])
+    const [reply] = await insist(this.#at.spec, [['PIAZZA', 'EVENTS']]);
+    return (decodeEvents(String(reply)) ?? [])
       .filter(({ kind, at }) => kind === 'declared-dead' && at >= this.#since)
       .flatMap(({ slave = '' }) => this.#machines.namedIn(slave));
   }

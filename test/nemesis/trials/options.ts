@@ -22,15 +22,15 @@ export function wholeOf(option: string, text: string, min = 1): number {
   return Number(text);
 }
 
-export const wordOf = <Word extends string>(option: string, text: string, words: readonly Word[]): Word =>
-  words.find((word) => word === text) ?? refuse(`--${option} takes ${words.join(', ')}, not "${text}"`);
+export const argOf = <Arg extends string>(option: string, text: string, args: readonly Arg[]): Arg =>
+  args.find((arg) => arg === text) ?? refuse(`--${option} takes ${args.join(', ')}, not "${text}"`);
 
 /** Of a list with commas; all, if none is given. */
-export const wordsOf = <Word extends string>(
+export const argsOf = <Arg extends string>(
   option: string,
   text: string | undefined,
-  words: readonly Word[],
-): readonly Word[] => text?.split(',').map((one) => wordOf(option, one, words)) ?? words;
+  args: readonly Arg[],
+): readonly Arg[] => text?.split(',').map((one) => argOf(option, one, args)) ?? args;
 
 export const secondsText = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 

@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 
 import type { Address } from '../../../src/common/address.ts';
 import { decodeReply, ReplyScanner } from '../../../src/redis/resp/scanner.ts';
-import { answerOf } from '../../judge/answer.ts';
+import { replyOf } from '../../judge/answer.ts';
 import type { Answer } from '../../judge/history.ts';
 import { commandBytes } from '../../support/clients/wire.ts';
 import { pause } from '../../support/processes/program.ts';
@@ -33,7 +33,7 @@ export function askAll({ host, port }: Address, commands: readonly Command[]): P
     scanner.push(chunk);
     for (let scanned = scanner.next(); scanned !== undefined; scanned = scanner.next()) {
       if (scanned.kind === 'broken') throw new Error(`an answer that is none: ${scanned.why}`);
-      heard.push(heardOf(answerOf(scanned.kind === 'reply' ? decodeReply(scanned.raw) : undefined)));
+      heard.push(heardOf(replyOf(scanned.kind === 'reply' ? decodeReply(scanned.raw) : undefined)));
     }
     if (heard.length === commands.length) socket.resetAndDestroy();
   });
@@ -52,13 +52,13 @@ export async function ask(address: Address, ...command: Command): Promise<Heard>
   return heard as Heard; // There is one for each command.
 }
 
-/** Asks again until all have an answer, so it is only for what may be done twice. */
+/** Asks again until all have a reply, so it is only for what may be done twice. */
 export async function insist(address: Address, commands: readonly Command[]): Promise<readonly Answer[]> {
   const deadline = performance.now() + INSIST_MS;
   for (;;) {
     const heard = await askAll(address, commands);
-    const answers = heard.flatMap((one) => (one.kind === 'answer' ? [one.answer] : []));
-    if (answers.length === commands.length) return answers;
+    const replies = heard.flatMap((one) => (one.kind === 'answer' ? [one.answer] : []));
+    if (replies.length === commands.length) return replies;
     const at = heard.findIndex(({ kind }) => kind !== 'answer');
     const what = `${commands[at]?.slice(0, 2).join(' ')} at ${address.host}`;
     if (performance.now() > deadline)

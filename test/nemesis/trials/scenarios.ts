@@ -8,7 +8,7 @@
 import { parseArgs } from 'node:util';
 
 import { endText, Machines } from './machines.ts';
-import { messageOf, secondsText, SHAPE_NAMES, type ShapeName, SHAPES, wholeOf, wordsOf } from './options.ts';
+import { messageOf, secondsText, SHAPE_NAMES, type ShapeName, SHAPES, wholeOf, argsOf } from './options.ts';
 import { type Perform, type Room, runProgram, sideBySide } from './rooms.ts';
 import { clockScenarios } from './scenarios/clock.ts';
 import { damageScenarios } from './scenarios/damage.ts';
@@ -76,9 +76,9 @@ async function inside(task: Task, room: Room<Report>): Promise<void> {
 }
 
 function tasksAsked(): readonly Task[] {
-  const left = values.except === undefined ? [] : wordsOf('except', values.except, NAMES);
-  const names = wordsOf('only', values.only, NAMES).filter((name) => !left.includes(name));
-  return wordsOf('shapes', values.shapes, SHAPE_NAMES)
+  const left = values.except === undefined ? [] : argsOf('except', values.except, NAMES);
+  const names = argsOf('only', values.only, NAMES).filter((name) => !left.includes(name));
+  return argsOf('shapes', values.shapes, SHAPE_NAMES)
     .flatMap((shape) => names.map((name) => ({ name, shape })))
     .filter((task) => task.shape === 'default' || scenarioOf(task).isForEveryShape === true)
     .flatMap((task) => Array.from({ length: wholeOf('times', values.times) }, () => task));

@@ -18,7 +18,7 @@ import { parseArgs } from 'node:util';
 import { SICKNESS_NAMES } from '../sicknesses.ts';
 import { ROLES } from './failovers.ts';
 import { Machines } from './machines.ts';
-import { messageOf, secondsText, SHAPE_NAMES, SHAPES, tableOf, wholeOf, wordOf, wordsOf } from './options.ts';
+import { messageOf, secondsText, SHAPE_NAMES, SHAPES, tableOf, wholeOf, argOf, argsOf } from './options.ts';
 import { type Perform, type Room, runProgram, sideBySide } from './rooms.ts';
 import { type Case, diskFor, measure, type Measures } from './sick-round.ts';
 
@@ -32,7 +32,7 @@ const { values } = parseArgs({
   },
 });
 
-const shape = wordOf('shape', values.shape, SHAPE_NAMES);
+const shape = argOf('shape', values.shape, SHAPE_NAMES);
 
 interface Report {
   readonly measures?: Measures;
@@ -90,8 +90,8 @@ function rowOf({ sickness, role }: Case, { measures, problems }: Report): readon
 }
 
 async function outside(perform: Perform<Case, Report>): Promise<boolean> {
-  const roles = wordsOf('roles', values.roles, [...ROLES, 'all']);
-  const cases = wordsOf('faults', values.faults, SICKNESS_NAMES)
+  const roles = argsOf('roles', values.roles, [...ROLES, 'all']);
+  const cases = argsOf('faults', values.faults, SICKNESS_NAMES)
     .flatMap((sickness) => roles.map((role) => ({ sickness, role })))
     .filter(({ sickness, role }) => role !== 'all' || sickness === 'fsync-200ms');
   const reports = new Map<Case, Report>();

@@ -10,9 +10,9 @@ const VALUE_BYTES = [10, 4_000];
 const GAP_MS = 5;
 
 /** Far above `--request-timeout`. */
-const ANSWER_MS = 20_000;
+const REPLY_MS = 20_000;
 
-export const NO_ANSWER = 'no answer in time';
+export const NO_REPLY = 'no answer in time';
 
 export interface Failed {
   readonly atMs: number;
@@ -40,7 +40,7 @@ export class Writers {
     this.#times.push(times);
     for (let turn = 0; !this.#isOver; turn += 1) {
       const [key, value] = [`written:${id}:${bytes}:${turn}.`, `${turn}`.padEnd(bytes, '.')];
-      const heard = await client.ask(['SET', key, value], ANSWER_MS);
+      const heard = await client.ask(['SET', key, value], REPLY_MS);
       if (heard.kind === 'answer') {
         times.push(performance.now());
         this.acknowledged.set(key, value);

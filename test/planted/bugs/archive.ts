@@ -3,7 +3,7 @@ import type { Bug } from '../bug.ts';
 
 const READS = 'src/slave/serving/backup/archive-reads.ts';
 const SIMULATION = 'test/simulation/archiving.test.ts';
-const FOLLOWER = 'test/archive/follower.test.ts';
+const FOLLOWER = 'test/archive/log-tailer.test.ts';
 
 const inArchive = (file: string, find: string, replace: string): Bug['edits'] => [
   { file: `src/archive/${file}.ts`, find, replace },
@@ -63,7 +63,7 @@ export const archive: readonly Bug[] = [
     rule: 'A6',
     leavesOut: 'A partition that began anew is taken to continue the old one.',
     test: FOLLOWER,
-    edits: inArchive('follower', 'head.since !== track.since', 'false'),
+    edits: inArchive('log-tailer', 'head.since !== track.since', 'false'),
   },
   {
     name: 'retention-deletes-the-last-old-base',

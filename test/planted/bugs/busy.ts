@@ -26,7 +26,7 @@ export const busy: readonly Bug[] = [
     edits: [
       {
         file: 'src/coordination/health/heartbeat-tally.ts',
-        find: '    if (beat.isBusy === true) pulse.busyAt = beat.now;\n',
+        find: '    if (beat.isBusy === true) liveness.busyAt = beat.now;\n',
         replace: '',
       },
     ],

@@ -1,8 +1,8 @@
 /** Clients that cache what they have read. */
 import type { Bug } from '../bug.ts';
 
-const ANSWERS = 'src/gateway/commands/reported-answers.ts';
-const REPLIES = 'test/gateway/commands/reported-answers.test.ts';
+const ANSWERS = 'src/gateway/commands/reported-replies.ts';
+const REPLIES = 'test/gateway/commands/reported-replies.test.ts';
 
 export const caching: readonly Bug[] = [
   {
@@ -10,10 +10,10 @@ export const caching: readonly Bug[] = [
     rule: 'M10',
     leavesOut:
       'A report does not say that its command has run, so an invalidation overtakes the value that it is about.',
-    test: 'test/gateway/commands/hearing.test.ts',
+    test: 'test/gateway/commands/notification-order.test.ts',
     edits: [
       {
-        file: 'src/slave/serving/notifications/command-news.ts',
+        file: 'src/slave/serving/notifications/command-notifications.ts',
         find: '[{ key: NO_KEY, events: staysBlocked ? WAITS : RAN, by }, ...marked]',
         replace: 'marked',
       },

@@ -7,7 +7,7 @@ const READS = 'src/gateway/open-reads.ts';
 
 /** A client that hears an error breaks no history, so most of these show only where none is allowed. */
 const IN_A_CLUSTER = 'test/gateway/direct/direct.test.ts';
-const BY_HAND = 'test/gateway/direct/way.test.ts';
+const BY_HAND = 'test/gateway/direct/route.test.ts';
 
 /** Leases run out and fences come while clients send ahead. */
 const AHEAD: Choice = {
@@ -42,7 +42,7 @@ export const direct: readonly Bug[] = [
     rule: 'F7',
     leavesOut: 'An owner fences itself in the step that answers its last requests, and so refuses the reads.',
     test: 'test/gateway/direct/direct.test.ts',
-    edits: [{ file: 'src/slave/replication/drain.ts', find: 'answers.length > 0', replace: 'false' }],
+    edits: [{ file: 'src/slave/replication/drain.ts', find: 'replies.length > 0', replace: 'false' }],
   },
   {
     name: 'overtaken-command-forwarded',
@@ -64,7 +64,7 @@ export const direct: readonly Bug[] = [
     rule: 'E11',
     leavesOut: 'A direct write is sent again although it may have been done.',
     worlds: { ...AHEAD, kinds: ['cut', 'cut-off', 'pause', 'slow-link', 'slow-disk', 'rush'] },
-    test: 'test/gateway/direct/way.test.ts',
+    test: 'test/gateway/direct/route.test.ts',
     edits: [
       {
         file: DIRECT,
@@ -86,7 +86,7 @@ export const direct: readonly Bug[] = [
     rule: 'E12',
     leavesOut: 'A read goes as a transaction although its answers are too long to be kept.',
     test: IN_A_CLUSTER,
-    edits: [{ file: READS, find: ' && this.#shortAnswersDue.get(spec) === 0', replace: '' }],
+    edits: [{ file: READS, find: ' && this.#shortRepliesDue.get(spec) === 0', replace: '' }],
   },
   {
     name: 'more-open-than-kept',

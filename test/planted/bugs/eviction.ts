@@ -19,8 +19,8 @@ export const eviction: readonly Bug[] = [
       },
       {
         file: EVICTION,
-        find: 'import { Share }',
-        replace: "import { hold, writtenBy } from '../tables/tables.ts';\nimport { Share }",
+        find: 'import { MaxmemoryShare }',
+        replace: "import { hold, writtenBy } from '../tables/tables.ts';\nimport { MaxmemoryShare }",
       },
       { file: 'src/slave/tables/tables.ts', find: 'function hold(', replace: 'export function hold(' },
       {

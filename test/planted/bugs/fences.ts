@@ -44,9 +44,10 @@ export const fences: readonly Bug[] = [
       {
         file: CONTROL,
         find: `  whenDurable(host, (later) => {
-    if (answers.length > 0) later.out.tell({ kind: 'fenced', epoch: number, answers });
+    if (replies.length > 0) later.out.tell({ kind: 'fenced', epoch: number, answers: replies });
   });`,
-        replace: "  if (answers.length > 0) host.out.tell({ kind: 'fenced', epoch: number, answers });",
+        replace:
+          "  if (replies.length > 0) host.out.tell({ kind: 'fenced', epoch: number, answers: replies });",
       },
     ],
   },
@@ -96,7 +97,7 @@ export const fences: readonly Bug[] = [
       'The new configuration is announced while a slave that did not answer still reads on promises.',
     worlds: CUTS,
     edits: [
-      { file: FENCING, find: '    if (state.now < leasesEnd(round.answers)) continue;\n', replace: '' },
+      { file: FENCING, find: '    if (state.now < leasesEnd(round.replies)) continue;\n', replace: '' },
     ],
   },
   {
@@ -107,9 +108,9 @@ export const fences: readonly Bug[] = [
     edits: [
       {
         file: FENCING,
-        find: '    if (state.now < leasesEnd(round.answers)) continue;\n',
+        find: '    if (state.now < leasesEnd(round.replies)) continue;\n',
         replace: `    const isAnyoneDead = round.intention.ask.some(({ slave }) => !isAlive(state, slave));
-    if (isAnyoneDead && state.now < leasesEnd(round.answers)) continue;
+    if (isAnyoneDead && state.now < leasesEnd(round.replies)) continue;
 `,
       },
     ],
@@ -125,21 +126,21 @@ export const fences: readonly Bug[] = [
     edits: [
       {
         file: FENCING,
-        find: '    if (state.now < leasesEnd(round.answers)) continue;\n',
+        find: '    if (state.now < leasesEnd(round.replies)) continue;\n',
         replace: `    const listed = new Set(configurationAt(state, partition).members.map(({ slave }) => slave));
-    if (state.now < leasesEnd(round.answers, listed)) continue;
+    if (state.now < leasesEnd(round.replies, listed)) continue;
 `,
       },
       {
         file: FENCING,
-        find: 'function leasesEnd(answers: ReadonlyMap<SlaveId, HeardAnswer>): Instant {',
+        find: 'function leasesEnd(replies: ReadonlyMap<SlaveId, HeardReply>): Instant {',
         replace:
-          'function leasesEnd(answers: ReadonlyMap<SlaveId, HeardAnswer>, listed: ReadonlySet<SlaveId>): Instant {',
+          'function leasesEnd(replies: ReadonlyMap<SlaveId, HeardReply>, listed: ReadonlySet<SlaveId>): Instant {',
       },
       {
         file: FENCING,
-        find: '      if (!answers.has(slave)) end =',
-        replace: '      if (!answers.has(slave) && listed.has(slave)) end =',
+        find: '      if (!replies.has(slave)) end =',
+        replace: '      if (!replies.has(slave) && listed.has(slave)) end =',
       },
     ],
   },

@@ -25,7 +25,7 @@ export const files: readonly Bug[] = [
     test: LOG_TEST,
     edits: [
       {
-        file: 'src/storage/wal/log-finding.ts',
+        file: 'src/storage/wal/log-recovery.ts',
         find: 'if (later !== undefined) this.#marks.push(later);',
         replace: '',
       },
@@ -36,7 +36,7 @@ export const files: readonly Bug[] = [
     rule: 'I11',
     leavesOut: 'A store without data.mdb is new, whatever its log holds.',
     test: LOG_TEST,
-    edits: [{ file: 'src/storage/store-start.ts', find: '&& finding.hasRecords', replace: '&& false' }],
+    edits: [{ file: 'src/storage/store-start.ts', find: '&& recovery.hasRecords', replace: '&& false' }],
   },
   {
     name: 'pages-not-checked',

@@ -151,8 +151,8 @@ export const grow: readonly Bug[] = [
       },
       {
         file: FENCING,
-        find: 'round.answers.get(slave)?.store === store && isAwaited(state, { slave, store })',
-        replace: 'round.answers.has(slave) && isAlive(state, slave)',
+        find: 'round.replies.get(slave)?.store === store && isAwaited(state, { slave, store })',
+        replace: 'round.replies.has(slave) && isAlive(state, slave)',
       },
       {
         file: 'src/coordination/reconfiguration/fencing.ts',

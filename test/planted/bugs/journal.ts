@@ -3,10 +3,10 @@ import type { Bug } from '../bug.ts';
 import { KEEPING } from '../worlds.ts';
 
 const VOTER = 'src/common/journal/voter.ts';
-const LEADERSHIP = 'src/coordination/leading/leadership.ts';
-const LEADING = 'src/coordination/leading/leading.ts';
-const VOTER_CHANGE = 'src/coordination/leading/voter-change.ts';
-const WRITER = 'src/coordination/leading/writer.ts';
+const LEADERSHIP = 'src/coordination/election/leadership.ts';
+const LEADING = 'src/coordination/election/election.ts';
+const VOTER_CHANGE = 'src/coordination/election/voter-change.ts';
+const WRITER = 'src/coordination/election/journal-writer.ts';
 
 export const journal: readonly Bug[] = [
   {
@@ -84,7 +84,7 @@ export const journal: readonly Bug[] = [
     name: 'keeper-obeys-an-older-term',
     rule: 'J3',
     leavesOut: 'A keeper takes changes of a leader, although it has supported a later one.',
-    test: 'test/coordination/leading/writer.test.ts',
+    test: 'test/coordination/election/journal-writer.test.ts',
     edits: [
       {
         file: VOTER,
@@ -110,7 +110,7 @@ export const journal: readonly Bug[] = [
     name: 'only-the-new-keepers-count',
     rule: 'J6',
     leavesOut: 'While the keepers change, a majority of the new ones is enough.',
-    test: 'test/coordination/leading/writer.test.ts',
+    test: 'test/coordination/election/journal-writer.test.ts',
     edits: [
       {
         file: 'src/common/journal/votes.ts',
@@ -124,7 +124,7 @@ export const journal: readonly Bug[] = [
     rule: 'J6',
     leavesOut:
       'The keepers change although nobody knows whether those who stay are there, and have everything.',
-    test: 'test/coordination/leading/voter-change.test.ts',
+    test: 'test/coordination/election/voter-change.test.ts',
     guardedBy: 'the rest of J6: a change that a majority does not have is never told.',
     edits: [
       {
@@ -157,7 +157,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'if (!this.#hasOthers && !this.#resigning.isAbstaining(now)) return now;',
+        find: 'if (!this.#hasOthers && !this.#resignation.isAbstaining(now)) return now;',
         replace: 'return now;',
       },
       {
@@ -171,11 +171,11 @@ export const journal: readonly Bug[] = [
     name: 'supports-others-beside-its-leader',
     rule: 'J9',
     leavesOut: 'A keeper that hears its leader supports another server as well.',
-    test: 'test/coordination/leading/leadership.test.ts',
+    test: 'test/coordination/election/leadership.test.ts',
     edits: [
       {
         file: LEADERSHIP,
-        find: 'if (this.isHeard(now) || this.#resigning.isAbstaining(now) || (whom !== undefined && whom !== server))',
+        find: 'if (this.isHeard(now) || this.#resignation.isAbstaining(now) || (whom !== undefined && whom !== server))',
         replace: 'if (term < 0)',
       },
     ],
@@ -184,7 +184,7 @@ export const journal: readonly Bug[] = [
     name: 'starved-leader-steps-aside',
     rule: 'U9',
     leavesOut: 'A leader on a starved machine steps aside when answers are late.',
-    test: 'test/coordination/leading/hearing.test.ts',
+    test: 'test/coordination/election/election-timer.test.ts',
     guardedBy: 'simulated coordination servers, whose timers are never late.',
     edits: [
       {
@@ -198,12 +198,12 @@ export const journal: readonly Bug[] = [
     name: 'leader-that-hears-nobody-stays',
     rule: 'J10',
     leavesOut: 'A leader that can be heard, but hears nobody, never steps aside, so nobody can replace it.',
-    test: 'test/coordination/leading/hearing.test.ts',
+    test: 'test/coordination/election/election-timer.test.ts',
     guardedBy: 'cuts that heal: soon the leader hears the others again.',
     edits: [
       {
         file: LEADERSHIP,
-        find: '    if (now > this.#answersDue(this.#heard.at, UNHEARD_TIMEOUTS)) this.#leading.stepDown();\n',
+        find: '    if (now > this.#repliesDue(this.#heard.at, UNHEARD_TIMEOUTS)) this.#election.stepDown();\n',
         replace: '',
       },
     ],

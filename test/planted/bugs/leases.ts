@@ -149,8 +149,8 @@ export const leases: readonly Bug[] = [
       },
       {
         file: FENCING,
-        find: 'at + answer.promisedAllMs * (1 + DRIFT)',
-        replace: 'at + answer.promisedAllMs',
+        find: 'at + reply.promisedAllMs * (1 + DRIFT)',
+        replace: 'at + reply.promisedAllMs',
       },
       { file: FENCING, find: 'at + ms * (1 + DRIFT)', replace: 'at + ms' },
     ],

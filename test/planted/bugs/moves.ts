@@ -111,7 +111,7 @@ export const moves: readonly Bug[] = [
     edits: [
       {
         file: BATCHES,
-        find: '    if (reply instanceof Failure) throw new Refusal(failedInBatch(index, reply.text));\n',
+        find: '    if (reply instanceof Failure) throw new CommandError(failedInBatch(index, reply.text));\n',
         replace: '',
       },
     ],

@@ -15,7 +15,7 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: ACCOUNTS,
-        find: "    if (dedupEntry !== undefined && number <= done)\n      return { kind: 'done', answer: this.#answerTo(dedupEntry, number) };\n",
+        find: "    if (dedupEntry !== undefined && number <= done)\n      return { kind: 'done', reply: this.#replyTo(dedupEntry, number) };\n",
         replace: '',
       },
     ],
@@ -45,7 +45,7 @@ export const once: readonly Bug[] = [
         file: REQUESTS,
         find: "  if (verdict.kind === 'refused') return out.answer(ticket, TRYAGAIN);\n",
         replace: `  if (verdict.kind === 'refused') return out.answer(ticket, TRYAGAIN);
-  if (verdict.kind === 'done') return out.answer(ticket, verdict.answer);
+  if (verdict.kind === 'done') return out.answer(ticket, verdict.reply);
 `,
       },
     ],
@@ -180,7 +180,7 @@ export const once: readonly Bug[] = [
     worlds: { kinds: ['crash-behind', 'rush'] },
     edits: [
       {
-        file: 'src/gateway/heard.ts',
+        file: 'src/gateway/reply-acks.ts',
         find: '  sent === 0 && returned.length === 0 ? nextNumber - 1 : heard;\n',
         replace: '  sent < 0 && returned.length < 0 ? heard : nextNumber - 1;\n',
       },

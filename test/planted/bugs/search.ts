@@ -12,7 +12,7 @@ export const search: readonly Bug[] = [
     rule: 'Q6',
     leavesOut: 'Slices stay short whatever the writers do, and a search waits until they stop.',
     test: INDEXING,
-    edits: [{ file: `${SEARCH}/index/indexes.ts`, find: 'index.isAwaited || ', replace: '' }],
+    edits: [{ file: `${SEARCH}/index/index-manager.ts`, find: 'index.isAwaited || ', replace: '' }],
   },
   {
     name: 'search-beside-stale-keys',
@@ -20,7 +20,7 @@ export const search: readonly Bug[] = [
     leavesOut: 'A search begins while keys are stale, and misses acknowledged writes.',
     test: SIMULATION,
     edits: [
-      { file: `${SEARCH}/index/search-index.ts`, find: ' && this.contents.backlog === 0 &&', replace: ' &&' },
+      { file: `${SEARCH}/index/search-index.ts`, find: ' && this.segment.backlog === 0 &&', replace: ' &&' },
     ],
   },
   {
@@ -38,8 +38,8 @@ export const search: readonly Bug[] = [
     edits: [
       {
         file: `${SEARCH}/index/search-index.ts`,
-        find: 'this.contents.isFilled && this.contents.backlog',
-        replace: 'this.contents.backlog',
+        find: 'this.segment.isFilled && this.segment.backlog',
+        replace: 'this.segment.backlog',
       },
     ],
   },
@@ -51,8 +51,8 @@ export const search: readonly Bug[] = [
     edits: [
       {
         file: `${SEARCH}/commands/info.ts`,
-        find: 'isNew && contents.live.count',
-        replace: '(isNew || true) && contents.live.count',
+        find: 'isNew && segment.live.count',
+        replace: '(isNew || true) && segment.live.count',
       },
     ],
   },
@@ -79,7 +79,11 @@ export const search: readonly Bug[] = [
     leavesOut: 'A search misses the writes of its own transaction or pipeline.',
     test: SIMULATION,
     edits: [
-      { file: `${SEARCH}/index/moment.ts`, find: '    this.#pending.push(name);\n  }', replace: '  }' },
+      {
+        file: `${SEARCH}/index/snapshot-builder.ts`,
+        find: '    this.#pending.push(name);\n  }',
+        replace: '  }',
+      },
     ],
   },
   {
@@ -87,7 +91,9 @@ export const search: readonly Bug[] = [
     rule: 'Q13',
     leavesOut: 'A search finds documents and fields until the sweep has deleted them.',
     test: SIMULATION,
-    edits: [{ file: `${SEARCH}/index/moment.ts`, find: '    this.#expire(writeSet);\n', replace: '' }],
+    edits: [
+      { file: `${SEARCH}/index/snapshot-builder.ts`, find: '    this.#expire(writeSet);\n', replace: '' },
+    ],
   },
   {
     name: 'search-expires-without-the-log',
@@ -96,8 +102,8 @@ export const search: readonly Bug[] = [
     test: COMMANDS,
     edits: [
       {
-        file: `${SEARCH}/index/moment.ts`,
-        find: 'writeSet.noteLapse(contents.expiries.endOf(row));',
+        file: `${SEARCH}/index/snapshot-builder.ts`,
+        find: 'writeSet.noteLapse(segment.expiries.endOf(docId));',
         replace: '',
       },
     ],

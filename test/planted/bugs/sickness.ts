@@ -84,10 +84,10 @@ export const sickness: readonly Bug[] = [
     name: 'gaps-mean-nothing',
     rule: 'U5',
     leavesOut: 'A leader that is losing heartbeats declares a slave dead after one window.',
-    test: 'test/coordination/health/deafness.test.ts',
+    test: 'test/coordination/health/heartbeat-loss.test.ts',
     edits: [
       {
-        file: 'src/coordination/health/deafness.ts',
+        file: 'src/coordination/health/heartbeat-loss.ts',
         find: '&& areBeatsLost(state, unluckyMs)',
         replace: '&& false',
       },
@@ -97,7 +97,7 @@ export const sickness: readonly Bug[] = [
     name: 'lost-window-is-forgotten',
     rule: 'U5',
     leavesOut: 'A slave whose heartbeats were lost for a window returns as a sound member.',
-    test: 'test/coordination/health/deafness.test.ts',
+    test: 'test/coordination/health/heartbeat-loss.test.ts',
     edits: [
       {
         file: 'src/coordination/health/failure-detection.ts',
@@ -110,10 +110,10 @@ export const sickness: readonly Bug[] = [
     name: 'leader-that-hears-nobody-buries',
     rule: 'U5',
     leavesOut: 'A leader that receives nothing declares all others dead before it steps down.',
-    test: 'test/coordination/health/deafness.test.ts',
+    test: 'test/coordination/health/heartbeat-loss.test.ts',
     edits: [
       {
-        file: 'src/coordination/health/deafness.ts',
+        file: 'src/coordination/health/heartbeat-loss.ts',
         find: 'isSilentWithMost(state, record))',
         replace: 'false)',
       },
@@ -130,7 +130,7 @@ export const sickness: readonly Bug[] = [
     name: 'deaf-leader-buries',
     rule: 'U5',
     leavesOut: 'A leader that gets no UDP declares all others dead.',
-    test: 'test/coordination/health/deafness.test.ts',
+    test: 'test/coordination/health/heartbeat-loss.test.ts',
     edits: [
       {
         file: 'src/coordination/health/failure-detection.ts',
@@ -143,10 +143,10 @@ export const sickness: readonly Bug[] = [
     name: 'resigns-for-the-sick',
     rule: 'U6',
     leavesOut: 'A sick leader resigns although no standby is better off.',
-    test: 'test/coordination/leading/resigning.test.ts',
+    test: 'test/coordination/election/resignation.test.ts',
     edits: [
       {
-        file: 'src/coordination/leading/resigning.ts',
+        file: 'src/coordination/election/resignation.ts',
         find: '< severityOf(own)',
         replace: '<= severityOf(own)',
       },
@@ -248,9 +248,9 @@ export const sickness: readonly Bug[] = [
     name: 'dial-waits-for-dns',
     rule: 'I18',
     leavesOut: 'Each dial waits for a lookup, however long that takes.',
-    test: 'test/common/name-cache.test.ts',
+    test: 'test/common/dns-cache.test.ts',
     edits: [
-      { file: 'src/common/name-cache.ts', find: 'this.addressesOf(name).length > 0;', replace: 'false;' },
+      { file: 'src/common/dns-cache.ts', find: 'this.addressesOf(name).length > 0;', replace: 'false;' },
     ],
   },
   {

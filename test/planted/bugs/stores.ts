@@ -235,9 +235,9 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: 'src/coordination/health/heartbeat-tally.ts',
-        find: "  if (!isOf(pulse, beat)) return [{ kind: 'stranger', slave, store, bootNonce }];",
-        replace: `  if (pulse === undefined) {
-    onEnrolled({ pulses } as State, beat);
+        find: "  if (!isOf(liveness, beat)) return [{ kind: 'stranger', slave, store, bootNonce }];",
+        replace: `  if (liveness === undefined) {
+    onEnrolled({ livenessBySlave } as State, beat);
     return [{ kind: 'back', slave }];
   }`,
       },

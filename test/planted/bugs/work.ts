@@ -20,7 +20,7 @@ export const work: readonly Bug[] = [
     name: 'imitated-limit-undoes-transaction',
     rule: 'L3',
     leavesOut: "A limit is known by its text, so a script's own error undoes its transaction.",
-    test: 'test/redis/frontend/scripting/endings.test.ts',
+    test: 'test/redis/frontend/scripting/outcomes.test.ts',
     edits: [
       {
         file: 'src/slave/serving/transactions/transaction.ts',
@@ -33,9 +33,9 @@ export const work: readonly Bug[] = [
     name: 'passed-limit-keeps-transaction',
     rule: 'L3',
     leavesOut: 'A limit that a script passes on loses its kind, so the rest of its transaction is done.',
-    test: 'test/redis/frontend/scripting/endings.test.ts',
+    test: 'test/redis/frontend/scripting/outcomes.test.ts',
     edits: [
-      { file: 'src/redis/frontend/scripting/endings.ts', find: 'passed.kind,', replace: "'ordinary'," },
+      { file: 'src/redis/frontend/scripting/outcomes.ts', find: 'passed.kind,', replace: "'ordinary'," },
     ],
   },
   {

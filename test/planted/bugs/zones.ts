@@ -1,10 +1,10 @@
 /** Zones without one of their rules. Simulated worlds have too few servers to show that. */
 import type { Bug } from '../bug.ts';
 
-const VOTES = 'src/coordination/leading/voter-choice.ts';
+const VOTES = 'src/coordination/election/voter-choice.ts';
 const PROBES = 'src/coordination/reporting/probes.ts';
 
-const OF_VOTES = 'test/coordination/leading/voter-choice-laws.test.ts';
+const OF_VOTES = 'test/coordination/election/voter-choice-laws.test.ts';
 const OF_PROBES = 'test/coordination/reporting/probes.test.ts';
 
 export const zones: readonly Bug[] = [
@@ -15,7 +15,7 @@ export const zones: readonly Bug[] = [
     test: OF_VOTES,
     edits: [
       {
-        file: 'src/coordination/leading/absent-voters.ts',
+        file: 'src/coordination/election/absent-voters.ts',
         find: 'zone: this.#left.get(voter)?.zone,',
         replace: 'zone: undefined,',
       },
@@ -67,6 +67,8 @@ export const zones: readonly Bug[] = [
     rule: 'Z6',
     leavesOut: "A server with Valkey's configuration has no zone.",
     test: 'test/server/config/setup.test.ts',
-    edits: [{ file: 'src/server/config/sorting.ts', find: ' && !isName(valueOf(directive));', replace: ';' }],
+    edits: [
+      { file: 'src/server/config/classification.ts', find: ' && !isName(valueOf(directive));', replace: ';' },
+    ],
   },
 ];

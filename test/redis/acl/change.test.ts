@@ -11,7 +11,7 @@ const accounts = accountsOf(usersFrom([`user app on #${old}`]));
 
 const asked = (line: string): unknown => {
   const request = usersRequestIn(
-    line.split(' ').map((word) => Buffer.from(word)),
+    line.split(' ').map((arg) => Buffer.from(arg)),
     accounts,
   );
   return request instanceof Failure ? request.text : request;

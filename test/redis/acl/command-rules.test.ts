@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { RuleProblem } from '../../../src/redis/acl/rules.ts';
 import { HASHED, linesOf, usersFrom, usersIn } from '../../../src/redis/acl/users.ts';
 import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
 
@@ -42,7 +42,7 @@ describe('rules about JSON', () => {
     const linesIn = (dropsIdleRules: boolean): string | undefined => {
       const text = 'user u +@all -json.del -json.nonesuch -json.debug|memory -@json +json.get';
       const users = usersIn(text, 'users.acl', { ...HASHED, dropsIdleRules });
-      if (users instanceof Mistake) return users.text;
+      if (users instanceof RuleProblem) return users.text;
       return /\+@all.*/.exec(linesOf(users).find((line) => line.startsWith('user u ')) ?? '')?.[0];
     };
     expect(linesIn(true)).to.equal('+@all -json.del -json.debug|memory -@json +json.get');
@@ -54,7 +54,7 @@ describe('rules about search', () => {
   it('stay valid as earlier versions took them, also about commands that are not built', () => {
     const rules = '+@all -ft.dropindex -ft.sugadd -ft.config|set -@search +ft.search';
     const users = usersIn(`user u ${rules}`, 'users.acl', HASHED);
-    expect(users instanceof Mistake ? users.text : linesOf(users).join()).to.include(rules);
+    expect(users instanceof RuleProblem ? users.text : linesOf(users).join()).to.include(rules);
   });
 
   it('allow a command by its name or its category', () => {

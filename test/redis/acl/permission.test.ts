@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { denialOf, denialOfOurs, refusalOf } from '../../../src/redis/acl/permission.ts';
 import { maySee } from '../../../src/redis/keyspace/rights.ts';
-import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { RuleProblem } from '../../../src/redis/acl/rules.ts';
 import type { User } from '../../../src/redis/keyspace/rights.ts';
 import { shownLine } from '../../../src/redis/acl/user.ts';
 import { sharedRights } from '../../../src/redis/acl/stricter.ts';
@@ -14,26 +14,26 @@ import { Failure } from '../../../src/common/reply.ts';
 
 const FIRST = { database: 0, databases: 4 };
 
-function userOf(words: string): User {
-  const users = withUser(openUsers, 'u', words.split(' '), { hash: (password) => password });
-  const user = users instanceof Mistake ? undefined : users.get('u');
-  invariant(user !== undefined, `these are rules: ${words}`);
+function userOf(args: string): User {
+  const users = withUser(openUsers, 'u', args.split(' '), { hash: (password) => password });
+  const user = users instanceof RuleProblem ? undefined : users.get('u');
+  invariant(user !== undefined, `these are rules: ${args}`);
   return user;
 }
 
 /** `ok`, or what the user may not use. */
 function tried(user: User, line: string, database = 0): string {
-  const args = line.split(' ').map((word) => Buffer.from(word));
+  const args = line.split(' ').map((arg) => Buffer.from(arg));
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked.text;
   const denial = denialOf(user, checked.spec, args, { database, databases: 4 });
   return denial === undefined ? 'ok' : `${denial.reason} ${denial.object}`;
 }
 
-function expectAll(words: string, table: Readonly<Record<string, string>>): void {
-  const user = userOf(words);
+function expectAll(args: string, table: Readonly<Record<string, string>>): void {
+  const user = userOf(args);
   for (const [line, outcome] of Object.entries(table))
-    expect(tried(user, line), `${words}: ${line}`).to.equal(outcome);
+    expect(tried(user, line), `${args}: ${line}`).to.equal(outcome);
 }
 
 describe('a user', () => {
@@ -113,20 +113,20 @@ describe('a user', () => {
   });
 
   it('who may not read every key may not let SORT find some, as in Redis', () => {
-    const refused = (words: string, line: string): string | undefined => {
-      const args = line.split(' ').map((word) => Buffer.from(word));
+    const refused = (argv: string, line: string): string | undefined => {
+      const args = line.split(' ').map((arg) => Buffer.from(arg));
       const checked = checkCommand(args);
       const refusal =
-        checked instanceof Failure ? checked : refusalOf(userOf(words), checked.spec, args, FIRST);
+        checked instanceof Failure ? checked : refusalOf(userOf(argv), checked.spec, args, FIRST);
       return refusal instanceof Failure ? refusal.text : refusal?.reason;
     };
     const denied = (option: string): string =>
       `ERR ${option} option of SORT denied due to insufficient ACL permissions.`;
-    for (const words of ['+@all ~l ~w*', '+@all ~l %W~*']) {
-      expect(refused(words, 'SORT l BY w*')).to.equal(denied('BY'));
-      expect(refused(words, 'SORT_RO l GET #')).to.equal(denied('GET'));
-      expect(refused(words, 'SORT l BY nosort STORE w')).to.equal(undefined);
-      expect(refused(words, 'GET l')).to.equal(undefined);
+    for (const args of ['+@all ~l ~w*', '+@all ~l %W~*']) {
+      expect(refused(args, 'SORT l BY w*')).to.equal(denied('BY'));
+      expect(refused(args, 'SORT_RO l GET #')).to.equal(denied('GET'));
+      expect(refused(args, 'SORT l BY nosort STORE w')).to.equal(undefined);
+      expect(refused(args, 'GET l')).to.equal(undefined);
     }
     expect(refused('+@all ~l %R~*', 'SORT l BY w* GET w*')).to.equal(undefined);
   });
@@ -152,8 +152,8 @@ describe('a user', () => {
   });
 
   it('may say to PIAZZA what is allowed by name or by category', () => {
-    const triedOurs = (words: string, name: string): string =>
-      denialOfOurs(userOf(words), `piazza|${name}`, FIRST)?.reason ?? 'ok';
+    const triedOurs = (args: string, name: string): string =>
+      denialOfOurs(userOf(args), `piazza|${name}`, FIRST)?.reason ?? 'ok';
     expect(triedOurs('+@all -@dangerous', 'status')).to.equal('ok');
     expect(triedOurs('+@all -@dangerous', 'drain')).to.equal('command');
     expect(triedOurs('+piazza|drain', 'drain')).to.equal('ok');

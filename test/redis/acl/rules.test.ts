@@ -8,17 +8,17 @@ import { NO_RULES, userWith } from '../../../src/redis/acl/user.ts';
 const HASH = 'ab'.repeat(32);
 
 /** The line of a new user with these words, or the first mistake. The hash of a password is the password with a mark. */
-function lineWith(words: string): string {
+function lineWith(args: string): string {
   const draft = new RulesDraft(NO_RULES);
-  for (const word of words.split(' ')) {
-    const mistake = applyToUser(draft, word, { hash: (password) => `${password}!` });
+  for (const arg of args.split(' ')) {
+    const mistake = applyToUser(draft, arg, { hash: (password) => `${password}!` });
     if (mistake !== undefined) return mistake.text;
   }
   return userWith('u', draft.rules).line.slice('user u '.length);
 }
 
 const expectLines = (table: Readonly<Record<string, string>>): void => {
-  for (const [words, line] of Object.entries(table)) expect(lineWith(words), words).to.equal(line);
+  for (const [args, line] of Object.entries(table)) expect(lineWith(args), args).to.equal(line);
 };
 
 describe('the words of a user’s rules', () => {
@@ -103,7 +103,7 @@ describe('the words of a user’s rules', () => {
 
   it('are turned down if there is no such command or category', () => {
     const unknown = 'Unknown command or category name in ACL';
-    for (const word of [
+    for (const arg of [
       '+no',
       '-no',
       '+@no',
@@ -113,7 +113,7 @@ describe('the words of a user’s rules', () => {
       '+get|a|b',
       '-client|id|1',
     ])
-      expect(lineWith(word), word).to.equal(unknown);
+      expect(lineWith(arg), arg).to.equal(unknown);
     expect(lineWith('+client|id|1')).to.equal('Allowing first-arg of a subcommand is not supported');
     expect(lineWith('+select|')).to.equal('Syntax error');
   });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { powers } from '../../../src/redis/acl/powers.ts';
+import { categoriesByCommand } from '../../../src/redis/acl/acl-categories.ts';
 import { mayUse, type User } from '../../../src/redis/keyspace/rights.ts';
 import { sharedRights } from '../../../src/redis/acl/stricter.ts';
 import { shownLine, userWith } from '../../../src/redis/acl/user.ts';
@@ -18,7 +18,7 @@ const COMMANDS =
 const KEYS = '~* ~a* ~ab* %R~a* %W~ab* %W~* ~abc ~a?c ~b';
 const rules = fc
   .array(fc.constantFrom(...`${COMMANDS} ${KEYS}`.split(' ')), { maxLength: 6 })
-  .map((words) => userOf(words.join(' ')));
+  .map((args) => userOf(args.join(' ')));
 const USES = [
   { reads: true, writes: false },
   { reads: false, writes: true },
@@ -49,7 +49,7 @@ describe('what two definitions of a user both allow', () => {
   it('is never more than either allows, and lacks no command that both have', () => {
     const mayRun = ({ allowed }: User, name: string): boolean =>
       allowed.has(name) || (name === 'select|1' && allowed.has('select'));
-    const names = [...powers.keys(), 'select|1'].filter((name) => name !== 'client');
+    const names = [...categoriesByCommand.keys(), 'select|1'].filter((name) => name !== 'client');
     const check = (a: User, b: User): void => {
       const shared = both(a, b);
       const wrong = names.filter((name) => mayRun(shared, name) !== (mayRun(a, name) && mayRun(b, name)));

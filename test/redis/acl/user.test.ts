@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { Accounts } from '../../../src/redis/acl/accounts.ts';
 import { passwords } from '../../../src/redis/acl/io/passwords.ts';
-import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { RuleProblem } from '../../../src/redis/acl/rules.ts';
 import { shownLine } from '../../../src/redis/acl/user.ts';
 import { linesOf, openUsers, usersFrom, usersIn } from '../../../src/redis/acl/users.ts';
 import { GuardedDispatcher } from '../../support/fakes/guarded-dispatcher.ts';
@@ -86,10 +86,10 @@ describe('a user with selectors', () => {
 
   it('is the same in a file and at another server, where each selector is one word', () => {
     const users = usersIn(LINE, 'f', passwords);
-    const lines = users instanceof Mistake ? expect.fail(users.text) : linesOf(users);
+    const lines = users instanceof RuleProblem ? expect.fail(users.text) : linesOf(users);
     expect(linesOf(usersFrom(lines)).map(shownLine)).to.include(LINE);
     // Servers that know no selectors skip the words that they cannot read.
-    const known = lines[1]?.split(' ').filter((word) => !word.startsWith('('));
+    const known = lines[1]?.split(' ').filter((arg) => !arg.startsWith('('));
     expect(known?.join(' ')).to.equal('user u on nopass ~a* resetchannels -@all +get +mget +sort');
   });
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { RuleProblem } from '../../../src/redis/acl/rules.ts';
 import { USERS_BYTES_MAX } from '../../../src/common/message/control.ts';
 import {
   linesOf,
@@ -16,8 +16,8 @@ import {
 const hash = (password: string): string =>
   Buffer.from(password, 'latin1').toString('hex').padEnd(64, '0').slice(0, 64);
 
-const textOf = (users: Users | Mistake): string =>
-  users instanceof Mistake ? users.text : linesOf(users).join('\n');
+const textOf = (users: Users | RuleProblem): string =>
+  users instanceof RuleProblem ? users.text : linesOf(users).join('\n');
 
 const DEFAULT = 'user default on nopass ~* &* +@all';
 
@@ -34,7 +34,7 @@ const text = fc
   )
   .map((characters) => characters.join(''));
 
-const word = fc.oneof(
+const arg = fc.oneof(
   fc.constantFrom(
     'on',
     'off',
@@ -62,17 +62,17 @@ const word = fc.oneof(
   fc.tuple(fc.constantFrom('>', '<', '~', '%R~', '%W~', '%RW~', '&'), text).map((parts) => parts.join('')),
 );
 
-const changes = fc.array(fc.tuple(text, fc.array(word, { maxLength: 8 })), { maxLength: 5 });
+const changes = fc.array(fc.tuple(text, fc.array(arg, { maxLength: 8 })), { maxLength: 5 });
 
 describe('users', () => {
   it('survive the way into lines and back, and into a file and back', () => {
     fc.assert(
       fc.property(changes, (list) => {
         let users = openUsers;
-        for (const [name, words] of list) {
-          for (const one of words) {
+        for (const [name, args] of list) {
+          for (const one of args) {
             const changed = withUser(users, name, [one], { hash });
-            if (!(changed instanceof Mistake)) users = changed;
+            if (!(changed instanceof RuleProblem)) users = changed;
           }
         }
         const lines = linesOf(users);
@@ -100,8 +100,8 @@ describe('users', () => {
   });
 
   it('have a limit together', () => {
-    const word = `~${'x'.repeat(USERS_BYTES_MAX)}`;
-    expect(textOf(withUser(openUsers, 'a', [word], { hash }))).to.equal(
+    const arg = `~${'x'.repeat(USERS_BYTES_MAX)}`;
+    expect(textOf(withUser(openUsers, 'a', [arg], { hash }))).to.equal(
       'All users together have too many rules',
     );
   });
@@ -130,8 +130,8 @@ describe('users', () => {
       [`(${half})`],
       [`(${'~a '.repeat(40_000)})`],
     ];
-    for (const words of all)
-      expect(textOf(withUser(users, 'a', words, { hash }))).to.equal('A user can have at most 32768 rules');
+    for (const args of all)
+      expect(textOf(withUser(users, 'a', args, { hash }))).to.equal('A user can have at most 32768 rules');
     expect(textOf(usersIn(`user a ${huge}`, 'f', { hash }))).to.equal(
       'f:1: A user can have at most 32768 rules (db=…)',
     );

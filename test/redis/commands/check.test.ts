@@ -2,23 +2,23 @@
 import { expect } from 'chai';
 
 import { checkCommand, keysOf, slotOfKeys } from '../../../src/redis/commands/check.ts';
-import { facts } from '../../../src/redis/commands/facts.ts';
+import { commandMetadata } from '../../../src/redis/commands/command-metadata.ts';
 import { commands } from '../../../src/redis/commands/registry.ts';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/common/limits.ts';
 import { key, SLOTS } from '../../../src/common/ids.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 
-const args = (...words: readonly string[]): readonly Buffer[] => words.map((word) => Buffer.from(word));
+const args = (...argv: readonly string[]): readonly Buffer[] => argv.map((arg) => Buffer.from(arg));
 
-function verdict(...words: readonly string[]): string {
-  const checked = checkCommand(args(...words));
+function verdict(...argv: readonly string[]): string {
+  const checked = checkCommand(args(...argv));
   return checked instanceof Failure ? checked.text : checked.spec.name;
 }
 
-function keysIn(...words: readonly string[]): readonly string[] {
-  const checked = checkCommand(args(...words));
-  return checked instanceof Failure ? [checked.text] : keysOf(checked.spec, args(...words));
+function keysIn(...argv: readonly string[]): readonly string[] {
+  const checked = checkCommand(args(...argv));
+  return checked instanceof Failure ? [checked.text] : keysOf(checked.spec, args(...argv));
 }
 
 describe('checkCommand', () => {
@@ -143,15 +143,15 @@ describe('keysOf', () => {
   };
   for (const [line, expected] of Object.entries(table))
     it(`finds ${expected === '' ? 'none' : expected} in ${line}`, () => {
-      const [name = '', ...words] = line.split(' ');
-      const spec = { ...commands[0], subcommands: undefined, ...facts.get(name.toLowerCase()) };
-      expect(keysOf(spec, args(name, ...words)).join(' ')).to.equal(expected);
+      const [name = '', ...argv] = line.split(' ');
+      const spec = { ...commands[0], subcommands: undefined, ...commandMetadata.get(name.toLowerCase()) };
+      expect(keysOf(spec, args(name, ...argv)).join(' ')).to.equal(expected);
     });
 });
 
 describe('slotOfKeys', () => {
   it('is the first slot, if all keys are in one partition', () => {
-    const keys = (...words: readonly string[]) => words.map((word) => key(Buffer.from(word)));
+    const keys = (...argv: readonly string[]) => argv.map((arg) => key(Buffer.from(arg)));
     expect(slotOfKeys([], 256)).to.equal(undefined);
     expect(slotOfKeys(keys('{user}1', '{user}2', 'user'), SLOTS)).to.equal(5474);
     expect(slotOfKeys(keys('a', 'b'), 1)).to.equal(slotOf('a'));

@@ -8,8 +8,8 @@ describe('the names of commands', () => {
       ['config', 'a=b, \xff'],
       ['flushall', ''],
     ]);
-    const words = ['HEARD', ...names.words].map((word) => Buffer.from(word));
-    expect(CommandNames.among(words).renames).to.deep.equal(names.renames);
-    expect(CommandNames.among(words.slice(0, 1)).areReal).to.equal(true);
+    const args = ['HEARD', ...names.words].map((arg) => Buffer.from(arg));
+    expect(CommandNames.among(args).renames).to.deep.equal(names.renames);
+    expect(CommandNames.among(args.slice(0, 1)).areReal).to.equal(true);
   });
 });

@@ -116,7 +116,7 @@ describe('events of keys', () => {
     const model = new Model();
     model.now = stamp(1_000_000);
     const found = SAID.map(([command]) => {
-      const args = command.split(' ').map((word) => Buffer.from(word));
+      const args = command.split(' ').map((arg) => Buffer.from(arg));
       model.answer(args);
       return [
         command,

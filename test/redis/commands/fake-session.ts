@@ -9,14 +9,14 @@ import {
   sessionCommandOf,
   type SessionDeps,
 } from '../../../src/redis/frontend/session/session-commands.ts';
-import { CommandFigures } from '../../../src/redis/frontend/info/command-figures.ts';
+import { CommandStats } from '../../../src/redis/frontend/info/command-stats.ts';
 import { Settings } from '../../../src/redis/settings/settings.ts';
 import { LatencyMonitor } from '../../../src/redis/frontend/info/latency-monitor.ts';
 import { SlowLog } from '../../../src/redis/frontend/info/slow-log.ts';
 import { Tracking } from '../../../src/redis/frontend/tracking/tracking.ts';
 import { BlockedClients } from '../../../src/redis/frontend/blocking/blocked-clients.ts';
 import { noLibraries } from '../../../src/redis/frontend/scripting/libraries.ts';
-import { ScriptBook } from '../../../src/redis/frontend/scripting/script-book.ts';
+import { ScriptCache } from '../../../src/redis/frontend/scripting/script-cache.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { encodeReply } from '../../../src/redis/resp/writer.ts';
 
@@ -49,7 +49,7 @@ export const fakeSession = (id = 7): FakeSession => ({
   isNoTouch: false,
   isClosing: false,
   user: openUsers.get('default'),
-  nextAnswer: 0,
+  nextReply: 0,
   push: () => undefined,
   firstUnwritten: 0,
   pushFirst: () => undefined,
@@ -80,7 +80,7 @@ export const depsOf = (...sessions: readonly Session[]): SessionDeps => ({
   version: '0.1.0',
   nowMs: 4_500,
   settings: new Settings(),
-  figures: new CommandFigures(),
+  stats: new CommandStats(),
   databases: 16,
   info: () => [['Server', [['redis_version', '7.0.15']]]],
   sessions: () => sessions,
@@ -93,19 +93,19 @@ export const depsOf = (...sessions: readonly Session[]): SessionDeps => ({
   tracking: new Tracking(),
   blocked: new BlockedClients({ after: () => () => undefined }),
   accounts: openAccounts(),
-  scripts: new ScriptBook(),
+  scripts: new ScriptCache(),
   libraries: noLibraries,
 });
 
-export function answerOf(line: string, session: Session, deps = depsOf(session)): Reply {
-  const args = line.split(' ').map((word) => Buffer.from(word === "''" ? '' : word));
+export function replyOf(line: string, session: Session, deps = depsOf(session)): Reply {
+  const args = line.split(' ').map((arg) => Buffer.from(arg === "''" ? '' : arg));
   const checked = checkCommand(args);
   return checked instanceof Failure ? checked : sessionCommandOf(checked.spec)?.(args, session, deps);
 }
 
-/** The answer as it goes over the wire, line ends as blanks. */
+/** The reply as it goes over the wire, line ends as blanks. */
 export const wireOf = (line: string, session: Session = fakeSession(), deps = depsOf(session)): string =>
-  encodeReply(answerOf(line, session, deps), session.protocol)
+  encodeReply(replyOf(line, session, deps), session.protocol)
     .toString()
     .trimEnd()
     .replaceAll('\r\n', ' ');

@@ -27,7 +27,7 @@ describe('commands in several databases', () => {
         for (let count = 0; count < 150; count += 1) {
           const place = below(random, DATABASES.length);
           const args = commands.next();
-          const line = args.map((word) => word.toString('latin1')).join(' ');
+          const line = args.map((arg) => arg.toString('latin1')).join(' ');
           const reply = together.answer(args, DATABASES[place]);
           expect(textOf(reply), line).to.equal(textOf(alone[place]?.answer(args)));
         }

@@ -1,19 +1,21 @@
 /** Every command that Redis 7.0, Valkey 9.1 or Redis 8.8 lists is built, or refused with advice. */
 import { expect } from 'chai';
 
-import { facts } from '../../../src/redis/commands/facts.ts';
+import { commandMetadata } from '../../../src/redis/commands/command-metadata.ts';
 import { adviceFor } from '../../../src/redis/commands/refused.ts';
-import { isAbsent } from '../../../src/redis/acl/powers.ts';
+import { isAbsent } from '../../../src/redis/acl/acl-categories.ts';
 import { wireOf } from './fake-session.ts';
-import { withoutAnswer } from './without-answer.ts';
+import { withoutReply } from './without-answer.ts';
 
 describe('a command that Piazza lacks', () => {
   it('is refused with advice, if Valkey has it', () => {
-    expect(withoutAnswer([...facts.keys()])).to.deep.equal([]);
+    expect(withoutReply([...commandMetadata.keys()])).to.deep.equal([]);
   });
 
   it('has no advice any more when it is built', () => {
-    expect([...facts.keys()].filter((name) => !isAbsent(name) && adviceFor(name))).to.deep.equal([]);
+    expect([...commandMetadata.keys()].filter((name) => !isAbsent(name) && adviceFor(name))).to.deep.equal(
+      [],
+    );
   });
 
   it('is refused with the words on which clients fall back, and is not listed', () => {

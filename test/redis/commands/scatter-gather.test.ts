@@ -5,7 +5,7 @@ import { scatterGatherOf } from '../../../src/redis/commands/key-listing.ts';
 import type { ScatterGather, Question } from '../../../src/redis/commands/scatter-gather.ts';
 import { flush } from '../../../src/redis/commands/generic/flush-command.ts';
 import { matchesExactly } from '../../../src/common/glob/glob.ts';
-import { ScanBook } from '../../../src/redis/keyspace/scan-book.ts';
+import { CursorTable } from '../../../src/redis/keyspace/cursor-table.ts';
 import { fault, uncertain } from '../../../src/common/fault.ts';
 import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
 import { key, type Key, keyBytes } from '../../../src/common/ids.ts';
@@ -39,15 +39,15 @@ class Ring {
     }
   }
 
-  command(...words: readonly string[]): Reply {
-    const args = words.map((word) => Buffer.from(word));
-    const { book, isVisible, hasStringsOnly } = this;
+  command(...argv: readonly string[]): Reply {
+    const args = argv.map((arg) => Buffer.from(arg));
+    const { cursorTable, isVisible, hasStringsOnly } = this;
     const about = { partitions: PARTITIONS, database: 0, hasStringsOnly };
-    const deps = { ...about, book, asksOwners: false, random: 0.7, isVisible };
-    return this.run(scatterGatherOf((words[0] ?? '').toLowerCase(), args, deps));
+    const deps = { ...about, cursorTable, asksOwners: false, random: 0.7, isVisible };
+    return this.run(scatterGatherOf((argv[0] ?? '').toLowerCase(), args, deps));
   }
 
-  book = new ScanBook(1);
+  cursorTable = new CursorTable(1);
 
   #answer(question: Question): Reply {
     const { partition } = question;
@@ -113,7 +113,7 @@ describe('SCAN over the ring', () => {
   it('begins the slot again where the place in it is forgotten, and leaves nothing out', () => {
     const ring = new Ring(names(50, '{same}'));
     const [cursor, first] = ring.command('SCAN', '0', 'COUNT', '20') as readonly [Buffer, readonly Buffer[]];
-    ring.book = new ScanBook(1_000_000);
+    ring.cursorTable = new CursorTable(1_000_000);
     const [, again] = ring.command('SCAN', cursor.toString(), 'COUNT', '50') as readonly [
       Buffer,
       readonly Buffer[],
@@ -148,11 +148,11 @@ describe('SCAN over the ring', () => {
   });
 
   it('remembers the place of a slow scan while quick ones go on', () => {
-    const book = new ScanBook(1);
+    const cursorTable = new CursorTable(1);
     const place = { slot: slotOf(key(Buffer.from('a'))), after: key(Buffer.from('a')) };
-    const slow = book.note(place);
-    for (let page = 0; page < 30_000; page += 1) book.recall(book.note(place));
-    expect([book.recall(slow), book.recall(slow)]).to.deep.equal([place, place]);
+    const slow = cursorTable.note(place);
+    for (let page = 0; page < 30_000; page += 1) cursorTable.recall(cursorTable.note(place));
+    expect([cursorTable.recall(slow), cursorTable.recall(slow)]).to.deep.equal([place, place]);
   });
 
   it('refuses a type that there is not', () => {
@@ -164,7 +164,7 @@ describe('SCAN over the ring', () => {
   it('refuses what makes no sense', () => {
     const ring = new Ring([]);
     const texts = [['x'], ['0', 'COUNT', '0'], ['0', 'COUNT', 'x'], ['0', 'MATCH'], ['0', 'FOO', 'x']].map(
-      (words) => failureOf(ring.command('SCAN', ...words)),
+      (args) => failureOf(ring.command('SCAN', ...args)),
     );
     expect(texts).to.deep.equal([
       'ERR invalid cursor',

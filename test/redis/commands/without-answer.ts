@@ -6,7 +6,7 @@ const built = new Set(
 );
 
 /** Those of these names, as `COMMAND LIST` has them, that are neither built nor refused with advice. */
-export const withoutAnswer = (names: readonly string[]): readonly string[] =>
+export const withoutReply = (names: readonly string[]): readonly string[] =>
   names.filter((name) => {
     const advice = adviceFor(name) ?? adviceFor(name.replace(/\|.*/, ''));
     return !built.has(name) && advice === undefined;

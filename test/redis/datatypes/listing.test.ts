@@ -8,7 +8,7 @@ import { runOf } from '../../../src/redis/commands/registry.ts';
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { decodeReply } from '../../../src/redis/resp/scanner.ts';
 import { encodeReply, weightOf } from '../../../src/redis/resp/writer.ts';
-import { partFrom } from '../../../src/redis/keyspace/answer-part.ts';
+import { partFrom } from '../../../src/redis/keyspace/reply-part.ts';
 import { argsOf, Model } from './model.ts';
 
 const LENGTHS = [0, 1, 3, 4, 5, 31, 64, 127, 128, 129, 700, 4_096, 4_097, 70_000];
@@ -52,7 +52,7 @@ function linesFor(random: Prng, size: number): readonly string[] {
 function inPart(model: Model, line: string, limits: typeof ROOMY) {
   const args = argsOf(line);
   const writeSet = new WriteSet(model);
-  const part = (writeSet.answerPart = partFrom(0, limits));
+  const part = (writeSet.replyPart = partFrom(0, limits));
   return { reply: model.evaluate(runOf(checkCommand(args).spec), args, writeSet), part };
 }
 

@@ -98,8 +98,8 @@ function checkOutcome(reply: Reply, effects: readonly Effect[], now: Stamp): voi
 const NOTHING: ReadonlySet<Reply> = new Set([undefined, NO_LIST]);
 
 /**
- * An answer as people write it: `OK`, `"text"`, `5`, `nil`, `[1 nil]`, or the error's text. What has a form of its own in RESP3 is
- * written as there: `{name:"value"}` for a map, `~[1 2]` for a set, `0.5` for a double.
+ * A reply as people write it: `OK`, `"text"`, `5`, `nil`, `[1 nil]`, or the error's text. What has a form of its own in
+ * RESP3 is written as there: `{name:"value"}` for a map, `~[1 2]` for a set, `0.5` for a double.
  */
 export function textOf(given: Reply): string {
   const reply = replyIn(2, given);
@@ -123,12 +123,12 @@ export const argsOf = (line: string): readonly Buffer[] =>
   line
     .trim()
     .split(/\s+/)
-    .map((word) => (word === "''" ? '' : word.replaceAll(/\\x(..)/g, (_, hex: string) => charOf(hex))))
-    .map((word) => Buffer.from(word, 'latin1'));
+    .map((arg) => (arg === "''" ? '' : arg.replaceAll(/\\x(..)/g, (_, hex: string) => charOf(hex))))
+    .map((arg) => Buffer.from(arg, 'latin1'));
 
 const charOf = (hex: string): string => String.fromCharCode(Number.parseInt(hex, 16));
 
-/** Holds the conversation with a model, and compares every answer with the one behind its arrow. */
+/** Holds the conversation with a model, and compares every reply with the one behind its arrow. */
 export function expectTalk(lines: string, model: Model = new Model()): Model {
   const told = lines
     .trim()

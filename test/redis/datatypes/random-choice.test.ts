@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { prng } from '../../../src/common/util/prng.ts';
 import { Failure } from '../../../src/common/reply.ts';
-import { Refusal } from '../../../src/redis/keyspace/refusal.ts';
+import { CommandError } from '../../../src/redis/keyspace/command-error.ts';
 import { chosenFrom, wantedOf } from '../../../src/redis/datatypes/random-choice.ts';
 
 const ALL = ['a', 'b', 'c', 'd', 'e'].map((text) => Buffer.from(text));
@@ -29,18 +29,21 @@ describe('random elements', () => {
 
   it('are not so many that no answer could hold them', () => {
     expect(() => chosenFrom(ALL, -1_048_577, prng(1))).to.throw(
-      Refusal,
+      CommandError,
       'LIMIT an answer has at most 1048576',
     );
-    expect(() => chosenFrom([Buffer.alloc(1 << 20)], -600, prng(1))).to.throw(Refusal, 'limited to 512 MiB');
+    expect(() => chosenFrom([Buffer.alloc(1 << 20)], -600, prng(1))).to.throw(
+      CommandError,
+      'limited to 512 MiB',
+    );
   });
 
   it('are counted as Redis counts them', () => {
-    const answers = ['3', '9223372036854775807', '-9223372036854775808', 'x'].map((text) => {
+    const replies = ['3', '9223372036854775807', '-9223372036854775808', 'x'].map((text) => {
       const wanted = wantedOf(Buffer.from(text));
       return wanted instanceof Failure ? wanted.text.split(',')[0] : wanted;
     });
-    expect(answers).to.deep.equal([
+    expect(replies).to.deep.equal([
       3,
       2 ** 63,
       'ERR value is out of range',

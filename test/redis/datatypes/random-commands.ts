@@ -23,7 +23,7 @@ import { sortingMakers } from './random-sorting.ts';
 import { streamMakers } from './random-streams.ts';
 
 const bytes = (...texts: readonly string[]): readonly Buffer[] => texts.map((text) => Buffer.from(text));
-const words = (text: string): readonly Buffer[] => bytes(...text.split(' '));
+const args = (text: string): readonly Buffer[] => bytes(...text.split(' '));
 
 export const keys: readonly Buffer[] = [
   ...bytes('', 'a', 'b', 'counter', 'float', 'a key with blanks'),
@@ -31,17 +31,17 @@ export const keys: readonly Buffer[] = [
 ];
 
 const integers = [
-  ...words('0 1 -1 2 10 100 -100 007 -0 +1 1.5 abc 0x10 9223372036854775807 -9223372036854775808'),
-  ...words('9223372036854775806 9223372036854775808 -9223372036854775809 99999999999999999999'),
-  ...words('9007199254740991 9007199254740993 -9007199254740993 999999999999999 1000000000000000'),
+  ...args('0 1 -1 2 10 100 -100 007 -0 +1 1.5 abc 0x10 9223372036854775807 -9223372036854775808'),
+  ...args('9223372036854775806 9223372036854775808 -9223372036854775809 99999999999999999999'),
+  ...args('9007199254740991 9007199254740993 -9007199254740993 999999999999999 1000000000000000'),
   ...bytes('', ' 1', '1 '),
 ];
 
 const floats = [
-  ...words('0 0.1 0.2 1.5 -1.25 3.0e3 1e-5 -1e-20 1. .5 +5 1e4000 -1e4000 1e4932 1e4933 1e-4960 1e-4940'),
-  ...words('inf -inf Infinity nan 0x1p3 0x.8 0x 1e -0 00012 1_0 1e99999999999 0e99999999'),
-  ...words('123456789012345678901234567890 0.1234567890123456789 5.0000000000000000000001'),
-  ...words('9223372036854775807 18446744073709551617 0x1.fffffffffffffffffp0'),
+  ...args('0 0.1 0.2 1.5 -1.25 3.0e3 1e-5 -1e-20 1. .5 +5 1e4000 -1e4000 1e4932 1e4933 1e-4960 1e-4940'),
+  ...args('inf -inf Infinity nan 0x1p3 0x.8 0x 1e -0 00012 1_0 1e99999999999 0e99999999'),
+  ...args('123456789012345678901234567890 0.1234567890123456789 5.0000000000000000000001'),
+  ...args('9223372036854775807 18446744073709551617 0x1.fffffffffffffffffp0'),
 ];
 
 const values: readonly Buffer[] = [
@@ -51,19 +51,19 @@ const values: readonly Buffer[] = [
   ...floats,
 ];
 
-const offsets = [...words('0 1 5 30 100 -1 -2 -5 -100 a 1.0'), ...bytes('')];
-const farOffsets = words('9223372036854775807 -9223372036854775808 9223372036854775808 600000000');
+const offsets = [...args('0 1 5 30 100 -1 -2 -5 -100 a 1.0'), ...bytes('')];
+const farOffsets = args('9223372036854775807 -9223372036854775808 9223372036854775808 600000000');
 
-const badTimes = [...words('0 -1 abc 1.5 -9223372036854775808 9223372036854775808'), ...bytes('', ' 1')];
-const badSeconds = [...badTimes, ...words('9223372036854775807 9223372036854776 -9223372036854776')];
-const badRelativeMs = [...badTimes, ...words('9223372036854775807')];
-const absoluteSeconds = words('1 1000 4102444800 4102444801 5000000000 -5');
-const absoluteMs = words('1 1000 4102444800000 4102444800499 4102444800500 9223372036854775807 -5');
+const badTimes = [...args('0 -1 abc 1.5 -9223372036854775808 9223372036854775808'), ...bytes('', ' 1')];
+const badSeconds = [...badTimes, ...args('9223372036854775807 9223372036854776 -9223372036854776')];
+const badRelativeMs = [...badTimes, ...args('9223372036854775807')];
+const absoluteSeconds = args('1 1000 4102444800 4102444801 5000000000 -5');
+const absoluteMs = args('1 1000 4102444800000 4102444800499 4102444800500 9223372036854775807 -5');
 
-const fields = [...words('f1 f2 f3 f4 10 field'), ...bytes('', '\xff\0')];
-const goodWords = words('NX xx GET get keepttl');
-const badWords = [...words('Gt lt PERSIST foo N EX px'), ...bytes('')];
-const conditions = words('NX xx Gt lt GT LT');
+const fields = [...args('f1 f2 f3 f4 10 field'), ...bytes('', '\xff\0')];
+const goodArgs = args('NX xx GET get keepttl');
+const badArgs = [...args('Gt lt PERSIST foo N EX px'), ...bytes('')];
+const conditions = args('NX xx Gt lt GT LT');
 const badConditions = bytes('foo', 'x\r\ny', '');
 
 export interface RandomCommands {
@@ -166,37 +166,37 @@ function makersOf({ pick, chance, some, relative }: Draw, namesDatabases: boolea
   const offset = (): Buffer => pick(chance(10) ? farOffsets : offsets);
   const seconds = (): Buffer => pick(chance(10) ? badSeconds : absoluteSeconds);
   const ms = (): Buffer => pick(chance(10) ? badTimes : absoluteMs);
-  const word = (text: string): Buffer => Buffer.from(text);
+  const arg = (text: string): Buffer => Buffer.from(text);
   const timeOption = (): Args =>
     pick([
-      () => [word('ex'), relative(1000)],
-      () => [word('PX'), relative(1)],
-      () => [word('exAT'), seconds()],
-      () => [word('PXAT'), ms()],
+      () => [arg('ex'), relative(1000)],
+      () => [arg('PX'), relative(1)],
+      () => [arg('exAT'), seconds()],
+      () => [arg('PXAT'), ms()],
     ])();
-  const setOption = (): Args => (chance(30) ? timeOption() : [pick(chance(90) ? goodWords : badWords)]);
-  const comparison = (): Args => (chance(20) ? [word('IFEQ'), pick(words('0 1 x'))] : []);
-  const getexOption = (): Args => [pick([...badWords, word('persist')])];
-  const bit = (): Buffer => pick(chance(90) ? words('0 1 7 8 9 15 40 63 100 799') : farOffsets.slice(0, 3));
-  const database = (): Buffer => pick(words('0 1 2 0 1 2 -1 16 x 4294967296'));
-  const unit = (): Args => (chance(50) ? [pick(chance(90) ? words('BIT byte Bit') : badWords)] : []);
+  const setOption = (): Args => (chance(30) ? timeOption() : [pick(chance(90) ? goodArgs : badArgs)]);
+  const comparison = (): Args => (chance(20) ? [arg('IFEQ'), pick(args('0 1 x'))] : []);
+  const getexOption = (): Args => [pick([...badArgs, arg('persist')])];
+  const bit = (): Buffer => pick(chance(90) ? args('0 1 7 8 9 15 40 63 100 799') : farOffsets.slice(0, 3));
+  const database = (): Buffer => pick(args('0 1 2 0 1 2 -1 16 x 4294967296'));
+  const unit = (): Args => (chance(50) ? [pick(chance(90) ? args('BIT byte Bit') : badArgs)] : []);
   const positions = (): Args =>
     pick([() => [], () => [offset()], () => [offset(), offset()], () => [offset(), offset(), ...unit()]])();
   const lcsOption = (): Args =>
     chance(40)
-      ? [word('minmatchlen'), pick(words('0 1 3 -1 x'))]
-      : [pick(words('IDX LEN withmatchlen WITHMATCHLEN foo'))];
+      ? [arg('minmatchlen'), pick(args('0 1 3 -1 x'))]
+      : [pick(args('IDX LEN withmatchlen WITHMATCHLEN foo'))];
   const field = (): Buffer => pick(fields);
   const scanOption = (): Args => [
-    pick(words('MATCH match COUNT TYPE NOVALUES noscores')),
-    ...(chance(90) ? [pick(words('* f* ?1 [a-f]* 1000 x 0'))] : []),
+    pick(args('MATCH match COUNT TYPE NOVALUES noscores')),
+    ...(chance(90) ? [pick(args('* f* ?1 [a-f]* 1000 x 0'))] : []),
   ];
   const condition = (): Args =>
     chance(70) ? [pick(conditions)] : some(() => [pick(chance(80) ? conditions : badConditions)], 2);
   return {
     set: () => [key(), value(), ...(chance(50) ? [...comparison(), ...some(setOption, 3)] : [])],
-    msetex: () => [pick(words('2 2 2 2 1 9 0 x')), key(), value(), key(), value(), ...some(setOption, 2)],
-    delifeq: () => [key(), pick(words('0 1 x'))],
+    msetex: () => [pick(args('2 2 2 2 1 9 0 x')), key(), value(), key(), value(), ...some(setOption, 2)],
+    delifeq: () => [key(), pick(args('0 1 x'))],
     setex: () => [key(), relative(1000), value()],
     psetex: () => [key(), relative(1), value()],
     getex: () => [key(), ...(chance(60) ? timeOption() : some(getexOption, 2))],
@@ -215,27 +215,27 @@ function makersOf({ pick, chance, some, relative }: Draw, namesDatabases: boolea
     copy: () => [
       key(),
       key(),
-      ...some(() => [pick(words('REPLACE replace foo'))], 1),
-      ...(namesDatabases && chance(50) ? [word('DB'), database()] : []),
+      ...some(() => [pick(args('REPLACE replace foo'))], 1),
+      ...(namesDatabases && chance(50) ? [arg('DB'), database()] : []),
     ],
-    move: () => [key(), namesDatabases ? database() : word('16')],
+    move: () => [key(), namesDatabases ? database() : arg('16')],
     restore: () => [
       key(),
-      pick(words('0 0 0 -1 x')),
+      pick(args('0 0 0 -1 x')),
       chance(80) ? payloadOf({ value: value() }) : value(),
-      ...some(() => [pick(words('REPLACE replace absttl FREQ idletime 5 foo'))], 3),
+      ...some(() => [pick(args('REPLACE replace absttl FREQ idletime 5 foo'))], 3),
     ],
     getbit: () => [key(), bit()],
-    setbit: () => [key(), bit(), pick(chance(90) ? words('0 1') : offsets)],
+    setbit: () => [key(), bit(), pick(chance(90) ? args('0 1') : offsets)],
     bitcount: () => [key(), ...(chance(70) ? [offset(), offset(), ...unit()] : some(() => [offset()], 1))],
-    bitpos: () => [key(), pick(chance(90) ? words('0 1') : offsets), ...positions()],
+    bitpos: () => [key(), pick(chance(90) ? args('0 1') : offsets), ...positions()],
     bitop: () => [
-      pick(chance(95) ? words('AND or Xor NOT') : badWords),
+      pick(chance(95) ? args('AND or Xor NOT') : badArgs),
       key(),
       ...some(() => [key()], 2),
       key(),
     ],
-    lcs: () => [key(), key(), ...(chance(60) ? [pick(words('LEN len idx'))] : some(lcsOption, 3))],
+    lcs: () => [key(), key(), ...(chance(60) ? [pick(args('LEN len idx'))] : some(lcsOption, 3))],
     hset: () => [
       key(),
       field(),
@@ -255,15 +255,15 @@ function makersOf({ pick, chance, some, relative }: Draw, namesDatabases: boolea
     // All fields or none: others are left to chance.
     hrandfield: () => [
       key(),
-      pick(words('100 0 x -9223372036854775808 9223372036854770000')),
-      ...some(() => [pick(words('withvalues x'))], 2),
+      pick(args('100 0 x -9223372036854775808 9223372036854770000')),
+      ...some(() => [pick(args('withvalues x'))], 2),
     ],
     hscan: () => [
       key(),
-      pick(words('0 0 x')),
-      ...(chance(90) ? [word('COUNT'), word('1000')] : []),
+      pick(args('0 0 x')),
+      ...(chance(90) ? [arg('COUNT'), arg('1000')] : []),
       ...some(scanOption, 2),
     ],
-    nonesuch: () => [pick(offsets), ...some(() => [word('z'.repeat(70))], 3)],
+    nonesuch: () => [pick(offsets), ...some(() => [arg('z'.repeat(70))], 3)],
   };
 }

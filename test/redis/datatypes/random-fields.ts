@@ -1,47 +1,47 @@
 /** Seeded commands on fields that expire, for the comparison with Valkey. Times that are valid lie far in the past or the future. */
 import type { Args, Draw, Makers } from './random-commands.ts';
 
-const words = (text: string): readonly Buffer[] => text.split(' ').map((word) => Buffer.from(word));
+const args = (text: string): readonly Buffer[] => text.split(' ').map((arg) => Buffer.from(arg));
 
-const fields = [...words('f1 f2 f3 f4 10 field'), Buffer.alloc(0)];
-const badTimes = words('-1 abc 1.5 9223372036854775808');
-const pastOrBad = [...words('0 0 0'), ...badTimes, ...words('9223372036854775807')];
-const seconds = words('0 1 4102444800 4102444801 5000000000 4102444800 9223372036854776');
-const milliseconds = words('0 1000 4102444800000 4102444800499 4102444800500 4102444801000');
+const fields = [...args('f1 f2 f3 f4 10 field'), Buffer.alloc(0)];
+const badTimes = args('-1 abc 1.5 9223372036854775808');
+const pastOrBad = [...args('0 0 0'), ...badTimes, ...args('9223372036854775807')];
+const seconds = args('0 1 4102444800 4102444801 5000000000 4102444800 9223372036854776');
+const milliseconds = args('0 1000 4102444800000 4102444800499 4102444800500 4102444801000');
 
 /** `key`: one that may hold anything. */
 export function fieldMakers({ pick, chance, some }: Draw, key: () => Buffer): Makers {
   const time = (from: Args): Buffer => pick(chance(10) ? badTimes : from);
   const counted = (make: () => Args): Args => {
     const all = [make(), ...Array.from({ length: pick([0, 1, 2]) }, make)];
-    const count = chance(92) ? Buffer.from(`${all.length}`) : pick(words('0 1 9 -1 x'));
+    const count = chance(92) ? Buffer.from(`${all.length}`) : pick(args('0 1 9 -1 x'));
     // Valkey 9.1.0 takes any word in its place; later ones do not.
-    return [pick(words('FIELDS fields')), count, ...all.flat()];
+    return [pick(args('FIELDS fields')), count, ...all.flat()];
   };
   const named = (): Args => counted(() => [pick(fields)]);
   const plain = (): Args => [key(), ...named()];
   const expiring = (times: Args) => (): Args => [
     key(),
     time(times),
-    ...some(() => [pick(chance(95) ? words('NX xx Gt lt') : words('foo'))], chance(80) ? 1 : 2),
+    ...some(() => [pick(chance(95) ? args('NX xx Gt lt') : args('foo'))], chance(80) ? 1 : 2),
     ...named(),
   ];
   const expiry = (): Args =>
     pick([
-      () => [pick(words('ex PX')), pick(pastOrBad)],
-      () => [pick(words('EXAT')), time(seconds)],
-      () => [pick(words('pxat')), time(milliseconds)],
+      () => [pick(args('ex PX')), pick(pastOrBad)],
+      () => [pick(args('EXAT')), time(seconds)],
+      () => [pick(args('pxat')), time(milliseconds)],
     ])();
   const options = (others: string): Args =>
-    some(() => (chance(60) ? expiry() : [pick(words(others))]), chance(70) ? 1 : 3);
+    some(() => (chance(60) ? expiry() : [pick(args(others))]), chance(70) ? 1 : 3);
   return {
     hexpire: expiring(pastOrBad),
     hpexpire: expiring(pastOrBad),
     hexpireat: expiring(seconds),
     hpexpireat: expiring(milliseconds),
     // What is left of a time depends on the moment.
-    httl: () => [key(), ...counted(() => words('none'))],
-    hpttl: () => [key(), ...counted(() => words('none'))],
+    httl: () => [key(), ...counted(() => args('none'))],
+    hpttl: () => [key(), ...counted(() => args('none'))],
     hexpiretime: plain,
     hpexpiretime: plain,
     hpersist: plain,
@@ -50,7 +50,7 @@ export function fieldMakers({ pick, chance, some }: Draw, key: () => Buffer): Ma
     hsetex: () => [
       key(),
       ...options('KEEPTTL keepttl NX xx FNX fxx persist'),
-      ...counted(() => [pick(fields), pick(words('1 2.5 x'))]),
+      ...counted(() => [pick(fields), pick(args('1 2.5 x'))]),
     ],
   };
 }

@@ -4,10 +4,10 @@
  */
 import type { Args, Draw, Makers } from './random-commands.ts';
 
-const words = (text: string): readonly Buffer[] => text.split(' ').map((word) => Buffer.from(word));
+const args = (text: string): readonly Buffer[] => text.split(' ').map((arg) => Buffer.from(arg));
 
 /** Only GEO commands name these. */
-export const geoKeys = words('g1 g2');
+export const geoKeys = args('g1 g2');
 
 const CENTRES = [
   [13.36, 38.11],
@@ -20,7 +20,7 @@ const CENTRES = [
 
 const numbers = Array.from({ length: 40 }, (_, number) => number);
 const badPoints = ['180.5 0', '0 -85.06', 'x 0', '0 inf'];
-const lengths = words('0 1 5 12 30 150 900 5000 12000 40000');
+const lengths = args('0 1 5 12 30 150 900 5000 12000 40000');
 
 export function geoMakers({ pick, chance, some }: Draw): Makers {
   const key = (): Buffer => (chance(97) ? pick(geoKeys) : Buffer.from('s1'));
@@ -28,12 +28,12 @@ export function geoMakers({ pick, chance, some }: Draw): Makers {
   const point = (number = pick(numbers) + 0.5): Args => {
     const [longitude, latitude] = pick(CENTRES);
     const near = `${longitude + Math.sin(number) / 11} ${latitude + Math.cos(number ** 2) / 11}`;
-    return words(chance(99) ? near : pick(badPoints));
+    return args(chance(99) ? near : pick(badPoints));
   };
   const place = (number = pick(numbers)): Args => [...point(number), member(number)];
-  const length = (): Buffer => pick(chance(97) ? lengths : words('-1 x'));
-  const unit = (): Buffer => pick(words(chance(97) ? 'km KM km mi m ft' : 'yd'));
-  const one = (...choices: readonly string[]): Args => words(pick(choices));
+  const length = (): Buffer => pick(chance(97) ? lengths : args('-1 x'));
+  const unit = (): Buffer => pick(args(chance(97) ? 'km KM km mi m ft' : 'yd'));
+  const one = (...choices: readonly string[]): Args => args(pick(choices));
   const limit = (): Args =>
     chance(95) ? one('ASC', 'desc', 'COUNT 3', 'count 2 ANY') : one('ANY', 'COUNT 0', 'x');
   const option = (): Args => (chance(50) ? limit() : one('WITHDIST', 'withcoord', 'WITHHASH'));

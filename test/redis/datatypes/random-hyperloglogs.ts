@@ -2,7 +2,7 @@
 import type { Args, Draw, Makers } from './random-commands.ts';
 
 /** Only these commands name them: after PFCOUNT, their bytes differ in the cached count. */
-export const hyperLogLogKeys = ['h1', 'h2', 'h3'].map((word) => Buffer.from(word));
+export const hyperLogLogKeys = ['h1', 'h2', 'h3'].map((arg) => Buffer.from(arg));
 
 const numbers = Array.from({ length: 100 }, (_, number) => number);
 

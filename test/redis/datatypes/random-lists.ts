@@ -1,15 +1,15 @@
 /** Seeded commands on lists, for the comparison with Redis. Elements are few, so that equal ones meet. */
 import type { Args, Draw, Makers } from './random-commands.ts';
 
-const words = (text: string): readonly Buffer[] => text.split(' ').map((word) => Buffer.from(word));
+const args = (text: string): readonly Buffer[] => text.split(' ').map((arg) => Buffer.from(arg));
 
 /** Only commands on lists name these. */
-export const listKeys = words('l1 l2');
+export const listKeys = args('l1 l2');
 
-const texts = [...words('a b c dd 1 -7 007 9223372036854775807'), Buffer.alloc(0), Buffer.from([0, 255, 13])];
-const numbers = words('0 1 2 3 -1 -2 -5 100 -100 x 9223372036854775807 -9223372036854775807');
-const counts = words('0 1 1 2 3 100 -1 x 9223372036854775808');
-const ends = words('LEFT RIGHT left Right LEFT RIGHT up');
+const texts = [...args('a b c dd 1 -7 007 9223372036854775807'), Buffer.alloc(0), Buffer.from([0, 255, 13])];
+const numbers = args('0 1 2 3 -1 -2 -5 100 -100 x 9223372036854775807 -9223372036854775807');
+const counts = args('0 1 1 2 3 100 -1 x 9223372036854775808');
+const ends = args('LEFT RIGHT left Right LEFT RIGHT up');
 
 /** `anyKey`: one that may hold anything. */
 export function listMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): Makers {
@@ -19,7 +19,7 @@ export function listMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): 
   const pushed = (): Args => [list(), text(), ...some(() => [text()], 4)];
   const popped = (): Args => [list(), ...some(() => [pick(counts)], 1)];
   const option = (): Args => [
-    pick(words('RANK rank COUNT count MAXLEN foo')),
+    pick(args('RANK rank COUNT count MAXLEN foo')),
     pick(chance(50) ? counts : numbers),
   ];
   return {
@@ -30,7 +30,7 @@ export function listMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): 
     lpop: popped,
     rpop: popped,
     lmpop: () => [
-      pick(words('1 2 2 2 0 x 9')),
+      pick(args('1 2 2 2 0 x 9')),
       list(),
       list(),
       pick(ends),
@@ -44,7 +44,7 @@ export function listMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): 
     ltrim: () => [list(), number(), number()],
     // Valkey looks only at the lower 32 bits of this index.
     lset: () => [list(), Buffer.from(pick(['0', '1', '2', '-1', '-3', '100', '-100', 'x'])), text()],
-    linsert: () => [list(), pick(words('BEFORE after AFTER before near')), text(), text()],
+    linsert: () => [list(), pick(args('BEFORE after AFTER before near')), text(), text()],
     lrem: () => [list(), number(), text()],
     lpos: () => [list(), text(), ...some(option, 3)],
   };

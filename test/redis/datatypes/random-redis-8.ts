@@ -46,6 +46,6 @@ export function randomRedis8Commands(random: Prng): RandomCommands {
     next: () =>
       pick(FORMS)
         .split(' ')
-        .map((words) => Buffer.from(pick(words.split('|')))),
+        .map((args) => Buffer.from(pick(args.split('|')))),
   };
 }

@@ -1,14 +1,14 @@
 /** Seeded commands on sets, for the comparison with Redis. Members are few, so that sets have some in common. */
 import type { Args, Draw, Makers } from './random-commands.ts';
 
-const words = (text: string): readonly Buffer[] => text.split(' ').map((word) => Buffer.from(word));
+const args = (text: string): readonly Buffer[] => text.split(' ').map((arg) => Buffer.from(arg));
 
 /** Only commands on sets name these. */
-export const setKeys = words('s1 s2 s3');
+export const setKeys = args('s1 s2 s3');
 
-const integers = words('0 1 2 3 5 8 -1 -9');
-const texts = [...words('a b 007 9223372036854775807'), Buffer.alloc(0), Buffer.from([0, 255, 13])];
-const limits = words('0 1 1 2 3 100 -1 x 9223372036854775808');
+const integers = args('0 1 2 3 5 8 -1 -9');
+const texts = [...args('a b 007 9223372036854775807'), Buffer.alloc(0), Buffer.from([0, 255, 13])];
+const limits = args('0 1 1 2 3 100 -1 x 9223372036854775808');
 
 /** `anyKey`: one that may hold anything. */
 export function setMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): Makers {
@@ -26,8 +26,8 @@ export function setMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): M
     scard: () => [set()],
     smove: () => [set(), set(), member()],
     // All members or none: others are left to chance.
-    spop: () => [set(), pick(words('100 0 x -1'))],
-    srandmember: () => [set(), pick(words('100 0 x -9223372036854775808'))],
+    spop: () => [set(), pick(args('100 0 x -1'))],
+    srandmember: () => [set(), pick(args('100 0 x -9223372036854775808'))],
     sdiff: several,
     sinter: several,
     sunion: several,
@@ -35,17 +35,17 @@ export function setMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): M
     sinterstore: stored,
     sunionstore: stored,
     sintercard: () => [
-      pick(words('1 2 2 2 0 x 9')),
+      pick(args('1 2 2 2 0 x 9')),
       set(),
       set(),
-      ...some(() => [pick(words('LIMIT limit foo')), pick(limits)], 2),
+      ...some(() => [pick(args('LIMIT limit foo')), pick(limits)], 2),
     ],
     sscan: () => [
       set(),
-      pick(words('0 0 x')),
+      pick(args('0 0 x')),
       Buffer.from('COUNT'),
       Buffer.from('1000'),
-      ...some(() => [pick(words('MATCH match TYPE')), pick(words('* [0-5] ?? a'))], 1),
+      ...some(() => [pick(args('MATCH match TYPE')), pick(args('* [0-5] ?? a'))], 1),
     ],
   };
 }

@@ -8,27 +8,27 @@ interface Draw {
 }
 
 const bytes = (...texts: readonly string[]): readonly Buffer[] => texts.map((text) => Buffer.from(text));
-const words = (text: string): readonly Buffer[] => bytes(...text.split(' '));
+const args = (text: string): readonly Buffer[] => bytes(...text.split(' '));
 
 /** Here all members have the same score: Redis promises a range of names only then. */
-const [evenKey = Buffer.alloc(0), ...mixedKeys] = words('even z1 z2 z3');
+const [evenKey = Buffer.alloc(0), ...mixedKeys] = args('even z1 z2 z3');
 
 /** Only commands on sorted sets name these. */
 export const sortedSetKeys: readonly Buffer[] = [evenKey, ...mixedKeys];
 
-const members = [...words('a b c d e f g aa B 10'), ...bytes('', '\xff\0', 'm'.repeat(70))];
+const members = [...args('a b c d e f g aa B 10'), ...bytes('', '\xff\0', 'm'.repeat(70))];
 /** Valkey, unlike Redis 7 and Piazza, refuses hexadecimal scores, and a blank before an end of a range. */
-const scores = words('0 1 2 3 -1 1.5 0.1 0.2 1e3 inf -inf -0 .5 +2 9007199254740993 1e21 1e-7 1.7e308');
-const badScores = [...words('x nan 1e400 1e-400 0x 1_0 1e'), ...bytes('', ' 1', '1 ')];
+const scores = args('0 1 2 3 -1 1.5 0.1 0.2 1e3 inf -inf -0 .5 +2 9007199254740993 1e21 1e-7 1.7e308');
+const badScores = [...args('x nan 1e400 1e-400 0x 1_0 1e'), ...bytes('', ' 1', '1 ')];
 const scoreEnds = [
-  ...words('-inf +inf 0 1 2 (0 (1 (2 (inf -1 (-1 1e999 (0.1 0 inf -inf 3'),
+  ...args('-inf +inf 0 1 2 (0 (1 (2 (inf -1 (-1 1e999 (0.1 0 inf -inf 3'),
   ...bytes('', '('),
 ];
-const badScoreEnds = [...words('x nan (x [1 ((1 -'), ...bytes('1 ')];
-const nameEnds = words('- + [a (a [c (c [e (e [f - + - + [ (');
-const badNameEnds = [...words('a -- +x 1'), ...bytes('')];
-const ranks = words('0 1 2 -1 -2 5 -5 100 -100 9223372036854775807 -9223372036854775808');
-const badRanks = words('x 1.5 (1 9223372036854775808');
+const badScoreEnds = [...args('x nan (x [1 ((1 -'), ...bytes('1 ')];
+const nameEnds = args('- + [a (a [c (c [e (e [f - + - + [ (');
+const badNameEnds = [...args('a -- +x 1'), ...bytes('')];
+const ranks = args('0 1 2 -1 -2 5 -5 100 -100 9223372036854775807 -9223372036854775808');
+const badRanks = args('x 1.5 (1 9223372036854775808');
 
 /** `anyKey`: one that may hold anything. */
 export function sortedSetMakers(
@@ -36,7 +36,7 @@ export function sortedSetMakers(
   anyKey: () => Buffer,
 ): Readonly<Record<string, () => Args>> {
   const mostly = (good: readonly Buffer[], bad: readonly Buffer[]): Buffer => pick(chance(96) ? good : bad);
-  const word = (text: string): Buffer => Buffer.from(text);
+  const arg = (text: string): Buffer => Buffer.from(text);
   const key = (): Buffer => (chance(80) ? pick(mixedKeys) : anyKey());
   const member = (): Buffer => pick(members);
   const score = (): Buffer => mostly(scores, badScores);
@@ -49,37 +49,37 @@ export function sortedSetMakers(
   const byName = (): Args => [evenKey, nameEnd(), nameEnd()];
   // From a negative offset Valkey takes nothing of a small sorted set, but something of a large one.
   const offsets = ranks.filter((text) => !text.includes('-'));
-  const limit = (): Args => (chance(40) ? [word('LIMIT'), mostly(offsets, badRanks), rank()] : []);
-  const withScores = (): Args => (chance(50) ? [pick(words('WITHSCORES withscores'))] : []);
-  const oddOption = (): Args => (chance(5) ? [pick(words('REV BYSCORE foo LIMIT WITHSCORES'))] : []);
+  const limit = (): Args => (chance(40) ? [arg('LIMIT'), mostly(offsets, badRanks), rank()] : []);
+  const withScores = (): Args => (chance(50) ? [pick(args('WITHSCORES withscores'))] : []);
+  const oddOption = (): Args => (chance(5) ? [pick(args('REV BYSCORE foo LIMIT WITHSCORES'))] : []);
   const ranged = (): Args =>
     pick([
-      () => [...byRank(), ...some(() => words('REV'), 1)],
-      () => [...byScore(), ...words('BYSCORE'), ...some(() => words('rev'), 1), ...limit()],
-      () => [...byName(), ...words('ByLex'), ...some(() => words('REV'), 1), ...limit()],
+      () => [...byRank(), ...some(() => args('REV'), 1)],
+      () => [...byScore(), ...args('BYSCORE'), ...some(() => args('rev'), 1), ...limit()],
+      () => [...byName(), ...args('ByLex'), ...some(() => args('REV'), 1), ...limit()],
     ])();
   const keys = (): Args => {
     const named = [key(), ...some(() => [chance(20) ? evenKey : key()], 2)];
-    return [word(chance(97) ? `${named.length}` : pick(['0', '-1', 'x', '5'])), ...named];
+    return [arg(chance(97) ? `${named.length}` : pick(['0', '-1', 'x', '5'])), ...named];
   };
   const aggregated = (count: number): Args => [
-    ...(chance(40) ? [word('WEIGHTS'), ...Array.from({ length: count }, score)] : []),
-    ...(chance(40) ? [word('AGGREGATE'), pick(words('SUM min Max MAX foo'))] : []),
+    ...(chance(40) ? [arg('WEIGHTS'), ...Array.from({ length: count }, score)] : []),
+    ...(chance(40) ? [arg('AGGREGATE'), pick(args('SUM min Max MAX foo'))] : []),
   ];
   const weighed = (): Args => {
     const named = keys();
     return [...named, ...aggregated(named.length - 1), ...oddOption()];
   };
-  const popped = (): Args => [key(), ...some(() => [mostly(words('0 1 2 100'), words('-1 x'))], 1)];
+  const popped = (): Args => [key(), ...some(() => [mostly(args('0 1 2 100'), args('-1 x'))], 1)];
   const added = (): Args => [
     key(),
-    ...(chance(40) ? some(() => [pick(words('NX XX GT LT CH INCR xx ch incr'))], 3) : []),
+    ...(chance(40) ? some(() => [pick(args('NX XX GT LT CH INCR xx ch incr'))], 3) : []),
     ...pair(),
     ...(chance(60) ? some(pair, 4) : []),
     ...(chance(3) ? [score()] : []),
   ];
   return {
-    zadd: () => (chance(25) ? [evenKey, ...words('0'), member(), ...words('0'), member()] : added()),
+    zadd: () => (chance(25) ? [evenKey, ...args('0'), member(), ...args('0'), member()] : added()),
     zincrby: () => [key(), ...pair()],
     zrem: () => [chance(20) ? evenKey : key(), member(), ...some(() => [member()], 2)],
     zcard: () => [key()],
@@ -87,8 +87,8 @@ export function sortedSetMakers(
     zlexcount: byName,
     zscore: () => [key(), member()],
     zmscore: () => [key(), member(), ...some(() => [member()], 3)],
-    zrank: () => [key(), member(), ...(chance(40) ? words('WITHSCORE') : [])],
-    zrevrank: () => [key(), member(), ...(chance(40) ? words('withscore') : [])],
+    zrank: () => [key(), member(), ...(chance(40) ? args('WITHSCORE') : [])],
+    zrevrank: () => [key(), member(), ...(chance(40) ? args('withscore') : [])],
     zrange: () => [...ranged(), ...withScores(), ...oddOption()],
     zrangestore: () => [key(), ...ranged(), ...oddOption()],
     zrevrange: () => [...byRank(), ...withScores(), ...oddOption()],
@@ -103,24 +103,20 @@ export function sortedSetMakers(
     zpopmax: popped,
     zmpop: () => [
       ...keys(),
-      pick(words('MIN max MAX foo')),
-      ...(chance(50) ? [word('COUNT'), mostly(words('1 2 100'), words('0 -1 x'))] : []),
+      pick(args('MIN max MAX foo')),
+      ...(chance(50) ? [arg('COUNT'), mostly(args('1 2 100'), args('0 -1 x'))] : []),
       ...oddOption(),
     ],
     // All members or none: others are left to chance.
-    zrandmember: () => [key(), pick(words('100 0 x -9223372036854775808')), ...withScores(), ...oddOption()],
-    zscan: () => [
-      key(),
-      ...words('0'),
-      ...(chance(50) ? words('MATCH [a-e]* NOSCORES') : words('COUNT 1000')),
-    ],
+    zrandmember: () => [key(), pick(args('100 0 x -9223372036854775808')), ...withScores(), ...oddOption()],
+    zscan: () => [key(), ...args('0'), ...(chance(50) ? args('MATCH [a-e]* NOSCORES') : args('COUNT 1000'))],
     zunion: () => [...weighed(), ...withScores()],
     zunionstore: () => [key(), ...weighed()],
     zinter: () => [...weighed(), ...withScores()],
     zinterstore: () => [key(), ...weighed()],
     zintercard: () => [
       ...keys(),
-      ...(chance(50) ? [word('LIMIT'), mostly(words('0 1 2 100'), words('-1 x'))] : []),
+      ...(chance(50) ? [arg('LIMIT'), mostly(args('0 1 2 100'), args('-1 x'))] : []),
       ...oddOption(),
     ],
     zdiff: () => [...keys(), ...withScores(), ...oddOption()],

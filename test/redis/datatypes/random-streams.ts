@@ -1,6 +1,6 @@
 /**
- * Seeded commands on streams. Ids rise slowly, and commands name the latest ones, so that they meet. No answer depends on a clock or on
- * the nodes of Redis: there is no `*` and no `~`, and an entry is idle for no time or for days.
+ * Seeded commands on streams. Ids rise slowly, and commands name the latest ones, so that they meet. No reply depends
+ * on a clock or on the nodes of Redis: there is no `*` and no `~`, and an entry is idle for no time or for days.
  */
 import type { Args, Draw, Makers } from './random-commands.ts';
 
@@ -52,7 +52,7 @@ const FORMS = {
   xinfo: ['GROUPS KEY'],
 };
 
-/** Their answers have times in them. */
+/** Their replies have times in them. */
 export const TIMED_FORMS = {
   xpending: ['KEY GROUP IDLE_99999999? -|ID|(ID +|ID COUNT CONSUMER?'],
   xinfo: ['STREAM KEY', 'STREAM KEY FULL|foo count_COUNT?', 'CONSUMERS KEY GROUP'],
@@ -86,7 +86,7 @@ export const NACK_FORMS = {
   xpending: ['KEY GROUP', 'KEY GROUP IDLE_99999999? - + 20 CONSUMER?'],
 };
 
-/** Idempotent producers of Redis 8. Their answers have ids that follow the clock. */
+/** Idempotent producers of Redis 8. Their replies have ids that follow the clock. */
 export const PRODUCER_FORMS = {
   xadd: [
     'KEY NOMKSTREAM? IDMP p|q|\0 1|2|3|4 MAXLEN_9? * f v',
@@ -122,11 +122,11 @@ export function streamMakers(
     POLICY: () => oneOf('KEEPREF delref DELREF ACKED ACKED'),
   };
   const argsOf = (name: string, form: string): Args => {
-    const chosen = form.split(' ').flatMap((word) => {
-      return word.endsWith('?') && chance(60) ? [] : pick(word.replace('?', '').split('|')).split('_');
+    const chosen = form.split(' ').flatMap((arg) => {
+      return arg.endsWith('?') && chance(60) ? [] : pick(arg.replace('?', '').split('|')).split('_');
     });
-    const valueOf = (word: string): string => variables[word]?.(name) ?? word;
-    return chosen.map((word) => Buffer.from(word.replace(/[A-Z]+$/, valueOf), 'latin1'));
+    const valueOf = (arg: string): string => variables[arg]?.(name) ?? arg;
+    return chosen.map((arg) => Buffer.from(arg.replace(/[A-Z]+$/, valueOf), 'latin1'));
   };
   return Object.fromEntries(
     Object.entries(forms).map(([name, all]) => [name, () => argsOf(name, pick(all))]),

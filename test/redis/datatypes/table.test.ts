@@ -5,9 +5,9 @@ import { key } from '../../../src/common/ids.ts';
 import { prng } from '../../../src/common/util/prng.ts';
 import type { Effect } from '../../../src/redis/keyspace/entry.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { nowhere } from '../../../src/redis/commands/nowhere.ts';
+import { nowhere } from '../../../src/redis/commands/empty-view.ts';
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
-import { Opened } from '../../../src/redis/keyspace/opened.ts';
+import { OpenCollections } from '../../../src/redis/keyspace/open-collections.ts';
 import { List } from '../../../src/redis/datatypes/list/list.ts';
 import { COLLECTION_TYPES } from '../../../src/redis/datatypes/table.ts';
 
@@ -15,12 +15,12 @@ import { COLLECTION_TYPES } from '../../../src/redis/datatypes/table.ts';
 function afterLastPop(keepsEmpty: boolean): readonly Effect[] {
   const effects: Effect[] = [];
   const stored = { value: Buffer.of(List.type.code, 0, 1, 0x61), isCollection: true, expiresAt: 0 };
-  const opened = new Opened(
+  const opened = new OpenCollections(
     { random: prng(0), find: () => stored, add: (effect) => effects.push(effect) },
     new WriteSet(nowhere(stamp(0))),
   );
   const kind = { type: { ...List.type, keepsEmpty } };
-  new List(opened.open(key('l'), kind).held).pop('left', 1);
+  new List(opened.open(key('l'), kind).storage).pop('left', 1);
   opened.writeAll();
   return effects;
 }

@@ -23,7 +23,7 @@ const scoreText = (score: number): Buffer => {
   return Buffer.from(`${String.fromCharCode(String(score).length)}${score}`, 'latin1');
 };
 
-const wordOf = (score: number): string =>
+const argOf = (score: number): string =>
   Number.isFinite(score) ? String(score) : score > 0 ? 'inf' : '-inf';
 
 type Form = readonly [number, (items: readonly string[], scores: readonly number[]) => readonly Part[]];
@@ -52,8 +52,8 @@ const forms: Readonly<Record<CollectionType, readonly Form[]>> = {
   zset: [
     [3, (items, scores) => [lengthOf(items.length), ...pairsOf(items, scores.map(scoreText))]],
     [5, (items, scores) => [lengthOf(items.length), ...pairsOf(items, scores.map(f64))]],
-    [12, (items, scores) => [string(ziplistOf(pairsOf(items, scores.map(wordOf))))]],
-    [17, (items, scores) => [string(listpackOf(pairsOf(items, scores.map(wordOf))))]],
+    [12, (items, scores) => [string(ziplistOf(pairsOf(items, scores.map(argOf))))]],
+    [17, (items, scores) => [string(listpackOf(pairsOf(items, scores.map(argOf))))]],
   ],
 };
 

@@ -157,7 +157,7 @@ describe('swapped databases', () => {
     for (const line of ['SWAPDB 0 1', 'SET a 1']) {
       const [ticket] = benches[0].ask(line);
       exchange(benches);
-      expect(benches[0].answers.get(ticket)).to.equal('OK');
+      expect(benches[0].replies.get(ticket)).to.equal('OK');
     }
     for (const bench of benches) {
       expect(bench.replica.table.databaseMap?.stored(0)).to.equal(1);

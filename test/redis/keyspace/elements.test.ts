@@ -126,8 +126,8 @@ describe('a key with a hash', () => {
     const model = withHash();
     model.recordBytes = Infinity;
     const half = Buffer.alloc(9 << 20);
-    const answers = [F, V].map((field) => textOf(model.answer([Buffer.from('HSET'), H, field, half])));
-    expect(answers).to.match(/^0,LIMIT /);
+    const replies = [F, V].map((field) => textOf(model.answer([Buffer.from('HSET'), H, field, half])));
+    expect(replies).to.match(/^0,LIMIT /);
     expectTalk('HGET h v → nil', model);
   });
 });
@@ -138,9 +138,9 @@ describe('a command', () => {
     const value = Buffer.alloc(16 << 20);
     const pairs = (count: number): readonly Buffer[] =>
       Array.from({ length: count }, (_, index) => [Buffer.from(`${index}`), value]).flat();
-    const answers = [17, 16].map((count) => textOf(model.answer([Buffer.from('MSET'), ...pairs(count)])));
-    expect(answers[0]).to.match(/^LIMIT a command, a transaction or a script writes at most 256 MiB/);
-    expect([answers[1], model.entries.size]).to.deep.equal(['OK', 16]);
+    const replies = [17, 16].map((count) => textOf(model.answer([Buffer.from('MSET'), ...pairs(count)])));
+    expect(replies[0]).to.match(/^LIMIT a command, a transaction or a script writes at most 256 MiB/);
+    expect([replies[1], model.entries.size]).to.deep.equal(['OK', 16]);
   });
 });
 
@@ -151,10 +151,8 @@ describe('a collection with as many elements as one record may have', () => {
     const texts = Array.from({ length: ELEMENTS_MAX }, () => V);
     const value = encodeCollection({ type: 'list', isOutgrown: false, texts, scores: [] });
     model.entries.set(key(H), { value, isCollection: true, expiresAt: 0 });
-    const run = (...words: readonly string[]): string =>
-      textOf(
-        model.answer([Buffer.from(words[0] ?? ''), H, ...words.slice(1).map((word) => Buffer.from(word))]),
-      );
+    const run = (...args: readonly string[]): string =>
+      textOf(model.answer([Buffer.from(args[0] ?? ''), H, ...args.slice(1).map((arg) => Buffer.from(arg))]));
     expect(run('RPUSH', 'x')).to.match(/^LIMIT a collection has at most 131072 elements/);
     expect(run('RPOP')).to.equal('"v"');
     expect(run('RPUSH', 'x')).to.equal(`${ELEMENTS_MAX}`);

@@ -16,7 +16,7 @@ const namesOf = (count: number, length = 60): readonly string[] =>
   Array.from({ length: count }, (_, at) => `${count - at}`.padStart(length, 'n'));
 
 const ask = (model: Model, line: string): string => textOf(model.answer(argsOf(line)));
-const textsIn = (answer: string): readonly string[] => answer.match(/(?<=[ []")[^"]*/g) ?? [];
+const textsIn = (reply: string): readonly string[] => reply.match(/(?<=[ []")[^"]*/g) ?? [];
 const pairsOf = (names: readonly string[]): string => names.map((name) => `${name} ${name}`).join(' ');
 
 function modelWith(line: string): Model {

@@ -10,7 +10,7 @@ const VALUE = Buffer.alloc(17 * MIB, 'a value');
 
 /** `V` stands for the value. */
 const answer = (model: Model, line: string, value = VALUE): Reply =>
-  model.answer(argsOf(line).map((word) => (word.toString() === 'V' ? value : word)));
+  model.answer(argsOf(line).map((arg) => (arg.toString() === 'V' ? value : arg)));
 
 const isValue = (reply: Reply): boolean => Buffer.isBuffer(reply) && reply.equals(VALUE);
 

@@ -15,18 +15,18 @@ describe('the limits of a script', () => {
     for (const text of endless) {
       let looks = 0;
       const meter = meterOf({ steps: 1e9, isOver: () => (looks += 1) > 8 });
-      const answer = wireOf(text, { meter, call: () => 1 });
-      expect(answer, text).to.match(
+      const reply = wireOf(text, { meter, call: () => 1 });
+      expect(reply, text).to.match(
         /^-(ERR the script takes too much time|LIMIT the script takes too much memory) script: /,
       );
-      if (answer.includes('time')) expect(looks, text).to.equal(9);
+      if (reply.includes('time')) expect(looks, text).to.equal(9);
     }
   });
 
   it('ends them by their steps where the clock stands still', () => {
     for (const text of endless) {
-      const answer = wireOf(text, { meter: meterOf({ steps: 6_000 }), call: () => 1 });
-      expect(answer, text).to.match(
+      const reply = wireOf(text, { meter: meterOf({ steps: 6_000 }), call: () => 1 });
+      expect(reply, text).to.match(
         /^-(ERR the script takes too much time|LIMIT the script takes too much memory) script: /,
       );
     }
@@ -47,8 +47,8 @@ describe('the limits of a script', () => {
         `pcall(pcall, function() ${used} end) return "caught"`,
         `pcall(load, function() ${used} end) return "caught"`,
       ]) {
-        const answer = wireOf(text, { meter: meterOf({ steps: 5_000 }) });
-        expect(answer, text).to.match(
+        const reply = wireOf(text, { meter: meterOf({ steps: 5_000 }) });
+        expect(reply, text).to.match(
           /^-(ERR the script takes too much time|LIMIT the script takes too much memory)/,
         );
       }

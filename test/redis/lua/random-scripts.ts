@@ -1,5 +1,5 @@
 /**
- * Random scripts that always end, and whose answers depend on neither the order of fields nor on addresses.
+ * Random scripts that always end, and whose replies depend on neither the order of fields nor on addresses.
  *
  * Each computes a few expressions, most of them nonsense, and returns what came out or which error it was.
  */

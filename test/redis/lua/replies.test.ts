@@ -35,7 +35,7 @@ const replies: Readonly<Record<string, Reply>> = {
   status: new Simple('FINE €'),
 };
 
-/** Each answer of a command is named by the command. */
+/** Each reply of a command is named by the command. */
 const call = ([name]: readonly Buffer[]): Reply => replies[String(name)];
 
 const returned = (text: string): Reply => ended(text, { call }).reply;
@@ -87,9 +87,9 @@ describe('replies of commands in a script', () => {
         'falseQUEUEDERR inner',
       'return redis.call("status").ok .. redis.pcall("error").err': 'FINE €ERR no',
     };
-    for (const [text, answer] of Object.entries(table)) {
+    for (const [text, reply] of Object.entries(table)) {
       const script = Buffer.from(text).toString('latin1');
-      expect(String(ended(script, { call }).reply), text).to.equal(answer);
+      expect(String(ended(script, { call }).reply), text).to.equal(reply);
     }
   });
 

@@ -32,7 +32,7 @@ function caller(model: Model): (args: readonly Buffer[]) => Reply {
   };
 }
 
-const bytesOf = (words: readonly string[]): readonly Buffer[] => words.map((word) => Buffer.from(word));
+const bytesOf = (args: readonly string[]): readonly Buffer[] => args.map((arg) => Buffer.from(arg));
 
 export function taskOf(change: Partial<Task> = {}): Task {
   return {
@@ -53,7 +53,7 @@ export function ended(text: string, change?: Partial<Task>): Ending {
   return script instanceof Failure ? { reply: script, cause: 'error' } : script.run(taskOf(change));
 }
 
-/** The answer as a client of RESP2 gets it. */
+/** The reply as a client of RESP2 gets it. */
 export const wireOf = (text: string, change?: Partial<Task>): string =>
   encodeReply(ended(text, change).reply, 2).toString('latin1');
 
@@ -61,5 +61,5 @@ export const wireOf = (text: string, change?: Partial<Task>): string =>
 export const sunk = (text: string): string =>
   `local function sink(n, f) if n == 0 then return f() end return (sink(n - 1, f)) end return sink(300, function(...) ${text}\nend)`;
 
-/** An answer without the name of its script. */
+/** A reply without the name of its script. */
 export const nameless = (wire: string): string => wire.replace(/script: [0-9a-f]{40}/, 'script');

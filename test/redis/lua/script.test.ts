@@ -3,14 +3,14 @@ import { expect } from 'chai';
 import { prng } from '../../../src/common/util/prng.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { compile } from '../../../src/redis/lua/script.ts';
-import answers from './answers.json' with { type: 'json' };
+import replies from './answers.json' with { type: 'json' };
 import { RandomScripts } from './random-scripts.ts';
 import { ended, nameless, sunk, taskOf, wireOf } from './scene.ts';
 
 describe('a script', () => {
-  it(`answers as a real Valkey does, to the byte, for ${Object.keys(answers).length} texts`, () => {
-    const mine = Object.fromEntries(Object.keys(answers).map((text) => [text, wireOf(text)]));
-    expect(mine).to.deep.equal(answers);
+  it(`answers as a real Valkey does, to the byte, for ${Object.keys(replies).length} texts`, () => {
+    const mine = Object.fromEntries(Object.keys(replies).map((text) => [text, wireOf(text)]));
+    expect(mine).to.deep.equal(replies);
   });
 
   it('names the version of INFO, and gives numbers to commands with their shortest digits', () => {
@@ -24,14 +24,14 @@ describe('a script', () => {
     // These mean something else inside a function, or need all of the stack.
     const isComparable = (text: string): boolean => !/^#!|^return arg$|f\(190\)/.test(text);
     for (const text of texts.filter(isComparable)) {
-      const answer = wireOf(text);
-      if (!answer.includes('Error compiling'))
-        expect(nameless(wireOf(sunk(text))), text).to.equal(nameless(answer));
+      const reply = wireOf(text);
+      if (!reply.includes('Error compiling'))
+        expect(nameless(wireOf(sunk(text))), text).to.equal(nameless(reply));
     }
   }
 
   it('answers the same below hundreds of calls', () => {
-    expectSameWhenSunk(Object.keys(answers));
+    expectSameWhenSunk(Object.keys(replies));
   });
 
   it('does so, too, if it is a random one', () => {

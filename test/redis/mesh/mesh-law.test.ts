@@ -141,7 +141,7 @@ function check(run: Run): void {
     const reached = subscribers.filter(
       (one) => one.client.messages.includes(message.text) || (wants(one, message) && !stays(one)),
     );
-    expect(message.client.answers[0] ?? 0, 'whoever is counted has it, or is gone').to.be.at.most(
+    expect(message.client.replies[0] ?? 0, 'whoever is counted has it, or is gone').to.be.at.most(
       reached.length,
     );
   }
@@ -173,7 +173,7 @@ describe('the mesh, by law', () => {
         expect(run.subscribers.filter(({ client }) => client.isCutOff)).to.have.length(0);
         for (const message of run.published) {
           const owedTo = run.subscribers.filter(({ owed }) => owed.includes(message));
-          expect(message.client.answers[0]).to.be.at.least(owedTo.length);
+          expect(message.client.replies[0]).to.be.at.least(owedTo.length);
         }
       }),
     );

@@ -2,10 +2,10 @@
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { decodeReply } from '../../../src/redis/resp/scanner.ts';
-import { type Frame, frameIn, wordsOfFrame } from '../../../src/redis/mesh/frames.ts';
+import { type Frame, frameIn, argsOfFrame } from '../../../src/redis/mesh/frames.ts';
 import { type Link, TICK_MS } from '../../../src/redis/mesh/mesh.ts';
 import { PubSub } from '../../../src/redis/frontend/pubsub/pubsub.ts';
-import { ScriptBook } from '../../../src/redis/frontend/scripting/script-book.ts';
+import { ScriptCache } from '../../../src/redis/frontend/scripting/script-cache.ts';
 import { Subscribers, type Spectator } from '../../../src/redis/frontend/pubsub/subscribers.ts';
 import { Settings } from '../../../src/redis/settings/settings.ts';
 import { fakeSession } from '../commands/fake-session.ts';
@@ -17,7 +17,7 @@ export function surely<T>(value: T | undefined): T {
 
 export class Server {
   readonly name: string;
-  readonly book = new ScriptBook();
+  readonly scriptCache = new ScriptCache();
   readonly settings = new Settings();
   readonly pubsub: PubSub;
   readonly subscribers: Subscribers;
@@ -34,12 +34,12 @@ export class Server {
       this.#timers.push(then);
       return () => undefined;
     };
-    const { book, settings } = this;
+    const { scriptCache, settings } = this;
     const isBusy = (peer: string): boolean => this.busy.has(peer);
     this.pubsub = new PubSub({
       name,
       isBusy,
-      book,
+      scriptCache,
       settings,
       after,
       wall: () => this.wallMs,
@@ -79,7 +79,7 @@ export class End implements Link {
   }
 
   send(frame: Frame): void {
-    this.frames.push(surely(frameIn(wordsOfFrame(frame).map((word) => Buffer.from(word)))));
+    this.frames.push(surely(frameIn(argsOfFrame(frame).map((arg) => Buffer.from(arg)))));
   }
 
   open(): void {
@@ -113,7 +113,7 @@ export class Client {
   readonly server: Server;
   /** Their payloads. */
   readonly messages: string[] = [];
-  readonly answers: Reply[] = [];
+  readonly replies: Reply[] = [];
   readonly #session: Spectator;
   #pending = 0;
 
@@ -129,11 +129,11 @@ export class Client {
       pending: 0,
       firstUnwritten: 0,
       withhold: open,
-      reply: (reply) => this.answers.push(reply),
+      reply: (reply) => this.replies.push(reply),
       replyRaw: () => undefined,
       defer: () => {
         const close = open();
-        return { answer: (reply) => (this.answers.push(reply), close()), answerRaw: close };
+        return { answer: (reply) => (this.replies.push(reply), close()), answerRaw: close };
       },
       push: (bytes) =>
         this.messages.push(String(decodeReply(Buffer.concat([Buffer.from('*'), bytes.subarray(1)])).at(-1))),
@@ -148,8 +148,8 @@ export class Client {
     return this.#session.isClosing;
   }
 
-  say(...words: readonly (string | Buffer)[]): this {
-    const args = words.map((word) => (typeof word === 'string' ? Buffer.from(word) : word));
+  say(...argv: readonly (string | Buffer)[]): this {
+    const args = argv.map((arg) => (typeof arg === 'string' ? Buffer.from(arg) : arg));
     const checked = checkCommand(args);
     if (checked instanceof Failure) throw new Error(checked.text);
     this.server.subscribers.take(this.#session, checked.spec, args);

@@ -20,8 +20,8 @@ describe('the mesh', () => {
     world.connect();
   });
 
-  function subscriber(server: Server, ...words: readonly string[]): Client {
-    const client = new Client(server).say(...words);
+  function subscriber(server: Server, ...args: readonly string[]): Client {
+    const client = new Client(server).say(...args);
     world.settle();
     return client;
   }
@@ -37,7 +37,7 @@ describe('the mesh', () => {
   it('answers PUBLISH at once, and sends nothing, if no other server has a subscriber', () => {
     subscriber(b, 'SSUBSCRIBE', 'news');
     subscriber(a, 'SUBSCRIBE', 'news');
-    expect(new Client(a).say('PUBLISH', 'news', 'x').answers).to.deep.equal([1]);
+    expect(new Client(a).say('PUBLISH', 'news', 'x').replies).to.deep.equal([1]);
     expect(a.endTurn()).to.equal(false);
   });
 
@@ -45,7 +45,7 @@ describe('the mesh', () => {
     for (const server of [a, b, b]) subscriber(server, 'PSUBSCRIBE', 'n*');
     const client = new Client(a).say('PUBSUB', 'NUMPAT').say('PUBLISH', 'news', 'x');
     world.settle();
-    expect(client.answers).to.deep.equal([1, 3]);
+    expect(client.replies).to.deep.equal([1, 3]);
   });
 
   it('sends a burst bit by bit, as it is acknowledged', () => {
@@ -61,9 +61,9 @@ describe('the mesh', () => {
     const listener = subscriber(b, 'SUBSCRIBE', 'news');
     const publisher = new Client(a).say('PUBLISH', 'news', 'x');
     world.pass(5_000, b);
-    expect(publisher.answers).to.deep.equal([]);
+    expect(publisher.replies).to.deep.equal([]);
     world.settle();
-    expect([publisher.answers, listener.messages, listener.isCutOff]).to.deep.equal([[1], ['x'], false]);
+    expect([publisher.replies, listener.messages, listener.isCutOff]).to.deep.equal([[1], ['x'], false]);
   });
 
   it('waits for two minutes at most while the cluster says that a server is busy', () => {
@@ -71,9 +71,9 @@ describe('the mesh', () => {
     const publisher = new Client(a).say('PUBLISH', 'news', 'x');
     a.busy.add(b.name);
     world.pass(119_000, b);
-    expect(publisher.answers).to.deep.equal([]);
+    expect(publisher.replies).to.deep.equal([]);
     world.pass(2_000, b);
-    expect(publisher.answers).to.deep.equal([0]);
+    expect(publisher.replies).to.deep.equal([0]);
   });
 
   it('does not count the subscribers of a server that dies, and keeps its own', () => {
@@ -84,7 +84,7 @@ describe('the mesh', () => {
     world.inform(a, 10_000);
     world.start();
     world.connect();
-    expect([publisher.answers, listener.isCutOff]).to.deep.equal([[1], false]);
+    expect([publisher.replies, listener.isCutOff]).to.deep.equal([[1], false]);
   });
 
   it('cuts off only those who have missed something when a dropped server is back', () => {
@@ -93,7 +93,7 @@ describe('the mesh', () => {
     world.settle();
     world.breakLinks();
     world.pass(11_000);
-    expect(new Client(a).say('PUBLISH', 'news', 'x').answers).to.deep.equal([0]);
+    expect(new Client(a).say('PUBLISH', 'news', 'x').replies).to.deep.equal([0]);
     world.connect();
     expect(listeners.map(({ isCutOff }) => isCutOff)).to.deep.equal([true, false]);
   });
@@ -129,13 +129,13 @@ describe('the mesh', () => {
   });
 
   it('shares scripts, also with a server that starts later, and forgets them everywhere', () => {
-    const sha = a.book.load(Buffer.from('return 42')) as string;
+    const sha = a.scriptCache.load(Buffer.from('return 42')) as string;
     world.start();
     world.connect();
-    expect(world.servers.map(({ book }) => book.has(sha))).to.deep.equal([true, true, true]);
-    b.book.flush();
+    expect(world.servers.map(({ scriptCache }) => scriptCache.has(sha))).to.deep.equal([true, true, true]);
+    b.scriptCache.flush();
     world.settle();
-    expect(world.servers.map(({ book }) => book.has(sha))).to.deep.equal([false, false, false]);
+    expect(world.servers.map(({ scriptCache }) => scriptCache.has(sha))).to.deep.equal([false, false, false]);
   });
 
   it('agrees on the events about keys when two servers set them at once', () => {
@@ -143,7 +143,7 @@ describe('the mesh', () => {
       [a, 'Ex'],
       [b, 'Kg'],
     ] as const) {
-      server.settings.set(['notify-keyspace-events', value].map((word) => Buffer.from(word)));
+      server.settings.set(['notify-keyspace-events', value].map((arg) => Buffer.from(arg)));
     }
     world.start();
     world.connect();
@@ -151,8 +151,8 @@ describe('the mesh', () => {
   });
 
   it('shares every setting, also with a server that starts later', () => {
-    const words = ['slowlog-max-len', '5', 'client-output-buffer-limit', 'normal 9 0 0', 'hz', '20'];
-    a.settings.set(words.map((word) => Buffer.from(word)));
+    const args = ['slowlog-max-len', '5', 'client-output-buffer-limit', 'normal 9 0 0', 'hz', '20'];
+    a.settings.set(args.map((arg) => Buffer.from(arg)));
     const { settings } = world.start();
     world.connect();
     const { slowLog, clients } = settings.tuning;
@@ -168,7 +168,7 @@ describe('the mesh', () => {
       [a, '30'],
       [b, '20'],
     ] as const) {
-      server.settings.set(['hz', value].map((word) => Buffer.from(word)));
+      server.settings.set(['hz', value].map((arg) => Buffer.from(arg)));
       world.settle();
     }
     expect(world.servers.map(({ settings }) => settings.shownOf('hz'))).to.deep.equal(['20', '20']);
@@ -176,9 +176,9 @@ describe('the mesh', () => {
 
   it('keeps the last value of a setting when a server returns that has counted more changes', () => {
     world.breakLinks();
-    for (const value of ['30', '40', '50']) a.settings.set(['hz', value].map((word) => Buffer.from(word)));
+    for (const value of ['30', '40', '50']) a.settings.set(['hz', value].map((arg) => Buffer.from(arg)));
     b.wallMs = 1_000;
-    b.settings.set(['hz', '20'].map((word) => Buffer.from(word)));
+    b.settings.set(['hz', '20'].map((arg) => Buffer.from(arg)));
     world.connect();
     expect(world.servers.map(({ settings }) => settings.shownOf('hz'))).to.deep.equal(['20', '20']);
   });
@@ -186,7 +186,7 @@ describe('the mesh', () => {
   it('passes on a setting whose server dies before it has told everybody', () => {
     const c = world.start();
     world.connect();
-    a.settings.set(['hz', '20'].map((word) => Buffer.from(word)));
+    a.settings.set(['hz', '20'].map((arg) => Buffer.from(arg)));
     world.settle(c);
     a.isAlive = false;
     world.breakLinks();
@@ -195,11 +195,11 @@ describe('the mesh', () => {
   });
 
   it('tells a server that starts later which scripts were loaded', () => {
-    a.book.load(Buffer.from('return 42'));
-    a.book.note(Buffer.from('return 43'));
-    const { book } = world.start();
+    a.scriptCache.load(Buffer.from('return 42'));
+    a.scriptCache.note(Buffer.from('return 43'));
+    const { scriptCache } = world.start();
     world.connect();
-    expect(book.newest(Infinity).map(({ isLoaded }) => isLoaded)).to.deep.equal([false, true]);
+    expect(scriptCache.newest(Infinity).map(({ isLoaded }) => isLoaded)).to.deep.equal([false, true]);
   });
 
   it('is starting until it has the subscriptions of all servers on its list', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { failureOf } from '../../../src/redis/frontend/connections/inbox.ts';
+import { failureOf } from '../../../src/redis/frontend/connections/query-buffer.ts';
 import { type RequestLimits, requestLimits, RequestParser } from '../../../src/redis/resp/request.ts';
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { bytes, heardFrom, pieces } from '../../support/resp-bytes.ts';
@@ -256,8 +256,8 @@ describe('the length of an argument', () => {
   /** What is said when nothing of the argument has come but its length. */
   function saidTo(line: string, length: number, limits: Partial<RequestLimits> = {}): string {
     const parser = new RequestParser({ ...requestLimits, ...limits });
-    const words = line.split(' ').map((word) => `$${word.length}\r\n${word}\r\n`);
-    parser.push(Buffer.from(`*${words.length + 2}\r\n${words.join('')}$${length}\r\n`));
+    const args = line.split(' ').map((arg) => `$${arg.length}\r\n${arg}\r\n`);
+    parser.push(Buffer.from(`*${args.length + 2}\r\n${args.join('')}$${length}\r\n`));
     const parsed = parser.next();
     return parsed === undefined || parsed.kind === 'request' ? 'waits' : failureOf(parsed).text;
   }

@@ -14,8 +14,8 @@ describe('the settings of a server', () => {
   });
 
   /** `OK`, or the error without what all have in common. */
-  function set(...words: readonly string[]): string {
-    const reply = settings.set(words.map((word) => Buffer.from(word)));
+  function set(...args: readonly string[]): string {
+    const reply = settings.set(args.map((arg) => Buffer.from(arg)));
     const text = reply instanceof Failure ? reply.text : 'OK';
     return text.replace(/^ERR CONFIG SET failed \(possibly related to argument '(.*)'\) - /, '$1: ');
   }

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { commandWordsOf, directivesIn } from '../../../src/server/config/directives.ts';
+import { commandArgsOf, directivesIn } from '../../../src/server/config/directives.ts';
 import { type Setup, setupOf, withSavePoints } from '../../../src/server/config/setup.ts';
 import { findingsOf, partsOf } from '../../../src/server/parts.ts';
 
@@ -13,7 +13,7 @@ const pathOf = (...parts: readonly string[]): string =>
 
 function outcomeOf(text: string, argv: readonly string[] = [], env = {}) {
   const lines = Buffer.from(text).toString('latin1').split('\n');
-  return setupOf([...directivesIn('redis.conf', lines), ...commandWordsOf(argv).flags], {
+  return setupOf([...directivesIn('redis.conf', lines), ...commandArgsOf(argv).flags], {
     env,
     hash,
     pathOf,
@@ -327,9 +327,9 @@ describe('the setup of piazza-server', () => {
     });
 
     it('knows the file by its place, and standard input by a dash at either end', () => {
-      expect(commandWordsOf(['a.conf', '--port', '1', '-'])).to.include({ file: 'a.conf', readsInput: true });
-      expect(commandWordsOf(['-', '--port', '1'])).to.include({ file: undefined, readsInput: true });
-      expect(commandWordsOf(['--requirepass', '-', '--port', '1'])).to.include({ readsInput: false });
+      expect(commandArgsOf(['a.conf', '--port', '1', '-'])).to.include({ file: 'a.conf', readsInput: true });
+      expect(commandArgsOf(['-', '--port', '1'])).to.include({ file: undefined, readsInput: true });
+      expect(commandArgsOf(['--requirepass', '-', '--port', '1'])).to.include({ readsInput: false });
     });
   });
 

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { stopMachine } from '../../../src/server/io/stopping.ts';
 
 interface Scene {
-  /** The answers, one after the other, to whether a majority would be left. The last one stays. */
+  /** The replies, one after the other, to whether a majority would be left. The last one stays. */
   readonly majority: readonly boolean[];
   readonly isReleased?: boolean;
   readonly boundMs?: number;
@@ -16,7 +16,7 @@ async function stepsOf({
   boundMs = 60_000,
 }: Scene): Promise<readonly string[]> {
   const steps: string[] = [];
-  const answers = [...majority];
+  const replies = [...majority];
   const step = (name: string) => async (): Promise<void> => {
     await Promise.resolve();
     steps.push(name);
@@ -31,7 +31,7 @@ async function stepsOf({
     close: step('slave'),
   };
   const coordination = {
-    isDispensable: () => Promise.resolve((answers.length > 1 ? answers.shift() : answers[0]) === true),
+    isDispensable: () => Promise.resolve((replies.length > 1 ? replies.shift() : replies[0]) === true),
     stop: step('coordination'),
   };
   await stopMachine({ coordination, slave, boundMs, log: { warn: () => steps.push('warns') } }, 'SIGTERM');

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { REPLICATIONS } from '../../../src/common/replication.ts';
-import { Film } from '../../../src/dashboard/film.ts';
+import { SceneHistory } from '../../../src/dashboard/scene-history.ts';
 import type { Deed, Setup, Told } from '../../../src/dashboard/lab/messages.ts';
 import { countsOf } from '../../../src/dashboard/scene.ts';
 import { LabWorld } from './lab-world.ts';
@@ -11,30 +11,34 @@ const SETUP: Setup = { seed: 1, hasFaults: false, replication: 'successor', slav
 
 interface Run {
   readonly world: LabWorld;
-  readonly film: Film;
+  readonly sceneHistory: SceneHistory;
   readonly told: Told;
 }
 
 function run(setup: Setup, deeds: readonly Deed[], to: number, untilAnswered = false): Run {
   const world = new LabWorld(setup, deeds);
-  const film = new Film();
+  const sceneHistory = new SceneHistory();
   const told = world.run({ kind: 'run', to, untilAnswered }, () => false);
-  for (const moment of told.moments) film.take(moment);
-  return { world, film, told };
+  for (const update of told.moments) sceneHistory.take(update);
+  return { world, sceneHistory, told };
 }
 
 describe('the world of the laboratory', () => {
   it('shows a death, the moment in which keys are unavailable, and the healing', () => {
     // With this seed, only the process dies, and not its machine. That is noticed at once.
-    const { film, told } = run({ ...SETUP, seed: 3 }, [{ kind: 'crash', slave: 3, at: 2_000 }], 6_000);
+    const { sceneHistory, told } = run(
+      { ...SETUP, seed: 3 },
+      [{ kind: 'crash', slave: 3, at: 2_000 }],
+      6_000,
+    );
     const stateAt = (at: number): string | undefined =>
-      film.sceneAt(at)?.slaves.find(({ id }) => id === 's3')?.state;
+      sceneHistory.sceneAt(at)?.slaves.find(({ id }) => id === 's3')?.state;
     expect([stateAt(1_990), stateAt(2_100)]).to.deep.equal(['alive', 'dead']);
-    const scene = film.sceneAt(2_100);
+    const scene = sceneHistory.sceneAt(2_100);
     expect(scene && countsOf(scene).unavailable).to.be.above(0);
-    expect(film.latest?.head.state).to.equal('healthy');
+    expect(sceneHistory.latest?.head.state).to.equal('healthy');
     expect(told.truth['s3'], 'it stays down').to.equal('down');
-    expect(film.eventsUntil(2_100).some(({ kind }) => kind === 'declared-dead')).to.equal(true);
+    expect(sceneHistory.eventsUntil(2_100).some(({ kind }) => kind === 'declared-dead')).to.equal(true);
   });
 
   it('is the same again with the same setup and deeds, however often it is interrupted', () => {
@@ -71,10 +75,10 @@ describe('the world of the laboratory', () => {
   it('tells all that the coordination server knows, in a run full of faults', () => {
     const setup = { seed: 5, hasFaults: true };
     const world = new LabWorld(setup, []);
-    const film = new Film();
+    const sceneHistory = new SceneHistory();
     for (let at = 500; at <= 20_000; at += 500) {
-      for (const moment of world.run({ kind: 'run', to: at }, () => false).moments) film.take(moment);
-      expect(film.latest?.rows, `after ${at} ms`).to.deep.equal(world.scene.rows);
+      for (const update of world.run({ kind: 'run', to: at }, () => false).moments) sceneHistory.take(update);
+      expect(sceneHistory.latest?.rows, `after ${at} ms`).to.deep.equal(world.scene.rows);
     }
   });
 });

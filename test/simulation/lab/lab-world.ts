@@ -5,7 +5,7 @@
 import { QUIET_POLICY } from '../../../src/coordination/membership/grace.ts';
 import { slaveId } from '../../../src/common/ids.ts';
 import type { ClusterEvent } from '../../../src/common/message/admin.ts';
-import type { Moment, PictureChange } from '../../../src/status/picture.ts';
+import type { PictureUpdate, PictureChange } from '../../../src/status/picture.ts';
 import { REPLICATIONS } from '../../../src/common/replication.ts';
 import { PictureChanges, pictureOf } from '../../../src/coordination/reporting/picture.ts';
 import type { State } from '../../../src/coordination/state.ts';
@@ -77,7 +77,7 @@ export class LabWorld {
   run({ to, untilAnswered = false }: Question & { kind: 'run' }, isLate: () => boolean): Told {
     const trial = this.#trial;
     const { world } = trial.cluster;
-    const moments: Moment[] = [];
+    const moments: PictureUpdate[] = [];
     const isOver = (): boolean =>
       trial.isOver || world.now >= to || (untilAnswered && this.#follower.trail?.answer !== undefined);
     do {
@@ -119,7 +119,7 @@ export class LabWorld {
   }
 
   /** What has changed for whoever looks at the coordination server. */
-  #look(): readonly Moment[] {
+  #look(): readonly PictureUpdate[] {
     const { coordination, world } = this.#trial.cluster;
     const { state } = coordination;
     const at = world.now;
@@ -135,7 +135,7 @@ export class LabWorld {
     return change === undefined ? [] : [{ kind: 'change', ...inWorldTime(change, aheadMs) }];
   }
 
-  #told(moments: readonly Moment[]): Told {
+  #told(moments: readonly PictureUpdate[]): Told {
     const trial = this.#trial;
     const { cluster } = trial;
     return {

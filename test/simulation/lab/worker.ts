@@ -4,14 +4,14 @@ import { planOf } from '../plan.ts';
 import { attempt } from '../trial.ts';
 import { LabWorld } from './lab-world.ts';
 
-/** After this time an answer is given, however far the world has got: nobody can be heard meanwhile. */
-const ANSWER_MS = 40;
+/** After this time a reply is given, however far the world has got: nobody can be heard meanwhile. */
+const REPLY_MS = 40;
 
 let world: LabWorld | undefined;
 
 function answer(question: Question): Told {
   const began = performance.now();
-  const isLate = (): boolean => performance.now() - began >= ANSWER_MS;
+  const isLate = (): boolean => performance.now() - began >= REPLY_MS;
   switch (question.kind) {
     case 'open':
       world = new LabWorld(question.setup, question.deeds);

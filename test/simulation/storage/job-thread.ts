@@ -1,7 +1,7 @@
 /** The store's thread in the simulation: the real jobs, some time after they were asked for, on transactions that nest as LMDB's do. */
 import type { Change } from '../../../src/common/store/ordered-store.ts';
-import { Jobs, type ThreadLmdb } from '../../../src/storage/lmdb/jobs.ts';
-import type { JobAnswer, JobRunner, Trust } from '../../../src/storage/lmdb/lmdb.ts';
+import { StoreJobs, type ThreadLmdb } from '../../../src/storage/lmdb/jobs.ts';
+import type { JobReply, JobRunner, Trust } from '../../../src/storage/lmdb/lmdb.ts';
 import { pause } from '../../../src/storage/platform.ts';
 import type { Job } from '../../../src/storage/table-store.ts';
 import type { Task } from '../../../src/storage/task.ts';
@@ -16,7 +16,7 @@ export class SimulatedJobThread implements JobRunner {
   progress = 0;
   readonly #parts: LmdbParts;
   readonly #commit: (changes: readonly Change[]) => void;
-  readonly #jobs: Jobs;
+  readonly #jobs: StoreJobs;
   /** The changes of the transaction that is open. */
   #open: Change[] | undefined;
 
@@ -34,14 +34,14 @@ export class SimulatedJobThread implements JobRunner {
     };
     this.#parts = parts;
     this.#commit = commit;
-    this.#jobs = new Jobs(lmdb, program);
+    this.#jobs = new StoreJobs(lmdb, program);
   }
 
   start(): boolean {
     return true;
   }
 
-  *read(jobs: readonly Job[], { hasIndex, isSuspect }: Trust): Task<JobAnswer> {
+  *read(jobs: readonly Job[], { hasIndex, isSuspect }: Trust): Task<JobReply> {
     const { counts } = this.#parts;
     // As for a real thread, plans are copied, and their memory is taken from the sender.
     const transfer = jobs.flatMap(({ memory }) => memory);
@@ -56,11 +56,11 @@ export class SimulatedJobThread implements JobRunner {
     return this.#jobs.read(plans, { hasIndex, isSuspect });
   }
 
-  *write(): Task<JobAnswer> {
+  *write(): Task<JobReply> {
     yield* this.#parts.kernel.waitFor('pages');
-    const answer = this.#jobs.write();
+    const reply = this.#jobs.write();
     yield* this.#travel();
-    return answer;
+    return reply;
   }
 
   close(): Task {

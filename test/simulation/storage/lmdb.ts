@@ -3,7 +3,7 @@ import type { Change, StoredRecord } from '../../../src/common/store/ordered-sto
 import type { FullDisk } from '../../../src/storage/full-disk.ts';
 import { headOf, type KeyIndex } from '../../../src/storage/integrity/key-index.ts';
 import {
-  type CheckAnswer,
+  type CheckReply,
   checkTables,
   type IndexRecipe,
 } from '../../../src/storage/integrity/table-check.ts';
@@ -70,7 +70,7 @@ export class SimulatedLmdb implements Lmdb {
     this.earlier = this.#earlier();
     this.thread = new SimulatedJobThread(parts, (changes) => this.#commit(changes));
     const isDeferred = data.bytes > checkedBytesMax;
-    this.startCheck = isDeferred ? (recipe, onAnswer) => this.#check(recipe, onAnswer) : undefined;
+    this.startCheck = isDeferred ? (recipe, onReply) => this.#check(recipe, onReply) : undefined;
     this.damage = isDeferred ? undefined : this.#fill(index);
     if (isDeferred || this.damage !== undefined) index.drop();
   }
@@ -108,14 +108,14 @@ export class SimulatedLmdb implements Lmdb {
     return damage;
   }
 
-  #check(recipe: IndexRecipe, onAnswer: (answer: CheckAnswer) => void): RunningCheck {
+  #check(recipe: IndexRecipe, onReply: (reply: CheckReply) => void): RunningCheck {
     const { data, damaged, kernel, sizes, program, counts } = this.#parts;
     const records = allOf(data.records);
     const forEachRecord = (take: (record: StoredRecord) => void): void =>
       [...recordsAsRead(records, damaged())].forEach(take);
     counts.deferredChecks += 1;
-    // The answer of a thread that is stopped may be on its way already.
-    kernel.loop.after(sizes.checkMs, () => onAnswer(checkTables(forEachRecord, recipe, program.newAudit())));
+    // The reply of a thread that is stopped may be on its way already.
+    kernel.loop.after(sizes.checkMs, () => onReply(checkTables(forEachRecord, recipe, program.newAudit())));
     return { stop: () => nextTurn(kernel.loop) };
   }
 

@@ -1,7 +1,7 @@
 /** The text of a simulated machine's `redis.conf` or users file, read and written by the production code. */
 import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
 import { changedUsers, type UsersChange } from '../../../src/redis/acl/change.ts';
-import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { RuleProblem } from '../../../src/redis/acl/rules.ts';
 import { linesOf, openUsers, type Users, usersIn } from '../../../src/redis/acl/users.ts';
 import { directivesIn } from '../../../src/server/config/directives.ts';
 import { rewritten, userValuesOf } from '../../../src/server/config/rewriting.ts';
@@ -24,7 +24,7 @@ export const passwordsIn = (users: Users): readonly string[] =>
 
 export function changed(users: Users, change: UsersChange): Users {
   const next = changedUsers(users, change);
-  if (next instanceof Mistake) throw new Error(next.text);
+  if (next instanceof RuleProblem) throw new Error(next.text);
   return next;
 }
 
@@ -85,6 +85,6 @@ function parsedConf(text: string): Setup {
 
 function parsedUsersFile(text: string): DeclaredUsers {
   const users = usersIn(text, 'users', { hash });
-  if (users instanceof Mistake) throw new Error(users.text);
+  if (users instanceof RuleProblem) throw new Error(users.text);
   return { kind: 'replace', lines: linesOf(users) };
 }

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { instant } from '../../../src/common/time.ts';
-import { type Company, look } from '../../../src/slave/control/isolation.ts';
+import { type Connectivity, look } from '../../../src/slave/control/isolation.ts';
 
 const WINDOW_MS = 600;
 const LOOK_MS = WINDOW_MS / 3;
@@ -10,14 +10,14 @@ const LOOK_MS = WINDOW_MS / 3;
 /** What each look finds, from 10,000 on; until then all was well. */
 class Watch {
   now = 10_000;
-  readonly #company: Company = { lookedAt: instant(this.now), askedAt: undefined };
+  readonly #connectivity: Connectivity = { lookedAt: instant(this.now), askedAt: undefined };
   answeredAt = this.now;
   heardAt = this.now;
 
   look(afterMs = LOOK_MS): string {
     this.now += afterMs;
     const [now, answeredAt, heardAt] = [instant(this.now), instant(this.answeredAt), instant(this.heardAt)];
-    return look(this.#company, { now, answeredAt, heardAt, failureTimeoutMs: WINDOW_MS });
+    return look(this.#connectivity, { now, answeredAt, heardAt, failureTimeoutMs: WINDOW_MS });
   }
 }
 
@@ -25,7 +25,7 @@ describe('a slave that hears nobody', () => {
   it('asks its peers after a window, and is alone half a window later', () => {
     const watch = new Watch();
     const found = Array.from({ length: 6 }, () => watch.look());
-    expect(found).to.deep.equal(['company', 'company', 'ask', 'ask', 'alone', 'alone']);
+    expect(found).to.deep.equal(['connected', 'connected', 'ask', 'ask', 'alone', 'alone']);
   });
 
   it('is alone no more when somebody is heard', () => {
@@ -34,7 +34,7 @@ describe('a slave that hears nobody', () => {
     watch.heardAt = watch.now + 1;
     expect(watch.look()).to.equal('ask');
     watch.answeredAt = watch.now + 100;
-    expect(watch.look()).to.equal('company');
+    expect(watch.look()).to.equal('connected');
   });
 });
 
@@ -43,7 +43,7 @@ describe('a slave is not alone', () => {
     const watch = new Watch();
     for (let looks = 0; looks < 10; looks += 1) {
       if (looks % 2 === 0) watch.answeredAt = watch.now + 100;
-      expect(watch.look()).to.equal('company');
+      expect(watch.look()).to.equal('connected');
     }
   });
 
@@ -59,6 +59,6 @@ describe('a slave is not alone', () => {
   it('because it slept itself: what was said meanwhile has not been read', () => {
     const watch = new Watch();
     const found = [watch.look(), watch.look(20_000), watch.look(), watch.look()];
-    expect(found).to.deep.equal(['company', 'ask', 'ask', 'alone']);
+    expect(found).to.deep.equal(['connected', 'ask', 'ask', 'alone']);
   });
 });

@@ -164,7 +164,7 @@ describe('a slave that is to leave', () => {
     bench.control({ kind: 'drained' });
     expect(bench.effects).to.deep.equal([staying, staying]);
     expect(isLeaving(bench)).to.equal(true);
-    // Over the next link, the answer is to what it has said there.
+    // Over the next link, the reply is to what it has said there.
     bench.feed({ kind: 'control-closed' });
     bench.effects = [];
     bench.control({ kind: 'drained' });

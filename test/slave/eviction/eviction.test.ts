@@ -158,12 +158,12 @@ describe('maxmemory', () => {
   it('evicts in other databases, and tells the event', () => {
     const dispatcher = dispatcherWith(150, 'allkeys-lru');
     dispatcher.say('SELECT 3', `SET k0000 ${VALUE}`, 'SELECT 0', `SET k0001 ${VALUE}`);
-    dispatcher.bench.feed({ kind: 'news', wanted: 'all' });
+    dispatcher.bench.feed({ kind: 'notifications', wanted: 'all' });
     bound(dispatcher.bench, 1, 'allkeys-lru');
     dispatcher.bench.tick();
     dispatcher.bench.persist();
     const changes = dispatcher.bench.effects.flatMap((effect) =>
-      effect.kind === 'news' ? effect.changes : [],
+      effect.kind === 'notifications' ? effect.changes : [],
     );
     expect(changes.map(({ events }) => events)).to.deep.equal([['evicted'], ['evicted']]);
   });

@@ -91,7 +91,7 @@ describe('the uses of keys', () => {
       ['allkeys-lru', 'IDLETIME'],
     ] as const) {
       begin(policy);
-      dispatcher.client.sayWords(['RESTORE', 'a', '0', PAYLOAD, word, '100'].map((one) => Buffer.from(one)));
+      dispatcher.client.sayArgs(['RESTORE', 'a', '0', PAYLOAD, word, '100'].map((one) => Buffer.from(one)));
       expect(dispatcher.say(`OBJECT ${word} a`)).to.deep.equal(['+OK', ':100']);
     }
   });

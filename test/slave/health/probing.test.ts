@@ -60,15 +60,15 @@ describe('a write that is under way when the last follower leaves', () => {
     a?.fence(2);
     a?.announce(configuration(2, 'a'));
     a?.persist();
-    expect([a?.answers.get(ticket), a?.run(`SET ${K1} y`)]).to.deep.equal([undefined, 'NOREPLICAS']);
+    expect([a?.replies.get(ticket), a?.run(`SET ${K1} y`)]).to.deep.equal([undefined, 'NOREPLICAS']);
   });
 
-  for (const [before, after, answer] of [
+  for (const [before, after, reply] of [
     [1, 1, undefined],
     [1, 0, 'OK'],
     [0, 1_000, 'OK'],
   ] as const)
-    it(`gets ${answer ?? 'no answer'} if min-replicas-to-write was ${before}, and is ${after}`, () => {
+    it(`gets ${reply ?? 'no answer'} if min-replicas-to-write was ${before}, and is ${after}`, () => {
       const [a = expect.fail()] = cluster(configuration(1, 'ab'));
       a.state.host.replicasToWrite = before;
       const [ticket = 0] = a.ask(`SET ${K1} x`);
@@ -76,7 +76,7 @@ describe('a write that is under way when the last follower leaves', () => {
       a.fence(2);
       a.announce(configuration(2, 'a'));
       a.persist();
-      expect(a.answers.get(ticket)).to.equal(answer);
+      expect(a.replies.get(ticket)).to.equal(reply);
     });
 });
 
@@ -87,10 +87,10 @@ describe('a write that waits while a machine is replaced', () => {
     a?.fence(2);
     a?.feed({ kind: 'control-closed' });
     let waitedMs = 0;
-    for (; !a?.answers.has(ticket) && waitedMs < 10_000; waitedMs += 500) {
+    for (; !a?.replies.has(ticket) && waitedMs < 10_000; waitedMs += 500) {
       a?.wait(500);
       a?.tick();
     }
-    expect([waitedMs, a?.answers.get(ticket)]).to.deep.equal([6_000, 'UNCERTAIN']);
+    expect([waitedMs, a?.replies.get(ticket)]).to.deep.equal([6_000, 'UNCERTAIN']);
   });
 });

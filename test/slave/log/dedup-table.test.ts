@@ -14,7 +14,7 @@ const OTHER = 'gateway2' as WriterId;
 const NOW = stamp(1_000);
 const NEW = { kind: 'new' } as const;
 const REFUSED = { kind: 'refused' } as const;
-const LOST = { kind: 'done', answer: uncertain('answer-lost') } as const;
+const LOST = { kind: 'done', reply: uncertain('answer-lost') } as const;
 
 const once = (number: number, after = 0, more: Partial<Once> = {}): Once => ({
   writer: G,
@@ -24,7 +24,7 @@ const once = (number: number, after = 0, more: Partial<Once> = {}): Once => ({
   ...more,
 });
 
-const done = (answer: Reply): { readonly kind: 'done'; readonly answer: Reply } => ({ kind: 'done', answer });
+const done = (reply: Reply): { readonly kind: 'done'; readonly reply: Reply } => ({ kind: 'done', reply });
 
 /** What another slave knows when it has taken this in. */
 function taken(bytes: Buffer, into = new DedupTable()): DedupTable {

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { key } from '../../../src/common/ids.ts';
-import { Prepared } from '../../../src/slave/log/prepared.ts';
+import { PreparedEffects } from '../../../src/slave/log/prepared.ts';
 import { put, remove } from '../../support/entries.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'].map((name) => key(Buffer.from(name)));
@@ -19,7 +19,7 @@ describe('what is prepared', () => {
   it('is the last uncommitted write of each key', () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), (steps) => {
-        const prepared = new Prepared();
+        const prepared = new PreparedEffects();
         const writes = new Map<string, { seq: number; value: string | undefined }>();
         let [seq, committed] = [1, 0];
         for (const [at, one] of steps.entries()) {

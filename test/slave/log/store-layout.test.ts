@@ -37,9 +37,9 @@ describe('long keys', () => {
     dispatcher.say(...NAMES.slice(0, 4).map((name) => `SET ${name} x`));
     const found: string[] = [];
     for (let cursor: string | undefined; cursor !== '0';) {
-      const words = dispatcher.say(`SCAN ${cursor ?? 0} COUNT 1`)[0]?.split(' ') ?? [];
-      cursor = words[2];
-      found.push(...words.filter((word) => word.startsWith('{t}')));
+      const args = dispatcher.say(`SCAN ${cursor ?? 0} COUNT 1`)[0]?.split(' ') ?? [];
+      cursor = args[2];
+      found.push(...args.filter((arg) => arg.startsWith('{t}')));
     }
     expect(found.map((name) => NAMES.indexOf(name)).sort()).to.deep.equal(NAMES.map((_, index) => index));
   });
@@ -58,8 +58,8 @@ describe('long keys', () => {
     const [longest, tooLong] = [NAMES[0], NAMES[2]];
     const writes = [`SET ${tooLong} x`, `HSET ${tooLong} f v`, `RENAME ${longest} ${tooLong}`];
     expect(dispatcher.say(`SET ${longest} x`)).to.deep.equal(['+OK']);
-    for (const answer of dispatcher.say(...writes))
-      expect(answer).to.match(/^-LIMIT a key has at most 1 KiB until/);
+    for (const reply of dispatcher.say(...writes))
+      expect(reply).to.match(/^-LIMIT a key has at most 1 KiB until/);
     expect(dispatcher.say(`GET ${tooLong}`, `DEL ${tooLong} ${longest}`)).to.deep.equal(['$-1', ':1']);
   });
 

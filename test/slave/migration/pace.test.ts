@@ -210,7 +210,7 @@ describe('an owner that copies much at once', () => {
     exchange([a, c]);
     expect(a.toldOf('grown')).to.have.length(1);
     const verdict = c.replica.table.dedupTable.judge(own.once);
-    expect(verdict.kind === 'done' && verdict.answer).to.have.length(1 + (8 << 20));
+    expect(verdict.kind === 'done' && verdict.reply).to.have.length(1 + (8 << 20));
   });
 
   it('gives a large entry its time, too', () => {

@@ -112,7 +112,7 @@ describe('a learner', () => {
       .persist()
       .part(0, 'x', { dedupEntries: dedupEntries.encode() })
       .persist();
-    expect(learner.bench.replica.table.dedupTable.judge(once)).to.deep.equal({ kind: 'done', answer: OK });
+    expect(learner.bench.replica.table.dedupTable.judge(once)).to.deep.equal({ kind: 'done', reply: OK });
     expect(learner.bench.restart().replica.table.dedupTable.judge(once).kind).to.equal('done');
   });
 

@@ -118,11 +118,11 @@ describe('an owner that is told to grow', () => {
     expect(a.replica.configuration.epoch).to.equal(4);
     const [ticket = 0] = a.ask(`SET ${K2} two`);
     a.persist();
-    expect(a.answers.has(ticket)).to.equal(false);
+    expect(a.replies.has(ticket)).to.equal(false);
     a.wait(600);
     a.tick();
     exchange([a, c]);
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
     expect(c.replica.log.end.seq).to.equal(2);
   });
 
@@ -138,9 +138,9 @@ describe('an owner that is told to grow', () => {
     const [ticket = 0] = a.ask(`SET ${K2} two`);
     a.persist();
     expect(a.replica.configuration.epoch).to.equal(4);
-    expect(a.answers.has(ticket)).to.equal(false);
+    expect(a.replies.has(ticket)).to.equal(false);
     exchange([a, c]);
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
   });
 
   it('tells the learner the time, so that it remembers clients as long as their writes may come again (E6)', () => {
@@ -158,7 +158,7 @@ describe('an owner that is told to grow', () => {
     a.ask(`SET ${K3} four`);
     exchange([a, c]);
     c.fill();
-    expect(c.replica.table.dedupTable.judge(own.once)).to.deep.equal({ kind: 'done', answer: 1 });
+    expect(c.replica.table.dedupTable.judge(own.once)).to.deep.equal({ kind: 'done', reply: 1 });
   });
 
   it('adopts the larger list only when that is durable', () => {
@@ -351,7 +351,7 @@ describe('new writes, while a learner becomes level', () => {
     expect(isHeldBack(a.replica)).to.equal(true);
     const [ticket = 0] = a.ask(`SET ${K3} three`);
     a.persist();
-    expect(a.answers.has(ticket)).to.equal(false);
+    expect(a.replies.has(ticket)).to.equal(false);
     expect(a.replica.log.end.seq).to.equal(2);
   });
 
@@ -361,7 +361,7 @@ describe('new writes, while a learner becomes level', () => {
     a.wait(100);
     a.tick();
     a.persist();
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
     a.wait(20);
     a.tick();
     expect(isHeldBack(a.replica)).to.equal(false);
@@ -379,19 +379,19 @@ describe('new writes, while a learner becomes level', () => {
     a.tick();
     exchange([a, c]);
     expect(grown(a)).to.have.length(1);
-    expect(a.answers.get(ticket)).to.be.oneOf(['OK', 'TRYAGAIN']);
+    expect(a.replies.get(ticket)).to.be.oneOf(['OK', 'TRYAGAIN']);
   });
 
   it('are turned away when too many wait', () => {
     const [a] = nearly();
     const tickets = a.ask(...Array.from({ length: 10_001 }, () => `SET ${K3} x`));
-    expect(tickets.filter((ticket) => a.answers.get(ticket) === 'TRYAGAIN')).to.deep.equal([tickets.at(-1)]);
+    expect(tickets.filter((ticket) => a.replies.get(ticket) === 'TRYAGAIN')).to.deep.equal([tickets.at(-1)]);
   });
 
   it('are let go by a fence, with a definite answer', () => {
     const [a] = nearly();
     const [ticket = 0] = a.ask(`SET ${K3} three`);
     a.fence(9);
-    expect(a.answers.get(ticket)).to.equal('TRYAGAIN');
+    expect(a.replies.get(ticket)).to.equal('TRYAGAIN');
   });
 });

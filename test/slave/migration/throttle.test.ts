@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 
 import { instant } from '../../../src/common/time.ts';
-import { Throttle } from '../../../src/slave/migration/throttle.ts';
+import { WriteThrottle } from '../../../src/slave/migration/throttle.ts';
 
 const MEGABYTE = 1 << 20;
 
 /** A learner that is so far behind, beside writers. Rates are in bytes for each millisecond. */
 function race(behind: number, learnerRate: number, writersRate: number) {
-  const throttle = new Throttle();
+  const throttle = new WriteThrottle();
   const seen = { ms: 0, heldMs: 0, longestHoldMs: 0 };
   for (let [left, holdMs] = [behind, 0]; left > 0 && seen.ms < 600_000; seen.ms += 1) {
     throttle.noteTaken(learnerRate);

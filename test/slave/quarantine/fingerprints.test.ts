@@ -3,19 +3,19 @@ import { expect } from 'chai';
 
 import type { Part } from '../../../src/redis/commands/part.ts';
 import { commandOf } from '../../../src/redis/commands/registry.ts';
-import { ScriptBook } from '../../../src/redis/frontend/scripting/script-book.ts';
+import { ScriptCache } from '../../../src/redis/frontend/scripting/script-cache.ts';
 import { packedPieces, piecesOf } from '../../../src/redis/frontend/transactions/packed-commands.ts';
 import { fingerprintOf, transactionFingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
 
-const book = new ScriptBook();
-const { sha } = book.note(Buffer.from('return'));
+const scriptCache = new ScriptCache();
+const { sha } = scriptCache.note(Buffer.from('return'));
 
-const wordsOf = (line: string): Buffer[] => line.split(' ').map((word) => Buffer.from(word));
-const partOf = (line: string): Part => ({ spec: commandOf(wordsOf(line)[0]), args: wordsOf(line) });
+const argsOf = (line: string): Buffer[] => line.split(' ').map((arg) => Buffer.from(arg));
+const partOf = (line: string): Part => ({ spec: commandOf(argsOf(line)[0]), args: argsOf(line) });
 
-const ofCommand = (line: string): number => fingerprintOf(wordsOf(line), book);
+const ofCommand = (line: string): number => fingerprintOf(argsOf(line), scriptCache);
 const ofTransaction = (...lines: readonly string[]): number =>
-  transactionFingerprintOf(lines.map(partOf), piecesOf(lines.map(partOf)), book);
+  transactionFingerprintOf(lines.map(partOf), piecesOf(lines.map(partOf)), scriptCache);
 
 describe('the fingerprint', () => {
   it('of a script is the same by its text and by its SHA', () => {
@@ -30,9 +30,9 @@ describe('the fingerprint', () => {
 
   it('of a transaction does not depend on how it is cut into pieces', () => {
     const lines = Array.from({ length: 100 }, (_, at) => `SET k ${at}`);
-    const whole = packedPieces(lines.map((line) => ({ database: 0, words: wordsOf(line) })));
+    const whole = packedPieces(lines.map((line) => ({ database: 0, args: argsOf(line) })));
     expect(piecesOf(lines.map(partOf)).length).to.be.above(whole.length);
-    expect(transactionFingerprintOf(lines.map(partOf), whole, book)).to.equal(ofTransaction(...lines));
+    expect(transactionFingerprintOf(lines.map(partOf), whole, scriptCache)).to.equal(ofTransaction(...lines));
     expect(ofTransaction(...lines.slice(1))).not.to.equal(ofTransaction(...lines));
   });
 });

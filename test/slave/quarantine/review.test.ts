@@ -42,12 +42,12 @@ describe('a slave that has died of indexing a document', () => {
 
   it('does not try the document again when it is changed, when time passes, or in a new index', () => {
     slave.say(COUNT, 'HINCRBY d:3 n 1');
-    const { contents } = slave.indexNamed('i');
+    const { segment } = slave.indexNamed('i');
     for (let minutes = 0; minutes < 10; minutes += 1) {
       slave.slave.bench.wait(60_000);
       slave.turn();
     }
-    expect(slave.indexNamed('i').contents).to.equal(contents);
+    expect(slave.indexNamed('i').segment).to.equal(segment);
     expect(slave.say('FT.DROPINDEX i', CREATE)).to.deep.equal(['+OK', '+OK']);
     expect(slave.say(COUNT)[0]).to.match(REFUSAL);
   });

@@ -1,7 +1,7 @@
 /** The situations from which the tests of the hard state begin. */
 import { expect } from 'chai';
 import { epoch } from '../../../src/common/ids.ts';
-import type { FenceAnswer } from '../../../src/common/message/control.ts';
+import type { FenceReply } from '../../../src/common/message/control.ts';
 import { lookup } from '../../../src/slave/tables/tables.ts';
 import type { Configuration } from '../../../src/common/view.ts';
 import {
@@ -14,7 +14,7 @@ import {
   type SlaveBench,
 } from '../../support/fakes/slave-bench.ts';
 
-export const lastAnswer = (bench: SlaveBench): FenceAnswer | undefined =>
+export const lastReply = (bench: SlaveBench): FenceReply | undefined =>
   bench.toldOf('fenced').at(-1)?.answers[0];
 
 export function pair(): readonly [SlaveBench, SlaveBench] {

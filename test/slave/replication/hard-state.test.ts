@@ -17,7 +17,7 @@ import {
   P,
   type SlaveBench,
 } from '../../support/fakes/slave-bench.ts';
-import { lastAnswer, pair, unheardAdoption, forfeited, filledPair, held } from './hard-state-scenes.ts';
+import { lastReply, pair, unheardAdoption, forfeited, filledPair, held } from './hard-state-scenes.ts';
 
 describe('a fence', () => {
   it('is answered only when it is durable', () => {
@@ -88,7 +88,7 @@ describe('a fence', () => {
     exchange([a, b]);
     a.fence(7);
     a.persist();
-    expect(lastAnswer(a)).to.deep.include({
+    expect(lastReply(a)).to.deep.include({
       partition: P,
       end: { epoch: 3, seq: 1 },
       adopted: configuration(3, 'ab'),
@@ -101,13 +101,13 @@ describe('a fence', () => {
     a.wait(100);
     a.fence(7);
     a.persist();
-    expect(lastAnswer(a)?.promised).to.deep.equal([{ slave: 'b', ms: 400 }]);
+    expect(lastReply(a)?.promised).to.deep.equal([{ slave: 'b', ms: 400 }]);
     a.announce(configuration(7, 'a'));
     a.persist();
     a.wait(100);
     a.fence(8);
     a.persist();
-    expect(lastAnswer(a)?.promised, 'b is no member any more').to.deep.equal([{ slave: 'b', ms: 300 }]);
+    expect(lastReply(a)?.promised, 'b is no member any more').to.deep.equal([{ slave: 'b', ms: 300 }]);
     expect(b.picture.role).to.equal('follower');
   });
 
@@ -119,11 +119,11 @@ describe('a fence', () => {
     again.wait(200);
     again.fence(7);
     again.persist();
-    expect(lastAnswer(again)?.promisedAllMs).to.equal(300);
+    expect(lastReply(again)?.promisedAllMs).to.equal(300);
     again.wait(400);
     again.fence(8);
     again.persist();
-    expect(lastAnswer(again)?.promisedAllMs).to.equal(0);
+    expect(lastReply(again)?.promisedAllMs).to.equal(0);
   });
 
   it('leaves those who wait waiting: their writes may yet become history', () => {
@@ -132,10 +132,10 @@ describe('a fence', () => {
     a.persist();
     a.fence(7);
     a.persist();
-    expect(a.answers.has(ticket)).to.equal(false);
+    expect(a.replies.has(ticket)).to.equal(false);
     a.announce(configuration(7, 'a'));
     a.persist();
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
   });
 });
 
@@ -185,8 +185,8 @@ describe('a configuration', () => {
     const [a] = pair();
     const [logged = 0, unlogged = 0] = a.ask(`SET ${K1} x`, `GETDEL ${K2}`);
     a.announce(configuration(7, 'b'));
-    expect(a.answers.get(logged)).to.equal('UNCERTAIN');
-    expect(a.answers.get(unlogged)).to.equal('TRYAGAIN');
+    expect(a.replies.get(logged)).to.equal('UNCERTAIN');
+    expect(a.replies.get(unlogged)).to.equal('TRYAGAIN');
   });
 });
 
@@ -195,7 +195,7 @@ describe('a learner', () => {
     const [, c] = unheardAdoption();
     c.fence(5);
     c.persist();
-    expect(lastAnswer(c)?.end).to.deep.equal({ epoch: 3, seq: 1 });
+    expect(lastReply(c)?.end).to.deep.equal({ epoch: 3, seq: 1 });
     c.announce(configuration(5, 'c'));
     c.persist();
     expect(c.run(`GET ${K1}`)).to.equal('one');
@@ -283,7 +283,7 @@ describe('what was forfeited', () => {
     }
     const [ticket = 0] = a.ask(`GET ${K1}`);
     exchange([a, b]);
-    expect(a.answers.get(ticket)).to.equal('(absent)');
+    expect(a.replies.get(ticket)).to.equal('(absent)');
   });
 
   it('stays wiped after a restart', () => {
@@ -343,7 +343,7 @@ describe('what was forfeited', () => {
     const [a] = pair();
     const [logged = 0, unlogged = 0] = a.ask(`SET ${K1} x`, `GETDEL ${K2}`);
     a.announce(forfeited(7, 'a'));
-    expect([logged, unlogged].map((ticket) => a.answers.get(ticket))).to.deep.equal([
+    expect([logged, unlogged].map((ticket) => a.replies.get(ticket))).to.deep.equal([
       'UNCERTAIN',
       'TRYAGAIN',
     ]);
@@ -358,7 +358,7 @@ describe('what was written since a partition was forfeited', () => {
     exchange([a, b]);
     const [ticket = 0] = a.ask(`SET ${K2} since`);
     exchange([a, b]);
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
     return [a, b];
   }
 

@@ -57,8 +57,8 @@ class HistoryBench {
     return this.#tickets;
   }
 
-  get answers(): readonly (readonly [number, string])[] {
-    return this.host.out.answers.map(({ ticket, reply }) => [ticket, textOf(reply)]);
+  get replies(): readonly (readonly [number, string])[] {
+    return this.host.out.replies.map(({ ticket, reply }) => [ticket, textOf(reply)]);
   }
 
   get logged(): readonly string[] {
@@ -96,7 +96,7 @@ describe('advancing', () => {
     const bench = new HistoryBench('3 3 3');
     for (const seq of [1, 1, 2, 3]) bench.wait(seq);
     advance(bench.replica, 2, bench.host);
-    expect(bench.answers.map(([ticket]) => ticket)).to.deep.equal([1, 2, 3]);
+    expect(bench.replies.map(([ticket]) => ticket)).to.deep.equal([1, 2, 3]);
   });
 
   it('forgets what was prepared, but not what was prepared on top of it', () => {
@@ -115,7 +115,7 @@ describe('advancing', () => {
     const read = (): Reply => 'ready'.length;
     bench.wait(1, { read, isLogged: false });
     advance(bench.replica, 1, bench.host);
-    expect(bench.answers).to.deep.equal([[1, '5']]);
+    expect(bench.replies).to.deep.equal([[1, '5']]);
   });
 
   it('tells a write that it happened, whoever the authority is now; but nothing of state without authority (P4)', () => {
@@ -125,10 +125,10 @@ describe('advancing', () => {
     bench.replica.authorityUntil = NEVER;
     bench.meet(progressOf(member('b'), bench.host.now));
     advance(bench.replica, 1, bench.host);
-    expect(bench.answers, 'its leases may be renewed').to.deep.equal([[1, '1']]);
+    expect(bench.replies, 'its leases may be renewed').to.deep.equal([[1, '1']]);
     bench.replica.fence = epoch(4);
     giveUpLate(bench.replica, bench.host);
-    expect(bench.answers).to.deep.equal([
+    expect(bench.replies).to.deep.equal([
       [1, '1'],
       [2, 'TRYAGAIN'],
     ]);
@@ -165,7 +165,7 @@ describe('cutting', () => {
     bench.wait(2);
     bench.wait(2, { isLogged: false });
     cutAfter(bench.replica, 1, bench.host);
-    expect(bench.answers).to.deep.equal([
+    expect(bench.replies).to.deep.equal([
       [2, 'UNCERTAIN'],
       [3, 'TRYAGAIN'],
     ]);
@@ -224,10 +224,10 @@ describe('giving up', () => {
     bench.wait(1, { at: after(bench.host.now, 1_000) });
     bench.host.now = after(bench.host.now, bench.host.requestTimeoutMs - 1);
     giveUpLate(bench.replica, bench.host);
-    expect(bench.answers).to.deep.equal([]);
+    expect(bench.replies).to.deep.equal([]);
     bench.host.now = after(bench.host.now, 1);
     giveUpLate(bench.replica, bench.host);
-    expect(bench.answers).to.deep.equal([
+    expect(bench.replies).to.deep.equal([
       [1, 'UNCERTAIN'],
       [2, 'CLUSTERDOWN'],
     ]);
@@ -242,10 +242,10 @@ describe('giving up', () => {
     bench.host.now = after(bench.host.now, 4 * bench.host.requestTimeoutMs - 1);
     copy.confirmedAt = bench.host.now;
     giveUpLate(bench.replica, bench.host);
-    expect(bench.answers).to.deep.equal([]);
+    expect(bench.replies).to.deep.equal([]);
     bench.host.now = after(bench.host.now, 1);
     giveUpLate(bench.replica, bench.host);
-    expect(bench.answers).to.deep.equal([[1, 'UNCERTAIN']]);
+    expect(bench.replies).to.deep.equal([[1, 'UNCERTAIN']]);
   });
 
   const vain: readonly (readonly [
@@ -266,7 +266,7 @@ describe('giving up', () => {
       bench.host.now = after(bench.host.now, 4 * bench.host.requestTimeoutMs);
       change(bench, copy);
       giveUpLate(bench.replica, bench.host);
-      expect(bench.host.out.answers.map(({ reply }) => reply)).to.deep.equal([uncertain(cause)]);
+      expect(bench.host.out.replies.map(({ reply }) => reply)).to.deep.equal([uncertain(cause)]);
     });
   }
 

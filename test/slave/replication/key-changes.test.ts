@@ -11,8 +11,8 @@ import {
 } from '../../support/fakes/slave-bench.ts';
 
 /** What it has told since the last time: `key event …`, an entry each. */
-function newsOf(bench: SlaveBench): readonly string[] {
-  const changes = bench.effects.flatMap((effect) => (effect.kind === 'news' ? effect.changes : []));
+function notificationsOf(bench: SlaveBench): readonly string[] {
+  const changes = bench.effects.flatMap((effect) => (effect.kind === 'notifications' ? effect.changes : []));
   bench.effects = [];
   return changes.map(({ key, events }) => [key, ...events].join(' '));
 }
@@ -23,7 +23,7 @@ describe('news of keys', () => {
 
   beforeEach(() => {
     [a, b] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
-    for (const bench of [a, b]) bench.feed({ kind: 'news', wanted: 'all' });
+    for (const bench of [a, b]) bench.feed({ kind: 'notifications', wanted: 'all' });
   });
 
   /** Until both have it, the follower also that it is history. */
@@ -37,10 +37,10 @@ describe('news of keys', () => {
   it('are told by their owner and by a follower, when all hold them', () => {
     a.ask(`SET ${K1} 1`, `INCR ${K1}`, `SET ${K2} x EX 10`);
     a.persist();
-    expect(newsOf(a), 'the copy lacks it still').to.deep.equal([]);
+    expect(notificationsOf(a), 'the copy lacks it still').to.deep.equal([]);
     settle();
-    expect(newsOf(a)).to.deep.equal([`${K1} set`, `${K1} incrby`, `${K2} set expire`]);
-    expect(newsOf(b), 'an entry has one effect on each key').to.deep.equal([K1, K2]);
+    expect(notificationsOf(a)).to.deep.equal([`${K1} set`, `${K1} incrby`, `${K2} set expire`]);
+    expect(notificationsOf(b), 'an entry has one effect on each key').to.deep.equal([K1, K2]);
   });
 
   it('are told if one entry has more of them than a call can have arguments', () => {
@@ -48,7 +48,7 @@ describe('news of keys', () => {
     const pairs = Array.from({ length: 30_000 }, (_, number) => `${tag}${number} x`).join(' ');
     a.ask(...Array.from({ length: 5 }, () => `MSET ${pairs}`));
     settle();
-    expect(newsOf(a)).to.have.length(150_000);
+    expect(notificationsOf(a)).to.have.length(150_000);
   }).timeout(20_000);
 
   it('are told before the write is answered', () => {
@@ -56,18 +56,20 @@ describe('news of keys', () => {
     a.persist();
     a.effects = [];
     settle();
-    const kinds = a.effects.map(({ kind }) => kind).filter((kind) => kind === 'news' || kind === 'answer');
-    expect(kinds).to.deep.equal(['news', 'answer']);
+    const kinds = a.effects
+      .map(({ kind }) => kind)
+      .filter((kind) => kind === 'notifications' || kind === 'answer');
+    expect(kinds).to.deep.equal(['notifications', 'answer']);
   });
 
   it('tell of keys whose time is over, and not of what changed nothing', () => {
     a.ask(`SET ${K1} 1 PX 50`);
     settle();
-    newsOf(a);
+    notificationsOf(a);
     a.wait(100);
     a.ask(`DEL ${K2}`, `GET ${K1}`);
     settle();
-    expect(newsOf(a)).to.deep.equal([`${K1} expired`]);
+    expect(notificationsOf(a)).to.deep.equal([`${K1} expired`]);
   });
 
   it('are told by a new owner of what it finds, as far as it can', () => {
@@ -77,14 +79,14 @@ describe('news of keys', () => {
     b.fence(4);
     b.announce(configuration(4, 'b'));
     b.persist();
-    expect(newsOf(b)).to.deep.equal([`${K1} set`]);
+    expect(notificationsOf(b)).to.deep.equal([`${K1} set`]);
   });
 
   it('cost nothing when nobody wants to hear them', () => {
-    a.feed({ kind: 'news', wanted: 'none' });
+    a.feed({ kind: 'notifications', wanted: 'none' });
     a.ask(`SET ${K1} 1`);
     settle();
-    expect(newsOf(a)).to.deep.equal([]);
-    expect(a.state.host.news).to.equal(undefined);
+    expect(notificationsOf(a)).to.deep.equal([]);
+    expect(a.state.host.notifications).to.equal(undefined);
   });
 });

@@ -239,7 +239,7 @@ describe('a new owner', () => {
   });
 });
 
-/** An open owner of two others whose answers are written by hand. */
+/** An open owner of two others whose replies are written by hand. */
 function open(): readonly [SlaveBench, Peers] {
   const [owner, peers] = catchingUp('abc', '');
   for (const name of ['b', 'c']) peers.position(name, at(0, 0));
@@ -261,9 +261,9 @@ describe('an open owner', () => {
     const [ticket = 0] = owner.ask(`SET ${K1} x`);
     peers.ack('b', 1);
     peers.ack('c', 1);
-    expect(owner.answers.has(ticket), 'its own disk is missing').to.equal(false);
+    expect(owner.replies.has(ticket), 'its own disk is missing').to.equal(false);
     owner.persist();
-    expect(owner.answers.get(ticket)).to.equal('OK');
+    expect(owner.replies.get(ticket)).to.equal('OK');
   });
 
   it('waits for the last of its members', () => {
@@ -271,9 +271,9 @@ describe('an open owner', () => {
     const [ticket = 0] = owner.ask(`SET ${K1} x`);
     owner.persist();
     peers.ack('b', 1);
-    expect(owner.answers.has(ticket)).to.equal(false);
+    expect(owner.replies.has(ticket)).to.equal(false);
     peers.ack('c', 1);
-    expect(owner.answers.get(ticket)).to.equal('OK');
+    expect(owner.replies.get(ticket)).to.equal('OK');
   });
 
   it('believes nobody who holds what was never sent', () => {
@@ -281,7 +281,7 @@ describe('an open owner', () => {
     const [ticket = 0] = owner.ask(`SET ${K1} x`);
     owner.persist();
     for (const name of ['b', 'c']) peers.ack(name, 99);
-    expect(owner.answers.has(ticket)).to.equal(false);
+    expect(owner.replies.has(ticket)).to.equal(false);
     expect(owner.replica.committed).to.equal(0);
   });
 
@@ -363,7 +363,7 @@ describe('an owner and its followers', () => {
     );
     const [second = 0] = a.ask(`SET ${K2} y`);
     exchange(benches);
-    expect([first, second].map((ticket) => a.answers.get(ticket))).to.deep.equal(['OK', 'OK']);
+    expect([first, second].map((ticket) => a.replies.get(ticket))).to.deep.equal(['OK', 'OK']);
     expect([b.replica.log.end.seq, c.replica.log.end.seq]).to.deep.equal([2, 2]);
   });
 });

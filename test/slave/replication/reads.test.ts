@@ -31,13 +31,13 @@ describe('a read in a chain', () => {
 
   it('by a script, of a key that its command does not name, is left to the head', () => {
     const [, b] = chainThatRenews();
-    const answers = [K1, K2].map((name) => {
+    const replies = [K1, K2].map((name) => {
       const script = `EVAL_RO return(redis.call('get','${name}')) 1 ${K2}`;
       const request = b.request(script, { isAtFollower: true, keys: [key(Buffer.from(K2))] });
       b.feed({ kind: 'requests', requests: [request] });
-      return b.answers.get(request.ticket);
+      return b.replies.get(request.ticket);
     });
-    expect(answers).to.deep.equal(['MOVED', '(absent)']);
+    expect(replies).to.deep.equal(['MOVED', '(absent)']);
   });
 
   it('of one that is not is answered as the tail has it: old as long as the tail has not got the new one', () => {
@@ -89,7 +89,7 @@ describe('a read in a chain', () => {
     const [set, get, later] = [a.request(`SET ${K1} second`), read, a.request(`SET ${K1} third`)];
     a.feed({ kind: 'requests', requests: [set, get, later] });
     exchange([a, b, c]);
-    expect(a.answers.get(get.ticket)).to.equal('second');
+    expect(a.replies.get(get.ticket)).to.equal('second');
   });
 
   it('needs the promises of all other members, not the owner alone', () => {

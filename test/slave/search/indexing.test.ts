@@ -25,7 +25,7 @@ describe('the indexes of a table', () => {
       if (below(random, 6) === 0)
         expect(slave.say('FT.AGGREGATE i * LOAD 1 __key')[0].match(/d:\d+/g) ?? []).to.deep.equal([...keys]);
     }
-    expect(slave.indexNamed('i').contents.end).to.be.below(4 * keys.size);
+    expect(slave.indexNamed('i').segment.end).to.be.below(4 * keys.size);
   });
 
   it('catch up for a search while writers are faster than the slices', () => {
@@ -50,15 +50,15 @@ describe('the indexes of a table', () => {
     slave.write(...documents(200));
     slave.slave.bench.lookMs = 10;
     slave.turn();
-    expect(slave.indexNamed('i').contents.backlog).to.be.above(150);
+    expect(slave.indexNamed('i').segment.backlog).to.be.above(150);
   });
 
   it('meet a key once, however many of their prefixes it has', () => {
     const slave = new SearchingSlave();
     const long = 'p'.repeat(64);
     slave.say(`FT.CREATE i PREFIX 5 d:x d: d: ${long}1 ${long}2 SCHEMA n NUMERIC`, COUNT);
-    const { indexes } = slave.state.replicas[0].table.search;
-    expect(['d:x', `${long}2`, `${long}3`].map((key) => indexes.covering(key).length)).to.deep.equal([
+    const { indexManager } = slave.state.replicas[0].table.search;
+    expect(['d:x', `${long}2`, `${long}3`].map((key) => indexManager.covering(key).length)).to.deep.equal([
       1, 1, 0,
     ]);
   });
@@ -98,7 +98,7 @@ describe('the indexes of a table', () => {
 
     it('stem one in slices, in a build and after a write', () => {
       const slave = new SearchingSlave();
-      const terms = (): number => slave.indexNamed('i').contents.fields.text.vocabulary.dictionary.size;
+      const terms = (): number => slave.indexNamed('i').segment.fields.text.vocabulary.dictionary.size;
       slave.write(`HSET d:1 t ${textOf('x', 3_000)}`, TEXTS);
       slave.turn();
       expect(terms()).to.be.within(1, 1_000);
@@ -201,14 +201,14 @@ describe('the indexes of a table', () => {
     expect(info).to.include('LANGUAGE chinese is not supported');
   });
 
-  for (const definition of ['FILTER !exists(@lock) SCHEMA n NUMERIC', 'SCHEMA lock NUMERIC'])
-    it(`take a hash as soon as the field that kept it out has expired, with ${definition}`, () => {
+  for (const schema of ['FILTER !exists(@lock) SCHEMA n NUMERIC', 'SCHEMA lock NUMERIC'])
+    it(`take a hash as soon as the field that kept it out has expired, with ${schema}`, () => {
       const slave = new SearchingSlave({ sliceSteps: Infinity });
       const locked = [1, 2, 3, 4, 5].flatMap((n) => [
         `HSET d:${n} n 1 lock x`,
         `HPEXPIRE d:${n} 50 FIELDS 1 lock`,
       ]);
-      expect(slave.say(`FT.CREATE i ${definition}`, ...locked, COUNT).at(-1)).to.equal('*1 :0');
+      expect(slave.say(`FT.CREATE i ${schema}`, ...locked, COUNT).at(-1)).to.equal('*1 :0');
       slave.write('HDEL d:3 lock', 'DEL d:4', 'PEXPIRE d:5 55');
       slave.slave.bench.now += 60;
       expect(slave.slave.say(COUNT)).to.deep.equal(['*1 :3']);

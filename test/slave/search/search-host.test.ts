@@ -6,13 +6,13 @@ import { NO_RULES, userWith } from '../../../src/redis/acl/user.ts';
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 import { documents, SearchingSlave } from './searching-slave.ts';
 import { fingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
-import { ScriptBook } from '../../../src/redis/frontend/scripting/script-book.ts';
+import { ScriptCache } from '../../../src/redis/frontend/scripting/script-cache.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
 import { decodeReply } from '../../../src/redis/resp/decoder.ts';
 import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
-import { OVER_LIMIT } from '../../../src/redis/search/index/indexes.ts';
+import { OVER_LIMIT } from '../../../src/redis/search/index/index-manager.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';
@@ -115,7 +115,7 @@ describe('a search', () => {
       ...values.map((t, n) => `HSET d:${n} t ${t}`),
       COUNT,
     );
-    const { fields } = slave.indexNamed('i').contents;
+    const { fields } = slave.indexNamed('i').segment;
     const read = fields.sortValueOf.bind(fields);
     const rows: number[] = [];
     fields.sortValueOf = (field, row) => {
@@ -148,7 +148,7 @@ describe('a search', () => {
     const gateway = slave.client();
     gateway.say('PIAZZA READER');
     const step = ['FT.SEARCH', '\0step a queued', 'i', '*'].map((word) => Buffer.from(word));
-    expect(gateway.sayWords(step)).to.deep.equal(['+STEP wait queued']);
+    expect(gateway.sayArgs(step)).to.deep.equal(['+STEP wait queued']);
     expect(slave.indexNamed('i').uses, 'queued queries do not begin again').to.equal(uses);
     expect([...new Set(clients.flatMap((client) => slave.hear(client, 1)))]).to.deep.equal(slave.say(query));
   });
@@ -176,7 +176,7 @@ describe('a search', () => {
     ].map(([token, query]) =>
       fingerprintOf(
         ['FT.SEARCH', `\0step ${token} `, 'i', query].map((word) => Buffer.from(word)),
-        new ScriptBook(),
+        new ScriptCache(),
       ),
     );
     expect(first).to.equal(second).and.not.equal(other);
@@ -250,9 +250,7 @@ describe('a cursor', () => {
     const gateway = slave.client();
     gateway.say('PIAZZA READER');
     const read = (token: string): string =>
-      gateway.sayWords(
-        ['FT.CURSOR', `\0step ${token} `, 'READ', 'i', id].map((word) => Buffer.from(word)),
-      )[0];
+      gateway.sayArgs(['FT.CURSOR', `\0step ${token} `, 'READ', 'i', id].map((word) => Buffer.from(word)))[0];
     expect(['a', 'b', 'a', 'c'].map((token) => /n \$1 (\d)/.exec(read(token))[1])).to.deep.equal([
       '2',
       '4',

@@ -51,7 +51,7 @@ export class SearchingSlave {
   }
 
   indexNamed(name: string) {
-    return this.state.replicas[0].table.search.indexes.byName.get(name);
+    return this.state.replicas[0].table.search.indexManager.byName.get(name);
   }
 }
 

@@ -1,4 +1,4 @@
-/** Long answers in the store: each is written once, and outlasts a restart. */
+/** Long replies in the store: each is written once, and outlasts a restart. */
 import { expect } from 'chai';
 
 import { OK, type Reply } from '../../../src/common/reply.ts';
@@ -55,7 +55,7 @@ describe('a dedup entry with a long answer', () => {
   it('is not written again with the next checkpoint, also after a restart', () => {
     expect(fillTable()).to.be.below(100);
     table = recoverTable(store, P, 0);
-    expect(table.dedupTable.judge(write(1))).to.deep.equal({ kind: 'done', answer: JOB });
+    expect(table.dedupTable.judge(write(1))).to.deep.equal({ kind: 'done', reply: JOB });
     expect(fillTable()).to.be.below(100);
   });
 
@@ -64,7 +64,7 @@ describe('a dedup entry with a long answer', () => {
     answer(2, next);
     fillTable();
     table = recoverTable(store, P, 0);
-    expect(table.dedupTable.judge(write(2))).to.deep.equal({ kind: 'done', answer: next });
+    expect(table.dedupTable.judge(write(2))).to.deep.equal({ kind: 'done', reply: next });
     answer(3, OK);
     fillTable();
     expect(stored()).to.deep.equal([]);

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { key, type Key, type Partition, partition } from '../../../src/common/ids.ts';
 import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
-import { AnswerCache } from '../../../src/slave/tables/answer-cache.ts';
+import { ReadCache } from '../../../src/slave/tables/read-cache.ts';
 import { RecordCache } from '../../../src/slave/tables/record-cache.ts';
 import { afterWipe } from '../../../src/slave/tables/generations.ts';
 import { apply, emptyTable, type Table } from '../../../src/slave/tables/tables.ts';
@@ -25,7 +25,7 @@ describe('the cache of records', () => {
   function tableOf(index: Partition): Table {
     const table = emptyTable(index);
     const effects = NAMES.map((name) => ({ ...put(name, `${index}`.repeat(1_000)), isCollection: true }));
-    apply(table, entry(1, 1, 1, effects), new AnswerCache(8_192));
+    apply(table, entry(1, 1, 1, effects), new ReadCache(8_192));
     const begun = new Checkpoint(store, table);
     begun.advance();
     store.commit(begun.changes, () => begun.finish());
@@ -45,7 +45,7 @@ describe('the cache of records', () => {
   });
 
   it('gives the new value of a collection that it had, after the checkpoint of a change', () => {
-    const [table, cache] = [tableOf(partition(3)), new AnswerCache(65_536)];
+    const [table, cache] = [tableOf(partition(3)), new ReadCache(65_536)];
     const read = (): string | undefined => cache.records.read(store, table, FIRST)?.value.toString();
     expect(read()).to.equal('3'.repeat(1_000));
     apply(table, entry(2, 1, 1, [{ ...put(FIRST, 'new'), isCollection: true }]), cache);

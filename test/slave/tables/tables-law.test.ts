@@ -7,7 +7,7 @@ import { DatabaseCounts } from '../../../src/common/database-counts.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { stamp } from '../../../src/common/time.ts';
 import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
-import { AnswerCache } from '../../../src/slave/tables/answer-cache.ts';
+import { ReadCache } from '../../../src/slave/tables/read-cache.ts';
 import { expiredKeys } from '../../../src/slave/tables/expired.ts';
 import type { StoredValue } from '../../../src/slave/tables/record.ts';
 import {
@@ -72,7 +72,7 @@ class Twin {
   readonly store: MemoryStore = createMemoryStore();
   readonly table: Table = emptyTable(P);
   /** So small that it forgets all the time. */
-  readonly cache = new AnswerCache(8_192);
+  readonly cache = new ReadCache(8_192);
   readonly map = new Map<Key, Seen>();
   #begun: Checkpoint | undefined;
 

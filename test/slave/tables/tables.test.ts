@@ -8,7 +8,7 @@ import type { Change } from '../../../src/common/store/ordered-store.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
 import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
-import { AnswerCache } from '../../../src/slave/tables/answer-cache.ts';
+import { ReadCache } from '../../../src/slave/tables/read-cache.ts';
 import { expiredKeys } from '../../../src/slave/tables/expired.ts';
 import { encodeRecord } from '../../../src/slave/tables/record.ts';
 import { dataKey, sumKey } from '../../../src/slave/log/store-layout.ts';
@@ -37,7 +37,7 @@ const LIMIT = { records: 100, bytes: 1 << 20 };
 class TablesBench {
   readonly store: MemoryStore = createMemoryStore();
   readonly table: Table = emptyTable(P);
-  readonly cache = new AnswerCache(8_192);
+  readonly cache = new ReadCache(8_192);
 
   write(...effects: readonly Effect[]): void {
     const seq = this.table.applied.seq + 1;

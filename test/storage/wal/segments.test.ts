@@ -9,7 +9,7 @@ import {
   encodeHead,
   findLog,
   type Head,
-  type Segment,
+  type WalSegment,
 } from '../../../src/storage/wal/segments.ts';
 
 const put = (key: string): Put => ({ kind: 'put', key: Buffer.from(key), value: Buffer.from(`of ${key}`) });
@@ -35,10 +35,10 @@ function bytesOf({ head, sequence = 0, records = [], commits = [] }: Parts): Buf
   return Buffer.concat([...encodeHead(whole, records, { sequence, generation }), ...pieces]);
 }
 
-function segmentOf(parts: Parts): Segment {
+function segmentOf(parts: Parts): WalSegment {
   const segment = decodeSegment(bytesOf(parts));
   expect(segment).not.to.equal(undefined);
-  return segment as Segment; // As was just seen.
+  return segment as WalSegment; // As was just seen.
 }
 
 const namesIn = (records: Records | undefined): string =>

@@ -32,7 +32,7 @@ export async function writeEveryType(piazza: Redis, tag: string): Promise<void> 
     ],
     ['PIAZZA', 'IN', 3, 'INCR', `${tag} counter`],
   ];
-  for (const [name, ...words] of commands) await piazza.call(name, ...words);
+  for (const [name, ...args] of commands) await piazza.call(name, ...args);
 }
 
 export async function withDump<Result>(

@@ -42,7 +42,7 @@ export async function intervalsOf(from: readonly string[]): Promise<readonly { f
 
 /** Until the cluster has heard that this time can be restored. */
 export const untilArchived = (
-  client: { call(...words: string[]): Promise<unknown> },
+  client: { call(...args: string[]): Promise<unknown> },
   archiver: Pick<Program, 'tail'>,
   time = Date.now(),
 ): Promise<void> =>
@@ -91,7 +91,7 @@ export class S3Server {
     const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = CREDENTIALS;
     const own = { MINIO_ROOT_USER: accessKeyId, MINIO_ROOT_PASSWORD: secretAccessKey };
     const env = { ...process.env, ...CREDENTIALS, ...own, MINIO_BROWSER: 'off', MINIO_UPDATE: 'off' };
-    this.#child = spawn(this.#program, this.#words, { env, stdio: 'ignore', cwd: this.#dir });
+    this.#child = spawn(this.#program, this.#args, { env, stdio: 'ignore', cwd: this.#dir });
     const client = new AwsClient({ accessKeyId, secretAccessKey, service: 's3', retries: 0 });
     await until(
       'a bucket',
@@ -120,7 +120,7 @@ export class S3Server {
     rmSync(this.#dir, { recursive: true, force: true });
   }
 
-  get #words(): readonly string[] {
+  get #args(): readonly string[] {
     if (!this.#program.endsWith('weed'))
       return ['server', '--quiet', '--address', `127.0.0.1:${this.#ports[0]}`, this.#dir];
     const names = ['s3', 'master', 'volume', 'filer'].flatMap((part) => [

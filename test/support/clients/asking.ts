@@ -25,7 +25,7 @@ export class Asker {
 
   /** The reply, with blanks for its line ends; or `closed`. */
   ask(command: string): Promise<string> {
-    const replies = this.#connection.ask([command.split(' ').map((word) => Buffer.from(word))]);
+    const replies = this.#connection.ask([command.split(' ').map((arg) => Buffer.from(arg))]);
     return Promise.race([replies.then((all) => all.join().replaceAll('\r\n', ' ').trim()), this.closed]);
   }
 

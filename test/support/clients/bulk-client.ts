@@ -3,7 +3,7 @@ import { Deque } from '../../../src/common/util/deque.ts';
 import { ClientConnection } from '../../../src/redis/resp/io/client-connection.ts';
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 
-export type Words = readonly (string | Buffer)[];
+export type Args = readonly (string | Buffer)[];
 
 interface Waiter {
   /** How many replies are still to come. It gets the last one. */
@@ -27,17 +27,17 @@ export class BulkClient {
     );
   }
 
-  ask(words: Words): Promise<Buffer> {
-    return this.#send([words]);
+  ask(args: Args): Promise<Buffer> {
+    return this.#send([args]);
   }
 
   /** The beginning of the reply, without the end of its line. */
-  async tell(words: Words): Promise<string> {
-    return beginningOf(await this.ask(words));
+  async tell(args: Args): Promise<string> {
+    return beginningOf(await this.ask(args));
   }
 
   /** The reply to EXEC. */
-  transact(commands: readonly Words[]): Promise<Buffer> {
+  transact(commands: readonly Args[]): Promise<Buffer> {
     return this.#send([['MULTI'], ...commands, ['EXEC']]);
   }
 
@@ -51,7 +51,7 @@ export class BulkClient {
     this.#connection.close('the test is over');
   }
 
-  #send(commands: readonly Words[]): Promise<Buffer> {
+  #send(commands: readonly Args[]): Promise<Buffer> {
     return this.askEncoded(Buffer.concat(commands.map(encodeCommand)), commands.length);
   }
 

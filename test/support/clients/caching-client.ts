@@ -29,10 +29,10 @@ export class CachingClient {
     );
   }
 
-  /** Resolves when everything up to the answer has been heard. */
-  say(...words: readonly string[]): Promise<Reply> {
-    this.#connection.send(encodeCommand(words));
-    return new Promise((answered) => this.#asked.push({ key: keyRead(words), answered }));
+  /** Resolves when everything up to the reply has been heard. */
+  say(...args: readonly string[]): Promise<Reply> {
+    this.#connection.send(encodeCommand(args));
+    return new Promise((answered) => this.#asked.push({ key: keyRead(args), answered }));
   }
 
   end(): void {
@@ -54,8 +54,8 @@ export class CachingClient {
   }
 }
 
-/** Of these, the answer is the key's value: `GET key`, `EVAL text 1 key …` and `EVAL_RO text 1 key …`. */
-function keyRead([name = '', ...words]: readonly string[]): string | undefined {
-  if (name === 'GET') return words[0];
-  return name.startsWith('EVAL') ? words[2] : undefined;
+/** Of these, the reply is the key's value: `GET key`, `EVAL text 1 key …` and `EVAL_RO text 1 key …`. */
+function keyRead([name = '', ...args]: readonly string[]): string | undefined {
+  if (name === 'GET') return args[0];
+  return name.startsWith('EVAL') ? args[2] : undefined;
 }

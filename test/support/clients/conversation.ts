@@ -24,7 +24,7 @@ export class Conversation {
       .on('close', () => (this.isClosed = true));
   }
 
-  /** Resolves with an answer for each line, or with fewer if the server hangs up. */
+  /** Resolves with a reply for each line, or with fewer if the server hangs up. */
   async say(...lines: readonly string[]): Promise<readonly string[]> {
     const from = this.heard.length;
     this.#socket.write(Buffer.concat(lines.map((line) => encodeCommand(line.split(' ')))));

@@ -1,6 +1,6 @@
 /**
  * Clients that raise a counter each, in pipelines, at one address, and connect again when they are closed. They put up with
- * nothing but that: every answer is the next number, so what was not answered before a close was not done either.
+ * nothing but that: every reply is the next number, so what was not answered before a close was not done either.
  */
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -24,7 +24,7 @@ interface Counter {
 export class CountingClients {
   /** The first answers that were not the next number. */
   readonly wrong: string[] = [];
-  /** The longest wait for an answer. */
+  /** The longest wait for a reply. */
   longestMs = 0;
   readonly #counters: readonly Counter[];
   readonly #workers: readonly Promise<void>[];

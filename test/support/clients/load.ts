@@ -5,7 +5,7 @@
  *     keys 0 … n-1 ─┬─ even: written through the gateway     (an error that is definite is taken at its word)
  *                   └─ odd: through ioredis.Cluster          (it sends again by itself: every error is unknown)
  *
- * Readers of both kinds read all keys. Each writer has its keys to itself and waits for each answer.
+ * Readers of both kinds read all keys. Each writer has its keys to itself and waits for each reply.
  */
 import { Cluster, Redis } from 'ioredis';
 
@@ -83,9 +83,9 @@ export class Load {
     const begun = keys.map((key) => ({ key, ...this.ledger.begin(key) }));
     const pipeline = this.#clients.gateway.pipeline();
     for (const { key, value } of begun) pipeline.set(key, value);
-    const answers = (await pipeline.exec()) ?? [];
+    const replies = (await pipeline.exec()) ?? [];
     return begun.flatMap((write, at) => {
-      const [error] = answers[at] ?? [new Error('no answer')];
+      const [error] = replies[at] ?? [new Error('no answer')];
       if (error) this.#writeFailed('gateway', write, error);
       else this.ledger.acknowledge(write.key, write.number);
       return error ? [write.key] : [];
@@ -134,9 +134,9 @@ export class Load {
       const floors = keys.map((key) => this.ledger.floor(key));
       const pipeline = this.#clients.gateway.pipeline();
       for (const key of keys) pipeline.get(key);
-      const answers = (await pipeline.exec()) ?? [];
+      const replies = (await pipeline.exec()) ?? [];
       keys.forEach((key, at) => {
-        const [error, value] = answers[at] ?? [new Error('no answer')];
+        const [error, value] = replies[at] ?? [new Error('no answer')];
         if (error) errors.push(error.message);
         else this.ledger.judge(key, floors[at] ?? 0, typeof value === 'string' ? value : undefined);
       });

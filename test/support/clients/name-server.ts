@@ -23,10 +23,10 @@ socket.on('message', (question, { address, port }) => {
   const found: string | undefined = addresses[labels.join('.')];
   const hasRecord = found !== undefined && question.readUInt16BE(at + 1) === TYPE_A;
   const record = hasRecord ? [...RECORD_HEAD, ...found.split('.').map(Number)] : [];
-  const answer = Buffer.concat([question.subarray(0, at + 5), Buffer.from(record)]);
-  answer.writeUInt16BE(found === undefined ? NO_SUCH_NAME : FOUND, 2);
-  answer.fill(0, 6, HEAD_BYTES).writeUInt16BE(Number(hasRecord), 6);
-  if (delayMs >= 0) setTimeout(() => socket.send(answer, port, address), delayMs);
+  const reply = Buffer.concat([question.subarray(0, at + 5), Buffer.from(record)]);
+  reply.writeUInt16BE(found === undefined ? NO_SUCH_NAME : FOUND, 2);
+  reply.fill(0, 6, HEAD_BYTES).writeUInt16BE(Number(hasRecord), 6);
+  if (delayMs >= 0) setTimeout(() => socket.send(reply, port, address), delayMs);
 });
 
 socket.bind(53, () => console.log('listening'));

@@ -1,9 +1,9 @@
-/** A connection to a real Redis: commands are sent in batches, and each answer comes back as its bytes. */
+/** A connection to a real Redis: commands are sent in batches, and each reply comes back as its bytes. */
 import type { Socket } from 'node:net';
 
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 
-/** The end of the answer that begins here, or -1 if it is not all there yet. */
+/** The end of the reply that begins here, or -1 if it is not all there yet. */
 function replyEnd(bytes: Buffer, at: number): number {
   const lineEnd = bytes.indexOf('\r\n', at);
   if (lineEnd === -1) return -1;

@@ -27,7 +27,7 @@ export class ReplyWire {
     });
   }
 
-  /** Sends all in one write and waits for as many answers. */
+  /** Sends all in one write and waits for as many replies. */
   async ask(...commands: readonly string[]): Promise<readonly string[]> {
     this.#socket.write(Buffer.concat(commands.map((command) => encodeCommand(command.split(' ')))));
     while (this.#replies.length < commands.length && !this.#isOver) {

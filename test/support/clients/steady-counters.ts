@@ -4,7 +4,7 @@
  *     node --import tsx steady-counters.ts PASSWORD_FILE COUNTERS HOST:PORT,…
  *
  * It prints `time oldest` all the time: at `time`, every counter had been raised by a command that was sent after `oldest`.
- * Each answer must be the next number. Otherwise it says what came instead, and ends with status 1.
+ * Each reply must be the next number. Otherwise it says what came instead, and ends with status 1.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -31,8 +31,8 @@ async function raise(number: number): Promise<void> {
   const name = `counter:${addresses}:${number}`;
   for (let count = 1; !isOver; count += 1) {
     const sentAt = Date.now();
-    const answer = await client.command(['INCR', name]);
-    if (answer !== count) throw new Error(`${name}: after ${count - 1} came ${String(answer)}`);
+    const reply = await client.command(['INCR', name]);
+    if (reply !== count) throw new Error(`${name}: after ${count - 1} came ${String(reply)}`);
     raisedAt[number] = sentAt;
     longestMs = Math.max(longestMs, Date.now() - sentAt);
     await pause(THINK_MS);

@@ -1,4 +1,4 @@
-/** A client without manners: sends bytes, and takes the answers as text. */
+/** A client without manners: sends bytes, and takes the replies as text. */
 import { connect, type Socket } from 'node:net';
 
 import { HOST } from '../processes/cluster-processes.ts';
@@ -38,12 +38,12 @@ export class Wire {
 
   /** Asks again while nobody may answer: a busy machine can let a promise run out for a moment. */
   async askUntilServed(bytes: string | Buffer): Promise<string> {
-    let answer = '';
+    let reply = '';
     await until('served', async () => {
-      answer = await this.ask(bytes);
-      return !/^-(CLUSTERDOWN|TRYAGAIN) /.test(answer);
+      reply = await this.ask(bytes);
+      return !/^-(CLUSTERDOWN|TRYAGAIN) /.test(reply);
     });
-    return answer;
+    return reply;
   }
 
   async closed(): Promise<void> {
@@ -56,11 +56,11 @@ export class Wire {
 }
 
 /** The words as a client would send them. */
-export const commandBytes = (...words: readonly (string | Buffer)[]): Buffer =>
+export const commandBytes = (...args: readonly (string | Buffer)[]): Buffer =>
   Buffer.concat([
-    Buffer.from(`*${words.length}\r\n`),
-    ...words.flatMap((word) => {
-      const bytes = Buffer.from(word);
+    Buffer.from(`*${args.length}\r\n`),
+    ...args.flatMap((arg) => {
+      const bytes = Buffer.from(arg);
       return [Buffer.from(`$${bytes.length}\r\n`), bytes, Buffer.from('\r\n')];
     }),
   ]);

@@ -60,7 +60,7 @@ export class CountedSlaves {
   #feed(bench, input): void {
     const time = { now: instant(bench.now), wall: stamp(WALL_AT_START + bench.now) };
     for (const effect of step(bench.state, Object.assign(input, time))) {
-      if (effect.kind === 'answer') this.#slave.data.answer(effect.answers);
+      if (effect.kind === 'answer') this.#slave.data.answer(effect.replies);
       if (effect.kind === 'send') this.#send(bench, effect);
       if (effect.kind === 'commit') this.#commit(bench, effect);
     }

@@ -31,7 +31,7 @@ async function socketOf({ from, to, tls }: Caller): Promise<Socket> {
 export async function repliesTo(caller: Caller, lines: readonly string[]): Promise<readonly string[]> {
   const all = [...(caller.login ? [['AUTH', ...caller.login]] : []), ...lines.map((line) => line.split(' '))];
   const [socket, scanner, replies] = [await socketOf(caller), new ReplyScanner(), [] as string[]];
-  socket.write(Buffer.concat(all.map((words) => encodeCommand(words))));
+  socket.write(Buffer.concat(all.map((args) => encodeCommand(args))));
   socket.on('data', (chunk: Buffer) => {
     scanner.push(chunk);
     for (let next = scanner.next(); next?.kind === 'reply'; next = scanner.next())
@@ -71,14 +71,14 @@ export async function outcomeOfPage(caller: Caller, path: string, body?: unknown
   const response = await responseTo(caller, path, body);
   if (response === undefined) return 'closed';
   const { statusCode } = response;
-  const answer = body === undefined ? '' : await text(response);
+  const reply = body === undefined ? '' : await text(response);
   response.destroy();
   // A probe that fails has been answered, too.
   if (statusCode !== 200 && !(statusCode === 503 && path.endsWith('z'))) return `${statusCode}`;
-  return answer.includes(VALUE) ? 'in' : (/"(NOPERM|DENIED|NOAUTH) /.exec(answer)?.[1] ?? 'in');
+  return reply.includes(VALUE) ? 'in' : (/"(NOPERM|DENIED|NOAUTH) /.exec(reply)?.[1] ?? 'in');
 }
 
-/** Whether a port for servers takes the connection. One in plain text gets a frame, and never an answer. */
+/** Whether a port for servers takes the connection. One in plain text gets a frame, and never a reply. */
 export async function outcomeOfLink(caller: Caller): Promise<string> {
   const socket = await socketOf(caller);
   if (caller.tls === undefined) socket.write('\0\0\0\x02\x01{');
@@ -92,7 +92,7 @@ export async function outcomeOfLink(caller: Caller): Promise<string> {
   return outcome;
 }
 
-/** Sends all these ports what is no heartbeat, and then the probe. Whether the first answer is that to the probe. */
+/** Sends all these ports what is no heartbeat, and then the probe. Whether the first reply is that to the probe. */
 export async function answersOnlyProbe(
   from: Network,
   host: string,

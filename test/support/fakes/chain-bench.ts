@@ -38,10 +38,10 @@ export function pass(from: SlaveBench, to: SlaveBench): void {
   for (const { message } of arriving) to.from(from.name, message);
 }
 
-/** A client that has said READONLY reads here: the answer, or nothing yet. */
+/** A client that has said READONLY reads here: the reply, or nothing yet. */
 export function readAt(bench: SlaveBench, name: string): () => string | undefined {
   const isAtFollower = mayReadHere(bench.state, P, instant(bench.now));
   const request = bench.request(`GET ${name}`, { isAtFollower });
   bench.feed({ kind: 'requests', requests: [request] });
-  return () => bench.answers.get(request.ticket);
+  return () => bench.replies.get(request.ticket);
 }

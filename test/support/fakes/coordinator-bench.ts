@@ -5,7 +5,7 @@
 import { epoch, type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
-import type { FenceAnswer, FromSlave, Registration, ToSlave } from '../../../src/common/message/control.ts';
+import type { FenceReply, FromSlave, Registration, ToSlave } from '../../../src/common/message/control.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
 import type { ClusterSettings, Configuration } from '../../../src/common/view.ts';
 import type { Heartbeat } from '../../../src/common/wire/datagram.ts';
@@ -202,11 +202,11 @@ export class CoordinatorBench {
   }
 
   /** It answers the newest fence that it was sent; a calm one ends as one. */
-  answers(name: string, more: Partial<FenceAnswer> = {}): void {
+  answers(name: string, more: Partial<FenceReply> = {}): void {
     const asked = [...this.sent(name, 'fence'), ...this.sent(name, 'calm')];
     const number = epoch(Math.max(...asked.map((message) => message.epoch)));
     const end = { epoch: epoch(0), seq: 0 };
-    const answer = {
+    const reply = {
       partition: P,
       end,
       adopted: this.configuration,
@@ -214,7 +214,7 @@ export class CoordinatorBench {
       promisedAllMs: 0,
       ...more,
     };
-    this.says(name, { kind: 'fenced', epoch: number, answers: [answer] });
+    this.says(name, { kind: 'fenced', epoch: number, answers: [reply] });
   }
 
   serves(name: string): void {
@@ -290,14 +290,14 @@ function obeyOne(bench: CoordinatorBench, { link, message }: Kind<Effect, 'send'
   const [name] = [...bench.links].find(([, of]) => of === link) ?? [];
   if (name === undefined) return;
   if (message.kind === 'fence' || message.kind === 'calm') {
-    const answers = message.partitions.map((partition) => ({
+    const replies = message.partitions.map((partition) => ({
       partition,
       end: { epoch: epoch(0), seq: 0 },
       adopted: configurationAt(bench.state, partition),
       promised: [],
       promisedAllMs: 0,
     }));
-    bench.says(name, { kind: 'fenced', epoch: message.epoch, answers });
+    bench.says(name, { kind: 'fenced', epoch: message.epoch, answers: replies });
   } else if (message.kind === 'grow') {
     const { epoch: number, partition, members, ownerNonce } = message;
     bench.says(name, {

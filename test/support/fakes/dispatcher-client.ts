@@ -1,17 +1,17 @@
 /**
  * A client at a dispatcher, without a socket.
  *
- * As in `redis/frontend/connections/io/connection.ts` each command is claimed by one answer, in order, and a command
+ * As in `redis/frontend/connections/io/connection.ts` each command is claimed by one reply, in order, and a command
  * that is held back comes again after `resume`, with all behind it.
  */
 import { invariant } from '../../../src/common/invariant.ts';
 import type { Reply } from '../../../src/common/reply.ts';
-import type { Ticket } from '../../../src/redis/resp/answer-queue.ts';
+import type { Ticket } from '../../../src/redis/resp/reply-queue.ts';
 import type { Request } from '../../../src/redis/resp/request.ts';
 import { encodeCommand, encodeReply } from '../../../src/redis/resp/writer.ts';
 import type { DispatcherConnection } from '../../../src/redis/frontend/session/dispatcher.ts';
 import { fakeSession } from '../../redis/commands/fake-session.ts';
-import { divertible } from './divertible.ts';
+import { capturable } from './capturable.ts';
 
 interface Connection extends DispatcherConnection {
   readonly isFromServer: boolean;
@@ -26,7 +26,7 @@ interface CommandHandler {
 }
 
 export const requestOf = (line: string): Request =>
-  requestWith(line.split(' ').map((word) => Buffer.from(word)));
+  requestWith(line.split(' ').map((arg) => Buffer.from(arg)));
 
 const requestWith = (args: readonly Buffer[]): Request => ({ args, raw: encodeCommand(args) });
 
@@ -41,10 +41,10 @@ export class DispatcherClient {
   readonly connection: Connection;
   readonly #dispatcher: CommandHandler;
   /** Answers in their order; undefined: one that is owed. */
-  readonly #answers: Answer[] = [];
+  readonly #replies: Answer[] = [];
   #batch: readonly Request[] = [];
   #claimed = 0;
-  #nextAnswer = 0;
+  #nextReply = 0;
   /** Commands that the dispatcher has taken itself and not answered yet. */
   #accepted = 0;
   #isSuspended = false;
@@ -54,10 +54,10 @@ export class DispatcherClient {
     dispatcher: CommandHandler,
     { id = 7, isForReads = false, isFromServer = true, remoteAddress = '127.0.0.1:50000' } = {},
   ) {
-    const push = (bytes: Buffer): void => void this.#answers.push({ text: shown(bytes) });
-    const nextAnswer = (): number => this.#nextAnswer;
+    const push = (bytes: Buffer): void => void this.#replies.push({ text: shown(bytes) });
+    const nextReply = (): number => this.#nextReply;
     const isOpen = (): boolean => !this.#isSuspended && !(this.#isLast && this.#claimed > 0);
-    const answers = this.#answers;
+    const replies = this.#replies;
     this.#dispatcher = dispatcher;
     this.connection = {
       ...fakeSession(id),
@@ -70,18 +70,18 @@ export class DispatcherClient {
       get isOpen() {
         return isOpen();
       },
-      get nextAnswer() {
-        return nextAnswer();
+      get nextReply() {
+        return nextReply();
       },
       get pending() {
-        return answers.filter(({ text }) => text === undefined).length;
+        return replies.filter(({ text }) => text === undefined).length;
       },
       get firstUnwritten() {
-        return answers.find(({ text }) => text === undefined)?.number ?? nextAnswer();
+        return replies.find(({ text }) => text === undefined)?.number ?? nextReply();
       },
       withhold: () => {
-        const answer = this.#place();
-        return () => void answers.splice(answers.indexOf(answer), 1);
+        const reply = this.#place();
+        return () => void replies.splice(replies.indexOf(reply), 1);
       },
       reply: (reply) => this.#claim().answer(reply),
       replyRaw: (bytes) => this.#claim().answerRaw(bytes),
@@ -92,7 +92,7 @@ export class DispatcherClient {
       resume: () => void (this.#isSuspended = false),
       closeAfterThis: () => void (this.#isLast = true),
     };
-    divertible(this.connection);
+    capturable(this.connection);
     dispatcher.opened(this.connection);
   }
 
@@ -103,7 +103,7 @@ export class DispatcherClient {
   }
 
   /** The same with a single command, whose arguments may contain anything. */
-  sayWords(args: readonly Buffer[]): readonly string[] {
+  sayArgs(args: readonly Buffer[]): readonly string[] {
     this.#batch = [...this.#batch, requestWith(args)];
     return this.heard();
   }
@@ -114,8 +114,8 @@ export class DispatcherClient {
     if (this.connection.pending === 0) this.connection.suspended?.interrupt('drained');
     if (!this.#isSuspended && this.#batch.length > 0) this.#give();
     const isOwed = ({ text }: { text: string | undefined }): boolean => text === undefined;
-    const first = this.#answers.findIndex(isOwed);
-    const known = this.#answers.splice(0, first === -1 ? this.#answers.length : first);
+    const first = this.#replies.findIndex(isOwed);
+    const known = this.#replies.splice(0, first === -1 ? this.#replies.length : first);
     return known.map(({ text = '' }) => text);
   }
 
@@ -134,10 +134,10 @@ export class DispatcherClient {
   }
 
   #place(): Answer {
-    const answer = { text: undefined, number: this.#nextAnswer };
-    this.#answers.push(answer);
-    this.#nextAnswer += 1;
-    return answer;
+    const reply = { text: undefined, number: this.#nextReply };
+    this.#replies.push(reply);
+    this.#nextReply += 1;
+    return reply;
   }
 
   #claim(): Ticket {
@@ -146,11 +146,11 @@ export class DispatcherClient {
       invariant(this.#claimed < this.#batch.length, 'an answer belongs to a command');
       this.#claimed += 1;
     }
-    const answer = this.#place();
+    const response = this.#place();
     const { protocol } = this.connection;
     return {
-      answer: (reply: Reply) => void (answer.text = shown(encodeReply(reply, protocol))),
-      answerRaw: (bytes) => void (answer.text = shown(bytes)),
+      answer: (reply: Reply) => void (response.text = shown(encodeReply(reply, protocol))),
+      answerRaw: (bytes) => void (response.text = shown(bytes)),
     };
   }
 }

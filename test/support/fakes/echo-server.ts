@@ -53,7 +53,7 @@ export class RawClient {
   }
 
   send(...commands: readonly (readonly (string | Buffer)[])[]): void {
-    this.socket.write(Buffer.concat(commands.map((words) => encodeCommand(words))));
+    this.socket.write(Buffer.concat(commands.map((args) => encodeCommand(args))));
   }
 
   /** All that came so far, once it is at least so long, or the connection is closed. */
@@ -84,7 +84,7 @@ export const TAKEN = ['LATER', 'taken'] as const;
 const TAKEN_BYTES = encodeCommand(TAKEN);
 
 /**
- * A handler whose answer is the command's last word; a command named LATER gets a ticket instead,
+ * A handler whose reply is the command's last word; a command named LATER gets a ticket instead,
  * VALUE a value of so many bytes, AUTH lets the client in, QUIT is the end.
  */
 export class Echo implements RespHandler {
@@ -118,7 +118,7 @@ export class Echo implements RespHandler {
     if (!bytes.subarray(at, end).subarray(0, TAKEN_BYTES.length).equals(TAKEN_BYTES)) return false;
     input.at += TAKEN_BYTES.length;
     connection.accept(
-      TAKEN.map((word) => Buffer.from(word)),
+      TAKEN.map((arg) => Buffer.from(arg)),
       TAKEN_BYTES.length,
     );
     this.tickets.push(connection.defer());

@@ -11,7 +11,7 @@ import { slotOf } from '../../../src/common/slot.ts';
 import { type Instant, instant } from '../../../src/common/time.ts';
 import type { ClusterSettings, Configuration, View } from '../../../src/common/view.ts';
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
-import { route, type Routed } from '../../../src/gateway/route.ts';
+import { routeCommand, type Routed } from '../../../src/gateway/routing.ts';
 import { largeLinkOf, type LinkName } from '../../../src/gateway/state.ts';
 import {
   checkInvariants,
@@ -60,16 +60,16 @@ export const set = (request: number, place: number, bytes = `set${request}`): Ro
   single(request, true, place, bytes);
 
 /** What becomes of a command as a client types it, in a cluster of four partitions. */
-export function routed(...words: readonly string[]): Routed | Failure {
-  const args = words.map((word) => Buffer.from(word));
+export function routed(...argv: readonly string[]): Routed | Failure {
+  const args = argv.map((arg) => Buffer.from(arg));
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked;
-  return route(10, checked.spec, { args, raw: encodeCommand(args) }, settings.partitions);
+  return routeCommand(10, checked.spec, { args, raw: encodeCommand(args) }, settings.partitions);
 }
 
 /** The same, for commands that are known to be whole. */
-export function wanted(...words: readonly string[]): Routed {
-  const found = routed(...words);
+export function wanted(...args: readonly string[]): Routed {
+  const found = routed(...args);
   if (found instanceof Failure) throw new Error(found.text);
   return found;
 }
@@ -228,12 +228,10 @@ export function quietWorld(config: Partial<Config> = {}): World {
 
 function plain(part: Buffer): string {
   const text = part.toString('latin1');
-  const words = text.startsWith('*')
+  const args = text.startsWith('*')
     ? text.split('\r\n').filter((_, place) => place > 0 && place % 2 === 0)
     : [text];
-  return words
-    .join(' ')
-    .replace(/^PIAZZA (RESUME|AGAIN|HEARD|SCRIPT)/, (_, word: string) => word.toLowerCase());
+  return args.join(' ').replace(/^PIAZZA (RESUME|AGAIN|HEARD|SCRIPT)/, (_, arg: string) => arg.toLowerCase());
 }
 
 function show(reply: unknown): unknown {

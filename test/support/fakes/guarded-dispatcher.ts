@@ -1,7 +1,7 @@
 /** A dispatcher whose users can be changed at once, as if there were no other server. Whatever is allowed is answered. */
 import type { Accounts } from '../../../src/redis/acl/accounts.ts';
 import { changedUsers, usersRequestIn } from '../../../src/redis/acl/change.ts';
-import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { RuleProblem } from '../../../src/redis/acl/rules.ts';
 import { openUsers, type Users } from '../../../src/redis/acl/users.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
@@ -32,7 +32,7 @@ export class GuardedDispatcher {
         // A transaction that runs in steps looks for the reply to each of its commands.
         onTransaction: ({ connection }, step) =>
           connection.reply(
-            connection.diversion && step.kind === 'execute' ? step.commands.map(() => OK) : OK,
+            connection.replyCapture && step.kind === 'execute' ? step.commands.map(() => OK) : OK,
           ),
         onPiazza: answer,
         clusterReply: () => OK,
@@ -58,7 +58,7 @@ export class GuardedDispatcher {
     if (request instanceof Failure) return request;
     invariant(request.kind === 'set' || request.kind === 'delete', 'there is no users file');
     const changed = changedUsers(users, request);
-    invariant(!(changed instanceof Mistake), 'the change has been checked');
+    invariant(!(changed instanceof RuleProblem), 'the change has been checked');
     this.replace(changed);
     return request.kind === 'set' ? OK : users.size - changed.size;
   }

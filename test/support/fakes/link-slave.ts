@@ -19,9 +19,9 @@ import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import { dialLink, type Link, type LinkListener, listenLinks } from '../../../src/common/io/link.ts';
 import { signed } from '../../../src/common/io/signed-datagram.ts';
-import { isOfKeeping } from '../../../src/common/journal/keeping-codec.ts';
+import { isVoterMessage } from '../../../src/common/journal/voter-codec.ts';
 import { decodeToSlave, encodeControl } from '../../../src/common/message/control-codec.ts';
-import type { FenceAnswer, FromSlave, Registration, ToSlave } from '../../../src/common/message/control.ts';
+import type { FenceReply, FromSlave, Registration, ToSlave } from '../../../src/common/message/control.ts';
 import { changeView, type Configuration, type View, viewOf } from '../../../src/common/view.ts';
 import { encodeHeartbeat } from '../../../src/common/wire/datagram.ts';
 
@@ -83,17 +83,17 @@ export class LinkSlave {
       handler: () => ({
         // It keeps no journal, so it need not answer what voters are asked.
         frames: (_link, frames) => {
-          for (const frame of frames) if (!isOfKeeping(frame)) this.#hear(decodeToSlave(frame));
+          for (const frame of frames) if (!isVoterMessage(frame)) this.#hear(decodeToSlave(frame));
         },
         closed: () => undefined,
       }),
     });
     for (const message of [{ ...this.#registration(), ...different }, ...behind]) this.tell(message);
-    const isAnswer = ({ kind }: ToSlave): boolean => kind === 'registered' || kind === 'refused';
-    await until(() => this.heard.slice(before).some(isAnswer));
-    const answer = this.heard.slice(before).find(isAnswer) as ToSlave;
-    if (answer.kind === 'registered') this.#beat(peerPort);
-    return answer;
+    const isReply = ({ kind }: ToSlave): boolean => kind === 'registered' || kind === 'refused';
+    await until(() => this.heard.slice(before).some(isReply));
+    const reply = this.heard.slice(before).find(isReply) as ToSlave;
+    if (reply.kind === 'registered') this.#beat(peerPort);
+    return reply;
   }
 
   tell(message: FromSlave): void {
@@ -185,8 +185,8 @@ export class LinkSlave {
   /** One that was held up before its first heartbeat is refused for a while. */
   async #comeBack(): Promise<void> {
     while (this.#server !== undefined) {
-      const answer = await this.join(this.#server);
-      if (answer.kind !== 'refused' || answer.isFinal) return;
+      const reply = await this.join(this.#server);
+      if (reply.kind !== 'refused' || reply.isFinal) return;
       await new Promise((resolve) => setTimeout(resolve, REDIAL_MS));
     }
   }
@@ -198,7 +198,7 @@ export class LinkSlave {
     if (items.length > 0) setTimeout(() => this.tell({ kind: 'serving', items }), this.opensAfterMs);
   }
 
-  #answer(partition: Partition): FenceAnswer {
+  #answer(partition: Partition): FenceReply {
     const adopted = this.view?.configurations[partition] ?? UNFOUNDED;
     return { partition, end: { epoch: adopted.epoch, seq: 0 }, adopted, promised: [], promisedAllMs: 0 };
   }

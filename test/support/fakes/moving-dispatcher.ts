@@ -32,13 +32,13 @@ export class MovingDispatcher {
   batch(head: string, ...lines: readonly string[]): string | undefined {
     const commands = lines.map((line) => {
       const [, database = 0, command = line] = /^(\d+) (.*)/.exec(line) ?? [];
-      return { database: Number(database), words: command.split(' ') };
+      return { database: Number(database), args: command.split(' ') };
     });
-    const words = [
-      ...`PIAZZA APPLY ${head}`.split(' ').map((word) => Buffer.from(word)),
+    const args = [
+      ...`PIAZZA APPLY ${head}`.split(' ').map((arg) => Buffer.from(arg)),
       ...packedPieces(commands),
     ];
-    return [...this.client.sayWords(words), ...this.say()][0];
+    return [...this.client.sayArgs(args), ...this.say()][0];
   }
 
   /** The next batch of the move `m`. It must be done. */

@@ -84,12 +84,12 @@ export class RaftGroup {
     return this.owner.replica.configuration.members.map(({ slave }) => slave).join('');
   }
 
-  /** The answer to a command at this slave, once all have talked; undefined: there is none. */
+  /** The reply to a command at this slave, once all have talked; undefined: there is none. */
   run(name: string, text: string): string | undefined {
     const bench = this.at(name);
     const [ticket = 0] = bench.ask(text);
     this.talk();
-    return bench.answers.get(ticket);
+    return bench.replies.get(ticket);
   }
 
   submit(

@@ -2,7 +2,7 @@
  * A source and a target for the scan mover, without sockets. Every step takes a seeded number of turns, so reads, writes, reports
  * and the source's own clients overtake each other in ever new ways. A value is the number of the write that has made it.
  */
-import type { Ends, OpenEnds, Source } from '../../../src/transfer/scan/ends.ts';
+import type { Ends, OpenEnds, Source } from '../../../src/transfer/scan/endpoints.ts';
 import type { Listener } from '../../../src/transfer/remote/tracking.ts';
 import type { RemoteKey } from '../../../src/transfer/remote/values.ts';
 import { AbortedError, UnreachableError } from '../../../src/client/errors.ts';

@@ -1,12 +1,12 @@
 /** Coordination servers and the voters of their slaves, with links made of timers: machines come and go, and votes follow. */
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type Answer, Voter, type Question } from '../../../src/common/journal/voter.ts';
+import { type VoterReply, Voter, type Question } from '../../../src/common/journal/voter.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import type { ServerHello } from '../../../src/common/message/servers.ts';
 import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant, type Instant } from '../../../src/common/time.ts';
 import type { View } from '../../../src/common/view.ts';
-import { Leadership } from '../../../src/coordination/leading/leadership.ts';
+import { Leadership } from '../../../src/coordination/election/leadership.ts';
 import { timed } from '../../simulation/disk.ts';
 import { World } from '../../simulation/world.ts';
 
@@ -65,12 +65,12 @@ export class ServerGroup {
 
   /** The server that leads, and can change the journal. */
   get leader(): string | undefined {
-    return [...this.#servers].find(([, { leading }]) => leading.isSettled)?.[0];
+    return [...this.#servers].find(([, { election }]) => election.isSettled)?.[0];
   }
 
   /** As the leader has them, sorted. */
   get votes(): string | undefined {
-    const lists = this.#servers.get(this.leader ?? '')?.leading.lists;
+    const lists = this.#servers.get(this.leader ?? '')?.election.lists;
     return lists?.map((list) => list.map(nameOf).sort().join('')).join(' ');
   }
 
@@ -160,7 +160,7 @@ export class ServerGroup {
       address: this.#addressOf(name),
       beside: this.#besideOf(name),
       zone: this.#zoneOf(name),
-      company: () => company,
+      serverPosition: () => company,
       isWanted: () => true,
       ask: (link, question) => this.#ask(link, question),
       callbacks: {
@@ -227,7 +227,7 @@ export class ServerGroup {
 
   #ask(link: number, question: Question): void {
     const { from = '', to = '' } = this.#links.get(link) ?? {};
-    const answer = (given: Answer): void =>
+    const answer = (given: VoterReply): void =>
       this.#carry(link, () => this.#servers.get(to)?.answered(link, given, this.#now));
     this.#carry(link, () => {
       if (this.#slaves.has(from)) this.#voterOf(from).hear(question, answer);

@@ -53,7 +53,7 @@ export class ServingScene {
       this.bench.persist();
       const effects = this.bench.effects.splice(0);
       for (const effect of effects) {
-        if (effect.kind === 'answer') this.slave.data.answer(effect.answers);
+        if (effect.kind === 'answer') this.slave.data.answer(effect.replies);
         if (effect.kind === 'paused') this.slave.snapshots.paused(effect.name, effect.why);
       }
       heard.push(...this.client.heard());
@@ -62,7 +62,7 @@ export class ServingScene {
     return heard;
   }
 
-  /** The answers to what is plain among these bytes, and how many of the bytes that is. */
+  /** The replies to what is plain among these bytes, and how many of the bytes that is. */
   inPlace(bytes: Buffer): { readonly text: string; readonly read: number; readonly count: number } {
     const input = { bytes, at: 0, end: bytes.length };
     const output = { buffer: Buffer.alloc(64 * 1024), at: 0 };
@@ -77,7 +77,7 @@ export class ServingScene {
     return input.at;
   }
 
-  plain(...words: readonly string[]): string {
-    return this.inPlace(encodeCommand(words)).text;
+  plain(...args: readonly string[]): string {
+    return this.inPlace(encodeCommand(args)).text;
   }
 }

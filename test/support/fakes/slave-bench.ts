@@ -140,7 +140,7 @@ export class SlaveBench {
   now: number;
   /** How far the wall clock is from its usual course. */
   wallAheadMs = 0;
-  readonly answers = new Map<number, string>();
+  readonly replies = new Map<number, string>();
   told: FromSlave[] = [];
   /** They come all the time, and so are kept apart from what else it tells. */
   readonly health: Kind<FromSlave, 'health'>[] = [];
@@ -221,7 +221,7 @@ export class SlaveBench {
       this.sent.push(...effect.messages.map((message) => ({ to: effect.to, message })));
     else if (effect.kind === 'tell') this.#tell(effect.message);
     else if (effect.kind === 'answer')
-      for (const { ticket, reply } of effect.answers) this.#note(ticket, reply);
+      for (const { ticket, reply } of effect.replies) this.#note(ticket, reply);
   }
 
   #tell(message: FromSlave): void {
@@ -234,8 +234,8 @@ export class SlaveBench {
   }
 
   #note(ticket: number, reply: Reply): void {
-    invariant(!this.answers.has(ticket), `ticket ${ticket} is answered once`);
-    this.answers.set(ticket, textOf(reply));
+    invariant(!this.replies.has(ticket), `ticket ${ticket} is answered once`);
+    this.replies.set(ticket, textOf(reply));
   }
 
   /** Lets the disk finish everything, also what follows from that. */
@@ -315,7 +315,7 @@ export class SlaveBench {
 
   request(text: string, more: Partial<Request> = {}): Request {
     const [name = '', ...rest] = text.split(' ');
-    const args = [name, ...rest].map((word) => Buffer.from(word));
+    const args = [name, ...rest].map((arg) => Buffer.from(arg));
     const spec = commandOf(Buffer.from(name));
     const run = spec && runOf(spec);
     invariant(run !== undefined, `${name} is a command`);
@@ -348,7 +348,7 @@ export class SlaveBench {
   run(text: string): string | undefined {
     const [ticket = 0] = this.ask(text);
     this.persist();
-    return this.answers.get(ticket);
+    return this.replies.get(ticket);
   }
 
   /** The machine loses power and starts again with what is durable. */
@@ -367,7 +367,7 @@ export class SlaveBench {
   }
 }
 
-/** An answer as text: errors by their first word. */
+/** A reply as text: errors by their first word. */
 export function textOf(reply: Reply): string {
   if (reply instanceof Failure) return reply.text.split(' ')[0] ?? '';
   if (reply instanceof Simple) return reply.text;

@@ -48,7 +48,7 @@ export class SlaveDispatcher {
     this.client = new DispatcherClient(this.commands.dispatcher);
   }
 
-  /** The answers, when nothing is left to do. */
+  /** The replies, when nothing is left to do. */
   say(...lines: readonly string[]): readonly string[] {
     const heard = [...this.client.say(...lines)];
     for (let more: readonly string[] = ['']; more.length > 0; heard.push(...more)) {
@@ -64,7 +64,7 @@ export class SlaveDispatcher {
       for (const then of ending) then();
       this.bench.persist();
       const effects = this.bench.effects.splice(0);
-      for (const effect of effects) if (effect.kind === 'answer') this.commands.data.answer(effect.answers);
+      for (const effect of effects) if (effect.kind === 'answer') this.commands.data.answer(effect.replies);
       isBusy = ending.length + effects.length > 0;
     }
   }

@@ -192,12 +192,12 @@ const KEYS_OF_GROUPS: Readonly<Record<string, string>> = {
 
 /** Its key, and as many more words as it needs or takes. */
 function plainFormOf({ name, arity, group, keys }: CommandSpec): string {
-  const words = name.split('|');
-  if (keys.length > 0) words.push(KEYS_OF_GROUPS[group] ?? group);
-  if (FIELDS.test(name)) return `${words.join(' ')}${arity === -6 ? ' 9999999999' : ''} FIELDS N [@]`;
-  while (words.length < Math.abs(arity)) words.push('1');
-  if (arity < 0) words.splice(keys[0]?.last === -2 ? -1 : words.length, 0, '[@]');
-  return words.join(' ');
+  const args = name.split('|');
+  if (keys.length > 0) args.push(KEYS_OF_GROUPS[group] ?? group);
+  if (FIELDS.test(name)) return `${args.join(' ')}${arity === -6 ? ' 9999999999' : ''} FIELDS N [@]`;
+  while (args.length < Math.abs(arity)) args.push('1');
+  if (arity < 0) args.splice(keys[0]?.last === -2 ? -1 : args.length, 0, '[@]');
+  return args.join(' ');
 }
 
 export const rows: readonly CommandSpec[] = commands.flatMap((spec) => spec.subcommands ?? [spec]);

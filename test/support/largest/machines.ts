@@ -10,7 +10,7 @@ import { encodeReply } from '../../../src/redis/resp/writer.ts';
 import { Accounts } from '../../../src/redis/acl/accounts.ts';
 import { passwords } from '../../../src/redis/acl/io/passwords.ts';
 import { changedUsers } from '../../../src/redis/acl/change.ts';
-import { Mistake } from '../../../src/redis/acl/rules.ts';
+import { RuleProblem } from '../../../src/redis/acl/rules.ts';
 import { linesOf, openUsers, usersFrom } from '../../../src/redis/acl/users.ts';
 import { step } from '../../../src/slave/slave.ts';
 import type { Effect } from '../../../src/slave/state.ts';
@@ -38,7 +38,7 @@ export class Machine {
     this.#slave = new SlaveDispatcher(scriptTimeLimitMs === undefined ? {} : { scriptTimeLimitMs });
     const { bench, commands } = this.#slave;
     if (scriptTimeLimitMs !== undefined) bench.realClock = () => processorMs() + this.#restedMs;
-    // The bench would check invariants, keep answers as text and fill a store, and none of that notes progress.
+    // The bench would check invariants, keep replies as text and fill a store, and none of that notes progress.
     bench.feed = (input) => this.#perform(step(bench.state, { ...input, ...NOW }));
     const accounts = new Accounts({ passwords, isProtected: false });
     accounts.replace(openUsers);
@@ -78,8 +78,8 @@ export class Machine {
   #perform(effects: readonly Effect[]): readonly Effect[] {
     const { bench, commands } = this.#slave;
     for (const effect of effects) {
-      if (effect.kind === 'news') commands.news(effect.changes);
-      if (effect.kind === 'answer') commands.data.answer(effect.answers);
+      if (effect.kind === 'notifications') commands.notifications(effect.changes);
+      if (effect.kind === 'answer') commands.data.answer(effect.replies);
     }
     for (const effect of effects)
       if (effect.kind === 'commit' && effect.store === 'log') bench.feed({ kind: 'durable', store: 'log' });
@@ -99,7 +99,7 @@ export class Machine {
         const { accounts } = this.#gateway.dispatcher;
         if (request.kind === 'set' || request.kind === 'delete') {
           const users = changedUsers(accounts.users, request);
-          invariant(!(users instanceof Mistake), 'the gateway has checked the change');
+          invariant(!(users instanceof RuleProblem), 'the gateway has checked the change');
           accounts.replace(usersFrom(linesOf(users)));
         }
         then(undefined);

@@ -1,7 +1,7 @@
 /** The largest commands of a form (`forms.ts`), or a share of their size. */
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/common/limits.ts';
 
-const WORDS_MAX = 2 ** 21 - 16;
+const ARGS_MAX = 2 ** 21 - 16;
 
 /** V8 hashes longer texts by their length alone, so that a `Map` compares them all. */
 const UNHASHED_BYTES = 16_400;
@@ -31,36 +31,36 @@ const repeatedIn = (part: string): readonly string[] =>
   part.startsWith('[') ? part.slice(1, -1).split(' ') : [];
 
 function filled(command: string, { times, textOf, numberOf }: Filling): Buffer[] {
-  const wordOf = (word: string, index: number): Buffer => {
-    if (word === 'N' || word === '#') return Buffer.from(`${word === 'N' ? times : numberOf(index)}`);
-    return Buffer.from(word.replace(/@(?!read|all|_)/, () => textOf(index)));
+  const argOf = (arg: string, index: number): Buffer => {
+    if (arg === 'N' || arg === '#') return Buffer.from(`${arg === 'N' ? times : numberOf(index)}`);
+    return Buffer.from(arg.replace(/@(?!read|all|_)/, () => textOf(index)));
   };
-  const words: Buffer[] = [];
+  const args: Buffer[] = [];
   for (const part of partsOf(command)) {
     const repeated = repeatedIn(part);
-    if (repeated.length === 0) words.push(wordOf(part, 0));
+    if (repeated.length === 0) args.push(argOf(part, 0));
     else
-      for (let index = 0; index < times; index += 1) words.push(...repeated.map((one) => wordOf(one, index)));
+      for (let index = 0; index < times; index += 1) args.push(...repeated.map((one) => argOf(one, index)));
   }
-  return words;
+  return args;
 }
 
 function repeating(commands: readonly string[]): readonly Shape[] {
   const width = Math.max(...commands.map((command) => partsOf(command).flatMap(repeatedIn).length));
   if (width === 0) return [];
-  const shapeOf = (name: string, wordsMax: number, filling: Omit<Filling, 'times'>): Shape => ({
+  const shapeOf = (name: string, argsMax: number, filling: Omit<Filling, 'times'>): Shape => ({
     name,
     isRepeating: true,
     commandsAt: (share) =>
       commands.map((command) =>
-        filled(command, { times: Math.floor((share * wordsMax) / width), ...filling }),
+        filled(command, { times: Math.floor((share * argsMax) / width), ...filling }),
       ),
   });
   const numberOf = (index: number): number => index + 1;
   const long = (index: number): string => padded(index).padStart(UNHASHED_BYTES, 'a');
   return [
-    shapeOf('many words', WORDS_MAX, { textOf: padded, numberOf }),
-    shapeOf('many equal words', WORDS_MAX, ONCE),
+    shapeOf('many words', ARGS_MAX, { textOf: padded, numberOf }),
+    shapeOf('many equal words', ARGS_MAX, ONCE),
     shapeOf('long words that are alike', (2 * VALUE_BYTES_MAX) / UNHASHED_BYTES, { textOf: long, numberOf }),
   ];
 }

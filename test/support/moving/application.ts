@@ -79,7 +79,7 @@ export class Application {
     this.#running = Promise.all(loops.map((round) => this.#repeat(round).catch(note)));
   }
 
-  /** The old server must be fenced: what has no answer yet is sent again. */
+  /** The old server must be fenced: what has no reply yet is sent again. */
   switchTo(server: Address): void {
     this.#server = server;
     for (const socket of this.#sockets) socket.end();

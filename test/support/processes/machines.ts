@@ -55,10 +55,10 @@ export class Typed {
     return this.#said;
   }
 
-  async says(words: string | RegExp): Promise<void> {
-    const holds = (): boolean => this.#isOver || this.#said.search(words) >= 0;
-    await until(`"${String(words)}" said`, holds, { now: () => this.#said });
-    if (this.#said.search(words) < 0) throw new Error(`it ended without "${String(words)}": ${this.#said}`);
+  async says(args: string | RegExp): Promise<void> {
+    const holds = (): boolean => this.#isOver || this.#said.search(args) >= 0;
+    await until(`"${String(args)}" said`, holds, { now: () => this.#said });
+    if (this.#said.search(args) < 0) throw new Error(`it ended without "${String(args)}": ${this.#said}`);
   }
 }
 
@@ -81,8 +81,8 @@ export class Machines {
     for (const name of Object.keys(packageJson.bin))
       symlinkSync(resolve(programFile(name as ProgramName)), join(dir, 'bin', name)); // The keys are its names.
     writeFileSync(join(dir, 'hosts'), hosts ?? readFileSync('/etc/hosts'));
-    const [command = '', ...words] = inRoom(['sleep', 'infinity']);
-    const room = spawn(command, words, { stdio: 'ignore' });
+    const [command = '', ...args] = inRoom(['sleep', 'infinity']);
+    const room = spawn(command, args, { stdio: 'ignore' });
     const { pid = 0 } = room;
     let inside = '';
     await until('a room', () => {
@@ -112,25 +112,25 @@ export class Machines {
 
   /** Starts it as somebody at that machine would. */
   type(machine: string, line: string): Typed {
-    const [command = '', ...words] = this.#words(machine, line);
-    return new Typed(spawn(command, words, { stdio: ['ignore', 'pipe', 'pipe'] }));
+    const [command = '', ...args] = this.#args(machine, line);
+    return new Typed(spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] }));
   }
 
   /** The same for a program of Node that exchanges messages with this one. */
   fork(machine: string, line: string): ChildProcess {
-    const [command = '', ...words] = this.#words(machine, line);
-    return spawn(command, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+    const [command = '', ...args] = this.#args(machine, line);
+    return spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   }
 
   run(machine: string, line: string): Promise<ToolEnd> {
-    const [command = '', ...words] = this.#words(machine, line);
-    return runTool(command, words);
+    const [command = '', ...args] = this.#args(machine, line);
+    return runTool(command, args);
   }
 
   /** Writes all packets between the machines to this file, until the room is closed. */
   async overhear(file: string): Promise<void> {
-    const [command, ...words] = [...this.#inside, '/usr/bin/python3', '-uc', OVERHEAR, file];
-    const listener = new Typed(spawn(command, words, { stdio: ['ignore', 'pipe', 'pipe'] }));
+    const [command, ...args] = [...this.#inside, '/usr/bin/python3', '-uc', OVERHEAR, file];
+    const listener = new Typed(spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] }));
     await listener.says('listening');
   }
 
@@ -160,7 +160,7 @@ export class Machines {
     rmSync(this.#dir, { recursive: true, force: true });
   }
 
-  #words(machine: string, line: string): readonly string[] {
+  #args(machine: string, line: string): readonly string[] {
     const path = `PATH=${join(this.#dir, 'bin')}:${process.env['PATH'] ?? ''}`;
     return [...this.#inside, 'ip', 'netns', 'exec', machine, 'env', path, 'sh', '-c', `exec ${line}`];
   }
@@ -170,8 +170,8 @@ export class Machines {
   }
 
   async #sh(...lines: readonly string[]): Promise<void> {
-    const [command, ...words] = [...this.#inside, 'sh', '-c', lines.join(' && ')];
-    const { status, err } = await runTool(command, words);
+    const [command, ...args] = [...this.#inside, 'sh', '-c', lines.join(' && ')];
+    const { status, err } = await runTool(command, args);
     if (status !== 0) throw new Error(`no machines of our own: ${err}`);
   }
 }

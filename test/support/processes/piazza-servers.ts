@@ -84,9 +84,9 @@ export class PiazzaServer {
   }
 
   /** Runs `piazza-client` against it. */
-  client(...words: readonly string[]): Promise<ToolEnd> {
+  client(...args: readonly string[]): Promise<ToolEnd> {
     const connect = ['--connect', `${this.host}:${this.port}`];
-    return runTool(process.execPath, [programFile('piazza-client'), ...connect, ...words]);
+    return runTool(process.execPath, [programFile('piazza-client'), ...connect, ...args]);
   }
 
   /** The status as an operator reads it, in one line. */

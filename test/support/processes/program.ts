@@ -8,7 +8,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 
 import packageJson from '../../../package.json' with { type: 'json' };
-import { LineCutter } from '../../../src/coordination/children/io/output.ts';
+import { LineSplitter } from '../../../src/coordination/children/io/output.ts';
 import { slowness } from '../slowness.ts';
 import { guardGroup } from './session.ts';
 import { programEnvironment } from './environment.ts';
@@ -59,8 +59,8 @@ export class Program {
     { detached = false, prefix = [] }: { detached?: boolean; prefix?: readonly string[] } = {},
   ) {
     this.title = [name, ...args].join(' ');
-    const [command = '', ...words] = [...prefix, process.execPath, programFile(name), ...args];
-    const child = spawn(command, words, {
+    const [command = '', ...argv] = [...prefix, process.execPath, programFile(name), ...args];
+    const child = spawn(command, argv, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: programEnvironment(env),
       detached,
@@ -133,12 +133,12 @@ export class Program {
 }
 
 function collect(stream: NodeJS.ReadableStream | null, lines: string[], news: () => void): void {
-  const cutter = new LineCutter((line) => {
+  const splitter = new LineSplitter((line) => {
     lines.push(line);
     news();
   });
   stream?.setEncoding('utf8');
-  stream?.on('data', (text: string) => cutter.push(text));
+  stream?.on('data', (text: string) => splitter.push(text));
 }
 
 /** Waits until it holds; what it throws meanwhile counts as no. `now` says how things are when patience ends. */

@@ -29,7 +29,7 @@ const FIRST = '-20';
 
 /**
  * Lets this session have the processors before others, where the system allows it: a client that waits for a processor itself
- * would measure that. The answer takes it back, and so does every end but SIGKILL.
+ * would measure that. The reply takes it back, and so does every end but SIGKILL.
  */
 export function goFirst(): () => void {
   let before = '0';

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import { LineCutter } from '../../../src/coordination/children/io/output.ts';
+import { LineSplitter } from '../../../src/coordination/children/io/output.ts';
 import { endOf, type ProgramEnd } from './program.ts';
 
 export class Spawned {
@@ -63,12 +63,12 @@ export class Spawned {
   }
 
   #collect(stream: NodeJS.ReadableStream | undefined, lines: string[]): void {
-    const cutter = new LineCutter((line) => {
+    const splitter = new LineSplitter((line) => {
       lines.push(line);
       this.#wake();
     });
     stream?.setEncoding('utf8');
-    stream?.on('data', (text: string) => cutter.push(text));
+    stream?.on('data', (text: string) => splitter.push(text));
   }
 }
 

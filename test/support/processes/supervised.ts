@@ -73,20 +73,20 @@ export class Supervised {
     }
   }
 
-  /** Sends a command again and again, to one machine after another, until its answer matches. */
+  /** Sends a command again and again, to one machine after another, until its reply matches. */
   async insist(
     send: (redis: Redis) => Promise<unknown>,
     wanted: RegExp,
     first = this.servers[0],
   ): Promise<void> {
     let next = this.servers.findIndex((server) => server === first);
-    let answer: string | undefined;
+    let reply: string | undefined;
     const isWanted = async (): Promise<boolean> => {
       const server = this.servers[next++ % this.servers.length];
-      answer = server && (await this.ask(server, send));
-      return wanted.test(answer ?? '');
+      reply = server && (await this.ask(server, send));
+      return wanted.test(reply ?? '');
     };
-    await until(`answered with ${wanted}`, isWanted, { now: () => `${answer}\n${this.story}` });
+    await until(`answered with ${wanted}`, isWanted, { now: () => `${reply}\n${this.story}` });
   }
 
   async untilAllSay(text: string): Promise<void> {

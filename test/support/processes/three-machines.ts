@@ -56,8 +56,8 @@ export class ThreeMachines {
   /** Raises counters through the gateways of these machines, preferring the first. */
   count(counters: number, gateways: readonly MachineName[]): Typed {
     const addresses = gateways.map((machine) => `${ADDRESSES[machine]}:7000`).join(',');
-    const words = [process.execPath, '--import', resolve(TSX), CLIENT, PASSWORD, `${counters}`, addresses];
-    return this.machines.type('clients', words.join(' '));
+    const args = [process.execPath, '--import', resolve(TSX), CLIENT, PASSWORD, `${counters}`, addresses];
+    return this.machines.type('clients', args.join(' '));
   }
 
   /** Ends the counters of all clients, which say then whether they were exact. */

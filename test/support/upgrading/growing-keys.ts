@@ -53,8 +53,8 @@ export class GrowingKeys {
   async expectAllAt(client: PiazzaClient): Promise<void> {
     expect(this.#failures).to.deep.equal([]);
     for (const [key, length] of Object.entries(this.#counts)) {
-      const [name, ...words] = GROWTHS[key].read;
-      const found = String(await client.command([name, key, ...words])).match(/<\d+>/g);
+      const [name, ...args] = GROWTHS[key].read;
+      const found = String(await client.command([name, key, ...args])).match(/<\d+>/g);
       expect(found?.sort(), key).to.deep.equal(Array.from({ length }, (_, number) => elementOf(number)));
     }
   }
@@ -62,8 +62,8 @@ export class GrowingKeys {
   async #write(client: PiazzaClient, key: string): Promise<void> {
     while (!this.#isOver) {
       const number = this.#counts[key];
-      const [name, ...words] = GROWTHS[key].add(elementOf(number), number);
-      await client.command([name, key, ...words]);
+      const [name, ...args] = GROWTHS[key].add(elementOf(number), number);
+      await client.command([name, key, ...args]);
       this.#counts[key] += 1;
       await pause(THINK_MS);
     }

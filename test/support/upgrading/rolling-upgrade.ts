@@ -141,7 +141,7 @@ class Operator {
   #untilArchived(): Promise<void> {
     if (this.#archiver === undefined) throw new Error('no archiver was started');
     return untilArchived(
-      { call: (...words) => this.client.command(words, { purpose: 'read' }) },
+      { call: (...args) => this.client.command(args, { purpose: 'read' }) },
       this.#archiver,
     );
   }

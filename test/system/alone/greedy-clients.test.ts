@@ -65,15 +65,15 @@ describe('greedy clients', function () {
       await client.set('key', 'value');
       const wanted = 400_000;
       const greedy = raw(port);
-      let answers = 0;
+      let replies = 0;
       greedy.on('data', (chunk) => {
-        answers += chunk.length / '$5\r\nvalue\r\n'.length;
+        replies += chunk.length / '$5\r\nvalue\r\n'.length;
       });
       greedy.write(Buffer.concat(new Array<Buffer>(wanted).fill(encodeCommand(['GET', 'key']))));
-      await until('it is being served', () => answers > 0);
+      await until('it is being served', () => replies > 0);
       for (let asked = 0; asked < 20; asked += 1) expect(await client.get('key')).to.equal('value');
-      expect(answers, 'answers when the others had all of theirs').to.be.lessThan(wanted);
-      await until('it has all', () => Math.round(answers) === wanted);
+      expect(replies, 'answers when the others had all of theirs').to.be.lessThan(wanted);
+      await until('it has all', () => Math.round(replies) === wanted);
     });
 
     it(`that never read cost ${name} no more than a few answers`, async () => {

@@ -94,13 +94,13 @@ describe('channels', function () {
   it('do not come with answers that a client does not want', async () => {
     const socket = dial({ host: HOST, port: cluster.ports.port });
     ends.push(() => socket.destroy());
-    let answers = '';
+    let replies = '';
     socket.on('data', (chunk) => {
-      answers += chunk.toString();
+      replies += chunk.toString();
     });
     socket.write('CLIENT REPLY OFF\r\nSET n 1\r\nGET n\r\nPING\r\nCLIENT REPLY ON\r\n');
     socket.write('CLIENT REPLY SKIP\r\nINCR n\r\nGET n\r\n');
-    await until('the last is answered', () => answers.endsWith('$1\r\n2\r\n'));
-    expect(answers).to.equal('+OK\r\n$1\r\n2\r\n');
+    await until('the last is answered', () => replies.endsWith('$1\r\n2\r\n'));
+    expect(replies).to.equal('+OK\r\n$1\r\n2\r\n');
   });
 });

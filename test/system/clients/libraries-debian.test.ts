@@ -33,7 +33,7 @@ with c.pipeline(${client.includes('Cluster') ? '' : 'transaction=True'}) as p:
 print(c.ttl('{py}a') > 0, c.delete('{py}a', '{py}b', '{py}n'))
 `;
 
-/** The C library has no interpreter of its own: Python calls it, with the layout of answers that its version has. */
+/** The C library has no interpreter of its own: Python calls it, with the layout of replies that its version has. */
 const HIREDIS = `
 import ctypes as c, ctypes.util
 name = ctypes.util.find_library('hiredis')

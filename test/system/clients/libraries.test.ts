@@ -108,8 +108,8 @@ describe('with default options', function () {
         expect(written.filter(([error, reply]) => error !== null || reply !== 'OK')).to.deep.equal([]);
         const reads = client.pipeline();
         for (let number = 0; number < 10_000; number += 1) reads.get(`{${title}}:${number}`);
-        const answers = (await reads.exec()) ?? [];
-        expect(answers.map(([, reply]) => reply)).to.deep.equal(
+        const replies = (await reads.exec()) ?? [];
+        expect(replies.map(([, reply]) => reply)).to.deep.equal(
           Array.from({ length: 10_000 }, (_, at) => `${at}`),
         );
       });
@@ -122,9 +122,9 @@ describe('with default options', function () {
       const pipeline = client.pipeline();
       for (let number = 0; number < 5_000; number += 1)
         pipeline.set(`wide:${number}`, number).get(`wide:${number}`);
-      const answers = (await pipeline.exec()) ?? [];
+      const replies = (await pipeline.exec()) ?? [];
       const wanted = Array.from({ length: 5_000 }, (_, number) => ['OK', `${number}`]).flat();
-      expect(answers.map(([error, reply]) => error ?? reply)).to.deep.equal(wanted);
+      expect(replies.map(([error, reply]) => error ?? reply)).to.deep.equal(wanted);
     });
 
     it('reads and deletes many keys of many slots at once', async () => {
@@ -191,8 +191,8 @@ describe('with default options', function () {
     ];
 
     it('SLOTS names owner and copies of every slot, alike at every door and as the status says', async () => {
-      const answers = await Promise.all(doors().map((at) => single(at).cluster('SLOTS')));
-      const plain = answers.map((ranges) =>
+      const replies = await Promise.all(doors().map((at) => single(at).cluster('SLOTS')));
+      const plain = replies.map((ranges) =>
         ranges.map(([first, last, ...nodes]) => [first, last, ...nodes.map(([, nodePort]) => nodePort)]),
       );
       for (const other of plain.slice(1)) expect(other).to.deep.equal(plain[0]);

@@ -38,17 +38,17 @@ describeWith(redis7(), 'redis-cli --rdb', function () {
     rmSync(dir, { recursive: true });
   });
 
-  const cli = ({ host, port }: Place, ...words: readonly string[]): Promise<ToolEnd> =>
-    runTool('redis-cli', ['-h', host, '-p', `${port}`, ...words]);
+  const cli = ({ host, port }: Place, ...args: readonly string[]): Promise<ToolEnd> =>
+    runTool('redis-cli', ['-h', host, '-p', `${port}`, ...args]);
 
-  const fetch = (place: Place, ...words: readonly string[]): Promise<ToolEnd> =>
-    cli(place, ...words, '--rdb', join(dir, 'dump.rdb'));
+  const fetch = (place: Place, ...args: readonly string[]): Promise<ToolEnd> =>
+    cli(place, ...args, '--rdb', join(dir, 'dump.rdb'));
 
-  async function loaded(...words: readonly string[]): Promise<string> {
+  async function loaded(...args: readonly string[]): Promise<string> {
     const redis = await startRedis('--dir', dir);
     try {
       const ask = async (): Promise<string> =>
-        (await cli({ host: HOST, port: redis.port }, ...words)).out.trim();
+        (await cli({ host: HOST, port: redis.port }, ...args)).out.trim();
       await until('loaded', async () => !(await ask()).startsWith('LOADING'));
       return await ask();
     } finally {

@@ -37,7 +37,7 @@ SELECT 4 | SET {t}a 4 | RESET | GET {t}a | SELECT 4 | GET {t}a | FLUSHALL | DBSI
 PING | CLIENT KILL TYPE normal ID 9999 | CLIENT KILL TYPE pubsub SKIPME no | QUIT | PING
 `;
 
-/** A connection that wakes whoever waits for an answer as soon as it is there. */
+/** A connection that wakes whoever waits for a reply as soon as it is there. */
 class Talk {
   text = '';
   readonly #socket: Socket;
@@ -138,13 +138,13 @@ describe('habits of Redis', function () {
 
     it(`get long answers whole, and in their place, at ${name}`, async () => {
       const client = dial(await portOf());
-      const words = Array.from({ length: 5_000 }, (_, index) => `w${index}`);
-      await client.say(`DEL {t}long\r\nRPUSH {t}long ${words.join(' ')}`, ':5000\r\n');
+      const args = Array.from({ length: 5_000 }, (_, index) => `w${index}`);
+      await client.say(`DEL {t}long\r\nRPUSH {t}long ${args.join(' ')}`, ':5000\r\n');
       const text = await client.say(
         'LRANGE {t}long 0 -1\r\nDEL {t}long\r\nLRANGE {t}long 0 -1',
         ':1\r\n*0\r\n',
       );
-      expect(text.match(/^w.*$/gm)).to.deep.equal(words);
+      expect(text.match(/^w.*$/gm)).to.deep.equal(args);
     });
 
     it(`tell a client that it has killed itself at ${name}`, async () => {

@@ -46,9 +46,9 @@ const placesOf = (ports: readonly number[]): { host: string; port: number }[] =>
 async function mastersAt(ports: readonly number[]): Promise<readonly number[]> {
   const named = ports.map(async (port) => {
     const sentinel = new Conversation({ host: HOST, port });
-    const [answer = ''] = await sentinel.say('SENTINEL GET-MASTER-ADDR-BY-NAME shop');
+    const [reply = ''] = await sentinel.say('SENTINEL GET-MASTER-ADDR-BY-NAME shop');
     sentinel.close();
-    return Number(answer.split(' ').at(-1));
+    return Number(reply.split(' ').at(-1));
   });
   return [...new Set(await Promise.all(named))];
 }
@@ -129,8 +129,8 @@ describe('a coordination server as a Sentinel', function () {
     const stranger = new Conversation({ host: HOST, port: sentinelPort });
     try {
       expect(await client.config('GET', 'sentinel-password')).to.deep.equal([]);
-      const answers = await stranger.say('AUTH first', 'AUTH second', 'SENTINEL GET-MASTER-ADDR-BY-NAME any');
-      expect(answers.join()).to.match(/^-WRONGPASS .*,\+OK,\*2 \$9 localhost /);
+      const replies = await stranger.say('AUTH first', 'AUTH second', 'SENTINEL GET-MASTER-ADDR-BY-NAME any');
+      expect(replies.join()).to.match(/^-WRONGPASS .*,\+OK,\*2 \$9 localhost /);
     } finally {
       client.disconnect();
       stranger.close();

@@ -21,14 +21,14 @@ describe('slaves with different sockets', () => {
     const talk = new Talk(prng(seed));
     for (let number = 1; number <= CONNECTIONS; number += 1) {
       const pieces = talk.pieces(talk.bytes());
-      const heard = await Promise.all(clusters.map((cluster) => answersTo(cluster, pieces)));
+      const heard = await Promise.all(clusters.map((cluster) => repliesTo(cluster, pieces)));
       expect(heard[1], `connection ${number} of seed ${seed}`).to.equal(heard[0]);
     }
   });
 });
 
 /** HELLO tells the number of the connection, and the id of the cluster. */
-async function answersTo(cluster: ClusterProcesses, pieces: readonly Buffer[]): Promise<string> {
+async function repliesTo(cluster: ClusterProcesses, pieces: readonly Buffer[]): Promise<string> {
   const client = await RawClient.connect(cluster.location('s1').port);
   for (const piece of pieces) {
     client.socket.write(piece);

@@ -81,10 +81,8 @@ describe('a stranger at the ports of a cluster', function () {
     strangers.push(pretender);
     const failed = { kind: 'failed', why: 'a stranger says so' } as const;
     for (const { id: slave, store, boot } of slaves) {
-      const answer = await pretender.join(cluster.ports.peerPort, { clusterId, slave, store, boot }, [
-        failed,
-      ]);
-      expect(answer.kind).to.equal('refused');
+      const reply = await pretender.join(cluster.ports.peerPort, { clusterId, slave, store, boot }, [failed]);
+      expect(reply.kind).to.equal('refused');
     }
     expect(cluster.story).to.not.match(/the disk of s\d failed/);
   });

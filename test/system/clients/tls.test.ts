@@ -54,12 +54,12 @@ for (const kind of SOCKETS)
     };
 
     /** What a client hears in answer to these commands, or why it could not connect. */
-    const ask = async (options: ConnectionOptions, ...words: readonly string[]): Promise<string> => {
+    const ask = async (options: ConnectionOptions, ...args: readonly string[]): Promise<string> => {
       const socket = connect({ host: HOST, port: server.port, ca, ...options });
       let heard = '';
       socket.on('data', (chunk: Buffer) => (heard += chunk.toString()));
       socket.on('error', (error: Error) => (heard += error.message));
-      socket.end(Buffer.concat(words.map((word) => encodeCommand(['ECHO', word]))));
+      socket.end(Buffer.concat(args.map((arg) => encodeCommand(['ECHO', arg]))));
       await new Promise((resolve) => socket.once('close', resolve));
       return heard;
     };
@@ -264,13 +264,13 @@ describe('a cluster with a certificate', function () {
 
   it('encrypts its pages, and lets its dashboard in', async () => {
     const place = `${HOST}:${cluster.ports.httpPort}/commands`;
-    const answer = await pageAt(place, {
+    const reply = await pageAt(place, {
       isSecure: true,
       timeoutMs: 5_000,
       json: [['SET', 'b', 'x']],
       password: PASSWORD,
     });
-    expect(answer).to.equal('["OK"]');
+    expect(reply).to.equal('["OK"]');
   });
 
   it('does not take a stranger for its gateway', async () => {
@@ -280,8 +280,8 @@ describe('a cluster with a certificate', function () {
       tls,
       password: PASSWORD,
     });
-    for (const words of [['GATEWAY', '0123456789abcdef', '9'], ['RELAY'], ['SCANPART', '0', '', '9']])
-      expect(String(await stranger.call('PIAZZA', ...words).catch((error: unknown) => error))).to.include(
+    for (const args of [['GATEWAY', '0123456789abcdef', '9'], ['RELAY'], ['SCANPART', '0', '', '9']])
+      expect(String(await stranger.call('PIAZZA', ...args).catch((error: unknown) => error))).to.include(
         'only servers of this cluster may send this',
       );
     stranger.disconnect();

@@ -62,8 +62,8 @@ describe('against a real cluster', function () {
 
     it('loads a mass of protocol with --pipe', async () => {
       const command = (number: number): string => {
-        const words = ['SET', `mass:${number}`, `${number}`];
-        return `*3\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+        const args = ['SET', `mass:${number}`, `${number}`];
+        return `*3\r\n${args.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join('')}`;
       };
       const input = Array.from({ length: 10_000 }, (_, number) => command(number)).join('');
       expect(await toolOutput('redis-cli', ['-p', gateway, '--pipe'], { input })).to.match(

@@ -76,19 +76,19 @@ describe('a cluster with two-phase replication', function () {
 
   it('takes no writes while one of them vetoes, and says which', async () => {
     const gateway = new Redis({ host: HOST, port: cluster.ports.port });
-    const answerTo = (words: readonly string[]): Promise<unknown> =>
-      gateway.call('PIAZZA', ...words).catch((error: unknown) => (error as Error).message);
+    const replyTo = (args: readonly string[]): Promise<unknown> =>
+      gateway.call('PIAZZA', ...args).catch((error: unknown) => (error as Error).message);
     try {
-      expect(await answerTo(['VETO', 's2', 'ON'])).to.equal('OK');
+      expect(await replyTo(['VETO', 's2', 'ON'])).to.equal('OK');
       for (const slave of slaves) {
         const refusal = await slave.set('frozen', 'x').catch((error: unknown) => (error as Error).message);
         expect(refusal).to.equal('ABORTED s2 vetoes all writes; nothing was done');
         expect(await slave.exists('frozen')).to.equal(0);
       }
-      expect(await answerTo(['VETO', 's2', 'OFF'])).to.equal('OK');
+      expect(await replyTo(['VETO', 's2', 'OFF'])).to.equal('OK');
       expect(await slaves[0]?.set('thawed', 'x')).to.equal('OK');
-      expect(await answerTo(['VETO', 's9', 'ON'])).to.match(/there is no slave s9/);
-      expect(await answerTo(['VETO', 's2', 'maybe'])).to.match(/a veto is ON or OFF/);
+      expect(await replyTo(['VETO', 's9', 'ON'])).to.match(/there is no slave s9/);
+      expect(await replyTo(['VETO', 's2', 'maybe'])).to.match(/a veto is ON or OFF/);
     } finally {
       gateway.disconnect();
     }

@@ -27,9 +27,9 @@ describe('clients that wait for an element', function () {
     until(`${count} wait`, async () => (await redis.info('clients')).includes(`blocked_clients:${count}\r`));
 
   /** Everything that a client hears until its connection is closed. `isLast`: it ends its own side at once. */
-  const heardBy = async (words: string, isLast = false): Promise<string> => {
+  const heardBy = async (args: string, isLast = false): Promise<string> => {
     const socket = createConnection(cluster.ports.port, HOST);
-    socket.write(words);
+    socket.write(args);
     if (isLast) socket.end();
     return Buffer.concat(await socket.toArray()).toString();
   };
@@ -66,9 +66,9 @@ describe('clients that wait for an element', function () {
 
   it('take nothing once they have hung up, whatever they have sent before', async () => {
     const sent = ['BLPOP post 0\r\n', 'BLMOVE post {post}other LEFT LEFT 0\r\nPING\r\n'];
-    const sockets = sent.map((words) => {
+    const sockets = sent.map((args) => {
       const socket = createConnection(cluster.ports.port, HOST);
-      socket.write(words);
+      socket.write(args);
       return socket;
     });
     await waiting(sent.length);
@@ -91,8 +91,8 @@ describe('clients that wait for an element', function () {
       await redis.acl('SETUSER', 'ann', 'on', 'nopass', '~*', '+@all');
       const heard = heardBy('AUTH ann x\r\nBLPOP killed 0\r\nPING\r\n');
       await waiting(1);
-      const [name = '', ...words] = order.split(' ');
-      expect(await redis.call(name, words), order).to.equal(1);
+      const [name = '', ...args] = order.split(' ');
+      expect(await redis.call(name, args), order).to.equal(1);
       await redis.rpush('killed', 'v');
       expect([await heard, await redis.lpop('killed')], order).to.deep.equal(['+OK\r\n', 'v']);
     }
@@ -101,7 +101,7 @@ describe('clients that wait for an element', function () {
   it('hear what is wrong with their command although another client is blocked', async () => {
     const first = connect().brpoplpush('src', '{src}dst', 0);
     await waiting(1);
-    const said = (words: string): Promise<string> => heardBy(`${words}\r\nQUIT\r\n`);
+    const said = (args: string): Promise<string> => heardBy(`${args}\r\nQUIT\r\n`);
     expect(await said('BLMOVE src {src}dst up down 0')).to.equal('-ERR syntax error\r\n+OK\r\n');
     expect(await said('BLMOVE src other LEFT LEFT 0')).to.match(/^-CROSSSLOT /);
     expect(await said('BLMOVE src {src}dst LEFT LEFT 0.01')).to.equal('*-1\r\n+OK\r\n');

@@ -18,8 +18,8 @@ describe('a server whose address space is limited', () => {
     if (process.platform !== 'linux') this.skip();
     const dir = mkdtempSync(join(tmpdir(), 'piazza-address-limit-'));
     const port = await freePort();
-    const words = [programFile('piazza-server'), '--dir', dir, '--bind', '127.0.0.1', '--port', `${port}`];
-    const server = spawn('sh', ['-c', `ulimit -v ${LIMIT_KIB}; exec "$0" "$@"`, process.execPath, ...words]);
+    const args = [programFile('piazza-server'), '--dir', dir, '--bind', '127.0.0.1', '--port', `${port}`];
+    const server = spawn('sh', ['-c', `ulimit -v ${LIMIT_KIB}; exec "$0" "$@"`, process.execPath, ...args]);
     const ended = once(server, 'exit');
     let said = '';
     for (const stream of [server.stdout, server.stderr]) stream.on('data', (chunk) => (said += chunk));
@@ -28,9 +28,9 @@ describe('a server whose address space is limited', () => {
     const set = (key: string): Promise<string> => redis.set(key, value).catch(({ message }) => message);
     try {
       await until('a first write', async () => (await set('0')) === 'OK', { now: () => said });
-      let [count, answer] = [0, 'OK'];
-      while (answer === 'OK' && count < 2_000) answer = await set(`${(count += 1)}`);
-      expect(answer, said).to.include('disk');
+      let [count, reply] = [0, 'OK'];
+      while (reply === 'OK' && count < 2_000) reply = await set(`${(count += 1)}`);
+      expect(reply, said).to.include('disk');
       expect(count).to.be.within(250, 512);
       const why = 'or the address space (ulimit -v), is nearly full';
       await until('the cause in the log', () => said.includes(why), { now: () => said });

@@ -53,12 +53,12 @@ describe('an archiver', () => {
   }
 
   /** Writes meanwhile, since an idle cluster has few segments. */
-  const untilReported = (words: string): Promise<void> =>
+  const untilReported = (args: string): Promise<void> =>
     until(
-      `"${words}" in the status`,
+      `"${args}" in the status`,
       async () => {
         await redis.incr('writes');
-        return String(await redis.call('PIAZZA', 'STATUS')).includes(words);
+        return String(await redis.call('PIAZZA', 'STATUS')).includes(args);
       },
       { withinMs: 60_000, now: () => archiver.tail },
     );
@@ -113,10 +113,10 @@ describe('an archiver', () => {
     await start();
     await archiver.kill();
     for (const [name, object] of aws.objects) if (name.startsWith('part/')) object.storageClass = 'GLACIER';
-    for (const words of [['list'], ['changes'], ['verify'], ['dump', join(spool, 'dump.rdb')]]) {
-      const { status, out, err } = await runArchive(...words, '--from', ...place());
-      expect(status, words[0]).not.to.equal(0);
-      expect(out + err, words[0]).to.include('in the storage class GLACIER');
+    for (const args of [['list'], ['changes'], ['verify'], ['dump', join(spool, 'dump.rdb')]]) {
+      const { status, out, err } = await runArchive(...args, '--from', ...place());
+      expect(status, args[0]).not.to.equal(0);
+      expect(out + err, args[0]).to.include('in the storage class GLACIER');
     }
     await start();
     await untilReported('in the storage class GLACIER');

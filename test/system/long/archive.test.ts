@@ -27,8 +27,8 @@ import { type Program, programFile, until } from '../../support/processes/progra
 import { describeWith, redis8 } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 
-const client = (address: string, ...words: readonly string[]): Promise<string> =>
-  toolOutput(process.execPath, [programFile('piazza-client'), '--connect', address, ...words]);
+const client = (address: string, ...args: readonly string[]): Promise<string> =>
+  toolOutput(process.execPath, [programFile('piazza-client'), '--connect', address, ...args]);
 
 const iso = (time: number): string => new Date(time).toISOString();
 
@@ -131,8 +131,8 @@ describeWith(redis8(), 'an archive in a directory', function (redis) {
   });
 
   it('refuses a wrong key, a time outside, and an object that is altered or missing, and writes no file', async () => {
-    const refusal = async (...words: readonly string[]): Promise<string> => {
-      const { status, err } = await runArchive('dump', at('no.rdb'), ...words);
+    const refusal = async (...args: readonly string[]): Promise<string> => {
+      const { status, err } = await runArchive('dump', at('no.rdb'), ...args);
       expect([status, readdirSync(dir).filter((name) => name.startsWith('no.'))], err).to.deep.equal([1, []]);
       return err;
     };

@@ -12,14 +12,16 @@ import { ClusterProcesses, HOST } from '../../support/processes/cluster-processe
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { filesBelow, textOf } from '../../support/source-tree.ts';
 
-/** Their answers depend on chance or the clock, they wait, or only one Redis has them. */
+/** Their replies depend on chance or the clock, they wait, or only one Redis has them. */
 const LEFT_OUT =
   /rand|spop|ttl|expire|\b(p?setex|[ep]x|[ep]xat|idle|idletime|freq|block|swapdb|b[lrz]\w*(pop|move)\w*|restore)\b|x(pending|info|claim|autoclaim)|xadd.*\*/i;
 
-/** Without their answers, and without the lines that are computed or left out. */
+/** Without their replies, and without the lines that are computed or left out. */
 const transcripts = ['test/redis/datatypes', 'test/redis/commands/generic']
   .flatMap((folder) => filesBelow(folder, '.test.ts'))
-  .concat(['gathering', 'answer-part', 'strings/paged-string'].map((name) => `test/redis/keyspace/${name}.test.ts`))
+  .concat(
+    ['gathering', 'answer-part', 'strings/paged-string'].map((name) => `test/redis/keyspace/${name}.test.ts`),
+  )
   .flatMap((file) => [...textOf(file).matchAll(/`(\n[^`]*→[^`]*)`/g)])
   .map(([, text]) =>
     text
@@ -30,7 +32,7 @@ const transcripts = ['test/redis/datatypes', 'test/redis/commands/generic']
   );
 
 /** A line for each command. */
-async function answersAt(host: string, port: number, isPipelined: boolean): Promise<readonly string[]> {
+async function repliesAt(host: string, port: number, isPipelined: boolean): Promise<readonly string[]> {
   const connection = new RedisConnection(connect(port, host));
   const heard: string[] = [];
   for (const lines of transcripts) {
@@ -63,31 +65,31 @@ describe('the paths of a command', function () {
     const named = await servers[0].namedMaster();
     master = servers.find(({ host }) => named.startsWith(`${host}:`));
     replica = servers.find((server) => server !== master);
-    expected = await answersAt(master.host, master.port, false);
+    expected = await repliesAt(master.host, master.port, false);
     expect(expected.length).to.be.above(800);
   });
 
   after(() => Promise.all([ring.end(), removeAll(servers)]));
 
   it('agree when it is direct, in a pipeline', async () => {
-    expectSame(await answersAt(master.host, master.port, true));
+    expectSame(await repliesAt(master.host, master.port, true));
   });
 
   it('agree when it is forwarded', async () => {
-    expectSame(await answersAt(replica.host, replica.port, false));
+    expectSame(await repliesAt(replica.host, replica.port, false));
   });
 
   it('agree when a read behind writes is forwarded as a transaction', async () => {
-    expectSame(await answersAt(replica.host, replica.port, true));
+    expectSame(await repliesAt(replica.host, replica.port, true));
   });
 
   it('agree when a slave takes it from its input buffer, or dispatches it', async () => {
-    expectSame(await answersAt(HOST, (await ring.where('a')).owner.port, false));
+    expectSame(await repliesAt(HOST, (await ring.where('a')).owner.port, false));
   });
 
   it('agree when a follower answers reads', async () => {
     const [follower] = (await ring.where('a')).copies;
-    expectSame(await answersAt(HOST, ring.ports.port, false));
+    expectSame(await repliesAt(HOST, ring.ports.port, false));
     expect(await ring.readsAsFollower(follower.id)).to.be.above(100);
   });
 });

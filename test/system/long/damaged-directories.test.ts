@@ -100,8 +100,8 @@ describe('a piazza-server with a damaged directory', function () {
     server.args = ['--salvage', 'yes'];
     await server.start();
     expect(await ask(server, 'GET', 'early')).to.equal('written-first');
-    for (const words of [['late'], ['late', 'again']])
-      expect(await ask(server, words.length === 1 ? 'GET' : 'SET', ...words)).to.match(/damaged/i);
+    for (const args of [['late'], ['late', 'again']])
+      expect(await ask(server, args.length === 1 ? 'GET' : 'SET', ...args)).to.match(/damaged/i);
     await server.kill();
     server.args = [];
     expect(await refusal()).to.contain('it has failed before');

@@ -21,8 +21,8 @@ async function ask({ host, port }: PiazzaServer, name: string, ...args: readonly
     .finally(() => redis.disconnect());
 }
 
-const client = ({ host, port }: PiazzaServer, ...words: readonly string[]): Promise<ToolEnd> =>
-  runTool(process.execPath, [programFile('piazza-client'), '--connect', `${host}:${port}`, ...words]);
+const client = ({ host, port }: PiazzaServer, ...args: readonly string[]): Promise<ToolEnd> =>
+  runTool(process.execPath, [programFile('piazza-client'), '--connect', `${host}:${port}`, ...args]);
 
 /** In the last letter of the key's name, also in old versions of its page. */
 function flipKey(server: PiazzaServer): void {

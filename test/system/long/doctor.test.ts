@@ -33,8 +33,8 @@ describe('the doctor', function () {
   let tracer: ChildProcess | undefined;
   let servers: readonly PiazzaServer[] = [];
 
-  const inside = (...words: readonly string[]): string[] => [`--net=/proc/${network.pid}/ns/net`, ...words];
-  const run = (...words: readonly string[]): Promise<string> => toolOutput('nsenter', inside(...words));
+  const inside = (...args: readonly string[]): string[] => [`--net=/proc/${network.pid}/ns/net`, ...args];
+  const run = (...args: readonly string[]): Promise<string> => toolOutput('nsenter', inside(...args));
   const first = (): string[] => ['-h', servers[0].host, '-p', `${servers[0].port}`];
   const client = (): string[] => [process.execPath, programFile('piazza-client'), ...first()];
   const drop = (rule: string): Promise<string> => run(...`iptables -A INPUT ${rule} -j DROP`.split(' '));

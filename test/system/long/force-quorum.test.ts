@@ -11,9 +11,9 @@ import { until } from '../../support/processes/program.ts';
 
 const STEPS = 'emergencies.md#A lost quorum';
 
-const at = async ({ host, port }: PiazzaServer, ...words: [string, ...string[]]): Promise<unknown> => {
+const at = async ({ host, port }: PiazzaServer, ...args: [string, ...string[]]): Promise<unknown> => {
   const client = new Redis({ host, port, retryStrategy: () => undefined }).on('error', () => undefined);
-  return client.call(...words).finally(() => client.disconnect());
+  return client.call(...args).finally(() => client.disconnect());
 };
 
 const forceAt = (server: PiazzaServer): Promise<void> =>

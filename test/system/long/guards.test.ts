@@ -100,9 +100,9 @@ describe('a piazza-server with mutual TLS and a password', function () {
 
   it('has the wrong passwords and the denials of its HTTP port in ACL LOG', async () => {
     await admin.acl('SETUSER', 'blind', 'on', `>${PASSWORD}`);
-    const isLogged = async (...words: readonly string[]): Promise<boolean> => {
+    const isLogged = async (...args: readonly string[]): Promise<boolean> => {
       const entry = (await admin.acl('LOG', 1)).flat();
-      return words.every((word) => entry.includes(word));
+      return args.every((arg) => entry.includes(arg));
     };
     expect(await ask({ ...own, path: '/status', auth: 'blind:wrong' })).to.match(/^401 /);
     await until('the password is logged', () => isLogged('auth', 'blind'));
@@ -136,8 +136,8 @@ describe('a piazza-server with mutual TLS and a password', function () {
   });
 
   it("keeps its password out of the process list, and a script's words out of the metrics", async () => {
-    const words = readFileSync(`/proc/${server.program.pid}/cmdline`, 'latin1');
-    expect(words).to.include('--port').and.not.include(PASSWORD);
+    const args = readFileSync(`/proc/${server.program.pid}/cmdline`, 'latin1');
+    expect(args).to.include('--port').and.not.include(PASSWORD);
     await admin.eval("return redis.error_reply('CARD4111 declined')", 1, 'k').catch(String);
     expect(await ask({ path: '/metrics' }))
       .to.include('code="OTHER"')

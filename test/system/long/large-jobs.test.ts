@@ -3,12 +3,12 @@ import { expect } from 'chai';
 
 import { decodeReply } from '../../../src/redis/resp/scanner.ts';
 import { isList } from '../../../src/common/reply.ts';
-import { beginningOf, BulkClient, type Words } from '../../support/clients/bulk-client.ts';
+import { beginningOf, BulkClient, type Args } from '../../support/clients/bulk-client.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 
 const KILLS = 10;
 const JOBS_EACH = 10;
-const WAYS: readonly Words[] = [
+const WAYS: readonly Args[] = [
   ['LPOP', 'jobs'],
   ['BLPOP', 'jobs', '0.05'],
 ];
@@ -32,7 +32,7 @@ describe('jobs of 1 MiB', function () {
   });
 
   /** Takes jobs until there are none. */
-  async function work(worker: BulkClient, way: Words, took: (number: number) => void): Promise<void> {
+  async function work(worker: BulkClient, way: Args, took: (number: number) => void): Promise<void> {
     for (;;) {
       const raw = await worker.ask(way);
       const reply = decodeReply(raw);
@@ -51,7 +51,7 @@ describe('jobs of 1 MiB', function () {
       const jobs = Array.from({ length: JOBS_EACH }, (_, index) => jobOf(kill * JOBS_EACH + index));
       expect(await workers[0]?.tell(['RPUSH', 'jobs', ...jobs])).to.equal(`:${JOBS_EACH}`);
       const { owner } = await cluster.where('jobs');
-      // When the first job is here, the answers to the other workers are on their way.
+      // When the first job is here, the replies to the other workers are on their way.
       let killed: Promise<void> | undefined;
       const took = (number: number): void => {
         killed ??= cluster.kill(owner.id);

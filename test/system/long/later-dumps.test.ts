@@ -91,7 +91,7 @@ for (const [server, lacking, kinds] of [
       to = new Redis({ host: HOST, port: cluster.ports.port });
       await from.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383);
       await until('it has all slots', async () => (await from.cluster('INFO')).includes('cluster_state:ok'));
-      for (const [name, ...words] of [...storable, ...lacking]) await from.call(String(name), ...words);
+      for (const [name, ...args] of [...storable, ...lacking]) await from.call(String(name), ...args);
       await from.call('FUNCTION', 'LOAD', LIBRARY);
       const all = await from.keys('*');
       keys = all.filter((key) => !key.startsWith('no: '));
@@ -107,12 +107,12 @@ for (const [server, lacking, kinds] of [
       rmSync(dir, { recursive: true, force: true });
     });
 
-    const client = (...words: readonly string[]): Promise<ToolEnd> =>
+    const client = (...args: readonly string[]): Promise<ToolEnd> =>
       runTool(process.execPath, [
         programFile('piazza-client'),
         '--connect',
         `${HOST}:${cluster.ports.port}`,
-        ...words,
+        ...args,
       ]);
 
     it('are restored from a file, and name the keys that Piazza cannot store', async () => {

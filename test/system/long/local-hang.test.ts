@@ -46,7 +46,7 @@ describe('a local cluster', function () {
 
   it('also kills a former master that hangs only later, since its clients have stayed', async () => {
     const pidOfMaster = (): number => Number(readFileSync(join(dir, 'local/master.pid'), 'utf8'));
-    const countOf = (words: string): number => cluster.lines.filter((line) => line.includes(words)).length;
+    const countOf = (args: string): number => cluster.lines.filter((line) => line.includes(args)).length;
     await until('safe', async () => (await fetch(`http://127.0.0.1:${PORT + 80}/safez`)).ok);
     const [former, masters, kills] = [pidOfMaster(), countOf('the master is'), countOf('is killed')];
     const sentinel = new Redis(placesAbove(PORT)[0].sentinelPort, '127.0.0.1');

@@ -58,16 +58,16 @@ describeWith(valkey9(), 'long strings', function () {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  const run = (...words: readonly string[]): Promise<ToolEnd> =>
+  const run = (...args: readonly string[]): Promise<ToolEnd> =>
     runTool(process.execPath, [
       programFile('piazza-client'),
       '--connect',
       `${HOST}:${cluster.ports.port}`,
-      ...words,
+      ...args,
     ]);
 
-  async function succeed(...words: readonly string[]): Promise<void> {
-    const { status, err } = await run(...words);
+  async function succeed(...args: readonly string[]): Promise<void> {
+    const { status, err } = await run(...args);
     expect(status, err).to.equal(0);
   }
 

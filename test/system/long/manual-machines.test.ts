@@ -54,7 +54,7 @@ async function start(server: PiazzaServer, section: string, list: readonly Piazz
     '/var/lib/piazza': server.dir,
     '…': SHORT_GRACE,
   });
-  server.args = args.map((word) => (word.startsWith('10.0.0.1,') ? listOf(list) : word));
+  server.args = args.map((arg) => (arg.startsWith('10.0.0.1,') ? listOf(list) : arg));
   expect(await server.start()).to.match(output);
 }
 

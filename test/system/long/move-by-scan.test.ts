@@ -16,8 +16,8 @@ import { describeWith, redis7, redis8, valkey9 } from '../../support/processes/r
 const GOING_BACK = 'moving.md#Going back while applications run';
 const LATER = 4_000_000_000_000;
 
-const library = (answer: number): string =>
-  `#!lua name=moved\nredis.register_function('answer', function() return ${answer} end)`;
+const library = (reply: number): string =>
+  `#!lua name=moved\nredis.register_function('answer', function() return ${reply} end)`;
 
 /** Each takes more than is read at once. */
 const LARGE = `

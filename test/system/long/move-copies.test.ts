@@ -31,8 +31,8 @@ for (const server of [redis7(), redis8(), valkey9()])
       const places = Array.from({ length: 300 }, (_, at) => [13 + at / 97, 52 - at / 89, `place ${at}`]);
       await old.first.geoadd('{g}', ...places.flat());
       const first = await move.follow(...old.optionsAs('from'));
-      const words = LINES.map((line) => line.split(' '));
-      await Promise.allSettled(words.map(([name = '', ...rest]) => old.first.call(name, ...rest)));
+      const args = LINES.map((line) => line.split(' '));
+      await Promise.allSettled(args.map(([name = '', ...rest]) => old.first.call(name, ...rest)));
       await first.line('copying keys from the source, since ');
       await first.kill();
       const writer = old.client();

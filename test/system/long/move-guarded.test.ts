@@ -125,8 +125,8 @@ describeWith(redis7(), 'a move from a guarded source', function (program) {
     const old = await filled();
     const gateway = await startCuttingProxy(move.cluster.ports.port, /MOVE\r\n\$3\r\nEND/);
     move.atEnd(() => gateway.stop());
-    const words = ['-u', gateway.url, 'move-in', '--dir', move.spool, ...old.optionsAs('from')];
-    const running = new Program('piazza-client', words);
+    const args = ['-u', gateway.url, 'move-in', '--dir', move.spool, ...old.optionsAs('from')];
+    const running = new Program('piazza-client', args);
     move.atEnd(() => running.kill());
     await running.line('caught up');
     const { status, err } = await move.cutOver();
@@ -139,7 +139,7 @@ describeWith(redis7(), 'a move from a guarded source', function (program) {
     const { cert, key } = old.signServer('localhost');
     for (const node of old.nodes) await node.config('SET', 'tls-cert-file', cert, 'tls-key-file', key);
     const byAddress = old.optionsAs('from');
-    const byName = byAddress.map((word) => word.replace(`@${HOST}`, '@localhost'));
+    const byName = byAddress.map((arg) => arg.replace(`@${HOST}`, '@localhost'));
     expect((await move.run('move-in', '--check', ...byAddress)).err).to.contain("is not in the cert's list");
     expect((await move.run('move-in', '--check', ...byName)).out).to.contain('the move can begin');
   });

@@ -45,7 +45,7 @@ async function machines(): Promise<Shape> {
 }
 
 const commands = (...lines: readonly string[]) =>
-  lines.map((line) => ({ database: 0, words: line.split(' ') }));
+  lines.map((line) => ({ database: 0, args: line.split(' ') }));
 
 const errorOf = (call: Promise<unknown>): Promise<string> =>
   call.then(
@@ -137,7 +137,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
     it('begins anew without keys and applied offsets, and refuses a late batch', async () => {
       const many = Array.from({ length: 9_000 }, (_, index) => ({
         database: index % 3,
-        words: ['SET', `{t}${index}`, 'v', 'PXAT', '1000'],
+        args: ['SET', `{t}${index}`, 'v', 'PXAT', '1000'],
       }));
       await target.apply({ ...batch, id: 'first', from: 1, to: 2, commands: many });
       expect(await redis.dbsize()).to.equal(3_001);

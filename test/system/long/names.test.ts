@@ -69,11 +69,11 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     }
   }
 
-  const untilDoctorSays = (words: string): Promise<void> =>
+  const untilDoctorSays = (args: string): Promise<void> =>
     until(
-      `"${words}" from the doctor`,
+      `"${args}" from the doctor`,
       async () =>
-        (await machines.run('clients', `piazza-client -h ${ADDRESSES.a} -p 6379 status`)).out.includes(words),
+        (await machines.run('clients', `piazza-client -h ${ADDRESSES.a} -p 6379 status`)).out.includes(args),
       { now, withinMs: 60_000 },
     );
 

@@ -27,12 +27,12 @@ describe('machines', function () {
   const untilSafe = (server: PiazzaServer): Promise<void> =>
     until('safe', () => isSafeAt(server), { withinMs: 60_000 });
 
-  const untilSaid = (server: PiazzaServer, words: RegExp): Promise<void> =>
-    until(String(words), async () => words.test(await server.statusText()), { withinMs: 60_000 });
+  const untilSaid = (server: PiazzaServer, args: RegExp): Promise<void> =>
+    until(String(args), async () => args.test(await server.statusText()), { withinMs: 60_000 });
 
-  async function call(server: PiazzaServer, command: string, ...words: string[]): Promise<unknown> {
+  async function call(server: PiazzaServer, command: string, ...args: string[]): Promise<unknown> {
     const redis = new Redis(server.port, server.host);
-    return redis.call(command, ...words).finally(() => redis.disconnect());
+    return redis.call(command, ...args).finally(() => redis.disconnect());
   }
 
   it('are unsafe within seconds when the directory of one is deleted, and safe after its next start', async () => {

@@ -46,8 +46,8 @@ describe('a sole slave-server with an unreadable WAL', function () {
     expect(await ask('SET', 'late', 'again')).to.match(/DAMAGED/);
     const file = join(cluster.dir, 'saved.rdb');
     const backup = manualStep('emergencies.md#Salvage', 'backup', { 'saved.rdb': file });
-    const words = ['--connect', `${HOST}:${cluster.ports.port}`, ...backup.args];
-    const { status, err } = await runTool(process.execPath, [programFile('piazza-client'), ...words]);
+    const args = ['--connect', `${HOST}:${cluster.ports.port}`, ...backup.args];
+    const { status, err } = await runTool(process.execPath, [programFile('piazza-client'), ...args]);
     expect(status, err).to.equal(1);
     expect(err).to.match(backup.output);
     expect(readFileSync(file).includes('written-early'), err).to.equal(true);

@@ -55,12 +55,12 @@ describe('streams at a gateway', function () {
     const state = (): Promise<unknown> => redis.xinfo('STREAM', 'long', 'FULL', 'COUNT', 0);
     const before = await state();
     const dir = mkdtempSync(join(tmpdir(), 'piazza-streams-'));
-    const run = async (...words: readonly string[]): Promise<void> => {
+    const run = async (...args: readonly string[]): Promise<void> => {
       const connect = ['--connect', `${HOST}:${cluster.ports.port}`];
       const { status, err } = await runTool(process.execPath, [
         programFile('piazza-client'),
         ...connect,
-        ...words,
+        ...args,
       ]);
       expect(status, err).to.equal(0);
     };

@@ -45,7 +45,7 @@ describe('a backup whose partition changes hands', function () {
     await redis.mset(first, 1_000, last, 0);
     const { owner } = await cluster.where(first);
     const file = join(dir, 'backup.rdb');
-    const words = [
+    const args = [
       '--connect',
       `${HOST}:${cluster.ports.port}`,
       'backup',
@@ -55,7 +55,7 @@ describe('a backup whose partition changes hands', function () {
       '--timeout',
       '30000',
     ];
-    const backup = new Program('piazza-client', words);
+    const backup = new Program('piazza-client', args);
     const isBegun = (): boolean => existsSync(`${file}.tmp`) && statSync(`${file}.tmp`).size > FILLER.length;
     await until('the first slots are written', isBegun);
     // However long the next two steps take, the backup does not reach the last slot before them.

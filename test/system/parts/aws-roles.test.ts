@@ -10,8 +10,8 @@ describe('a role of AWS', () => {
   before(async function () {
     if (noRoomReason() !== undefined) this.skip();
     const program = [process.execPath, '--import', 'tsx', 'test/support/archive/using-roles.ts'];
-    const [command, ...words] = withoutRoute(program);
-    results = JSON.parse(await toolOutput(command, words));
+    const [command, ...args] = withoutRoute(program);
+    results = JSON.parse(await toolOutput(command, args));
   });
 
   for (const role of ROLES)
@@ -32,8 +32,8 @@ describe('a credential_process that hangs', () => {
   it('is ended by a signal or in time, and the next try asks anew', async function () {
     if (noRoomReason() !== undefined) this.skip();
     const program = [process.execPath, '--import', 'tsx', 'test/support/archive/hanging-credentials.ts'];
-    const [command, ...words] = withoutRoute(program);
-    expect(JSON.parse(await toolOutput(command, words))).to.deep.equal({
+    const [command, ...args] = withoutRoute(program);
+    expect(JSON.parse(await toolOutput(command, args))).to.deep.equal({
       stopped: 'no credentials for S3: interrupted',
       late: 'no credentials for S3: their source has not answered within 3 s',
       next: 'id',

@@ -46,8 +46,8 @@ class Writers {
     for (let index = place; !this.#isOver; index = index + WRITERS < KEYS ? index + WRITERS : place) {
       const number = (this.sent[index] ?? 0) + 1;
       this.sent[index] = number;
-      const answers = await client.multi().set(`{${index}}a`, number).set(`{${index}}b`, number).exec();
-      if (answers?.every(([error]) => error === null) === true) this.acknowledged[index] = number;
+      const replies = await client.multi().set(`{${index}}a`, number).set(`{${index}}b`, number).exec();
+      if (replies?.every(([error]) => error === null) === true) this.acknowledged[index] = number;
     }
   }
 }
@@ -74,9 +74,9 @@ class Writers {
       rmSync(dir, { recursive: true, force: true });
     });
 
-    const backup = (...words: readonly string[]): Promise<ToolEnd> => {
+    const backup = (...args: readonly string[]): Promise<ToolEnd> => {
       const gateway = ['--connect', `${HOST}:${cluster.ports.port}`];
-      return runTool(process.execPath, [programFile('piazza-client'), ...gateway, 'backup', ...words]);
+      return runTool(process.execPath, [programFile('piazza-client'), ...gateway, 'backup', ...args]);
     };
 
     async function valuesIn(file: string): Promise<readonly (readonly (string | null)[])[]> {

@@ -1,6 +1,6 @@
 /** `checkpoint-child.ts DIR PROGRAM`: exits with status 7 while the store's thread writes a checkpoint. */
 import { key } from '../../../src/common/ids.ts';
-import { AnswerCache } from '../../../src/slave/tables/answer-cache.ts';
+import { ReadCache } from '../../../src/slave/tables/read-cache.ts';
 import { Checkpoint } from '../../../src/slave/tables/checkpoint.ts';
 import { apply, emptyTable } from '../../../src/slave/tables/tables.ts';
 import { openAt } from '../../support/damaged-stores.ts';
@@ -11,7 +11,7 @@ const [dir, program] = process.argv.slice(2);
 const { tables } = openAt(dir, { jobProgram: new URL(program) });
 const table = emptyTable(P);
 const effects = Array.from({ length: 100_000 }, (_, index) => put(key(Buffer.from(`key-${index}`)), 'value'));
-apply(table, entry(1, 1, 1, effects), new AnswerCache(8_192));
+apply(table, entry(1, 1, 1, effects), new ReadCache(8_192));
 const checkpoint = new Checkpoint(tables, table);
 checkpoint.advance();
 tables.commit(checkpoint.changes, () => undefined);

@@ -17,7 +17,7 @@ import { dataKey, expiryKey } from '../../../src/slave/log/store-layout.ts';
 import { StoredSnapshot } from '../../../src/slave/serving/backup/stored-snapshot.ts';
 import { GONE } from '../../../src/slave/serving/reads/scan.ts';
 import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
-import { AnswerCache } from '../../../src/slave/tables/answer-cache.ts';
+import { ReadCache } from '../../../src/slave/tables/read-cache.ts';
 import { Checkpoint } from '../../../src/slave/tables/checkpoint.ts';
 import { clearingJob } from '../../../src/slave/tables/clearing.ts';
 import { isIntactRecord } from '../../../src/slave/tables/record.ts';
@@ -48,7 +48,7 @@ describe('a checkpoint in the thread of the store', () => {
   let store: DiskStore;
   let table: Table;
   let told: string[];
-  const cache = new AnswerCache(8_192);
+  const cache = new ReadCache(8_192);
 
   function open(options: Partial<DiskStoreOptions> = {}): void {
     const onDamage = (why: string): void => void told.push(why);

@@ -358,9 +358,9 @@ describe('the client', function () {
     });
 
     (process.platform === 'linux' ? it : it.skip)('refuses arguments that are not UTF-8', async () => {
-      const words = `${process.execPath} ${programFile('piazza-client')} --connect ${address} put`;
+      const args = `${process.execPath} ${programFile('piazza-client')} --connect ${address} put`;
       const typed = (key: string) =>
-        spawnSync('sh', ['-c', `${words} "$(printf '${key}')" 1`], { encoding: 'utf8' });
+        spawnSync('sh', ['-c', `${args} "$(printf '${key}')" 1`], { encoding: 'utf8' });
       expect(typed('M\\374ller')).to.include({
         status: 2,
         stderr: 'piazza-client: argument 4 is not UTF-8. Use a terminal and a locale with UTF-8\n',
@@ -392,11 +392,11 @@ describe('the client', function () {
 
   it('exports into a file that appears when it is whole', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'piazza-export-'));
-    const server = await fakeServer(([name, word, cursor]) => {
-      if (word === 'STATUS') return { reply: Buffer.from(JSON.stringify(healthy)) };
-      if (word === 'DUMP') return { reply: new Failure("ERR unknown command 'FUNCTION'") };
+    const server = await fakeServer(([name, arg, cursor]) => {
+      if (arg === 'STATUS') return { reply: Buffer.from(JSON.stringify(healthy)) };
+      if (arg === 'DUMP') return { reply: new Failure("ERR unknown command 'FUNCTION'") };
       if (name === 'FT._CATALOG') return { reply: new Failure("ERR unknown command 'FT._CATALOG'") };
-      if (word === 'RING') return { reply: new Failure('NOPERM this user may only scan') };
+      if (arg === 'RING') return { reply: new Failure('NOPERM this user may only scan') };
       const next = cursor === '0' ? 'x1' : '0';
       return { reply: [Buffer.from(next), [Buffer.from(`key${cursor ?? ''}`), Buffer.from([0xff]), 0]] };
     });

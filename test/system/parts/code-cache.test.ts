@@ -35,8 +35,8 @@ describe('the code cache', () => {
   });
 
   it('runs a program where Node may not require ES modules', async () => {
-    const words = ['--no-experimental-require-module', 'dist/client/main.js', '--help'];
-    expect(await toolOutput(process.execPath, words)).to.include('piazza-client');
+    const args = ['--no-experimental-require-module', 'dist/client/main.js', '--help'];
+    expect(await toolOutput(process.execPath, args)).to.include('piazza-client');
   });
 
   it('runs its bundle, also under flags for which it was not made', async () => {

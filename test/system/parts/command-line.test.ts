@@ -73,14 +73,14 @@ describe('the command line', () => {
     expect(help).to.have.property('kind', 'print');
     // Lines break where the terminal ends.
     const text = 'text' in help ? help.text.replaceAll(/\s+/g, ' ') : '';
-    for (const words of [
+    for (const args of [
       '--with-slaves',
       '[default: port + 10000]',
       'successor, chain, two-phase or raft',
       'Liveness',
       'Examples:',
     ]) {
-      expect(text).to.include(words);
+      expect(text).to.include(args);
     }
     const version = readCommandLine('slave-server', ['--version'], {});
     expect(version)

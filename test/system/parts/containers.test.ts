@@ -35,8 +35,8 @@ describe('the Helm chart', () => {
   it('gives the server options that it takes, and has the alerts and the dashboard', async () => {
     const text = await rendered('cache', ...EVERYTHING);
     const servers = text.split('\n---').find((part) => part.includes('kind: StatefulSet'));
-    const args = [...servers.matchAll(/^ +- "?(--[^"\n]+)/gm)].map(([, word]) =>
-      word.replace('$(POD_NAME)', 'cache-piazza-4'),
+    const args = [...servers.matchAll(/^ +- "?(--[^"\n]+)/gm)].map(([, arg]) =>
+      arg.replace('$(POD_NAME)', 'cache-piazza-4'),
     );
     const config = configOf(args);
     expect(config).to.include({ partitions: 256, logKeepBytes: 100_000_000, allowFlush: 'no' });

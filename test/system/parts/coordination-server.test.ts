@@ -91,8 +91,8 @@ describe('the coordination server', function () {
   it('gives the first slave everything, after it has listened for a window', async () => {
     const { peerPort, status } = await started({ replicas: 1 });
     const s1 = slave('s1');
-    const answer = await s1.join(peerPort);
-    expect(answer.kind).to.equal('registered');
+    const reply = await s1.join(peerPort);
+    expect(reply.kind).to.equal('registered');
     await until(
       () => s1.view?.configurations.every(({ members }) => members[0]?.store === s1.store) === true,
     );
@@ -165,8 +165,8 @@ describe('the coordination server', function () {
 
   it('turns away a store of another cluster, for good', async () => {
     const { peerPort } = await started();
-    const answer = await slave('s1').join(peerPort, { clusterId: hex(16) });
-    expect(answer).to.deep.include({ kind: 'refused', isFinal: true });
+    const reply = await slave('s1').join(peerPort, { clusterId: hex(16) });
+    expect(reply).to.deep.include({ kind: 'refused', isFinal: true });
   });
 
   it('stops when a slave knows of more than its journal does', async () => {
@@ -229,8 +229,8 @@ describe('the coordination server', function () {
     await until(isHealthy(status));
     const client = new Redis({ host: HOST, port, maxRetriesPerRequest: 1 });
     clients.push(client);
-    const ask = async (...words: readonly string[]): Promise<string> =>
-      String(await client.call('PIAZZA', ...words));
+    const ask = async (...args: readonly string[]): Promise<string> =>
+      String(await client.call('PIAZZA', ...args));
     expect(decodeStatus(await ask('STATUS'))?.state).to.equal('healthy');
     expect(decodeWhere(await ask('WHERE', 'colour'))).to.deep.include({
       key: 'colour',

@@ -51,8 +51,8 @@ function measure(allocated: () => number): Record<string, Costs & { readonly com
   const number = (): string => `${below(random, 10_000)}`.padStart(12, '0');
 
   function costsOf(line: string) {
-    const words = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
-    const batch = (): Buffer => Buffer.concat(Array.from({ length: BATCH }, () => encodeCommand(words())));
+    const args = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
+    const batch = (): Buffer => Buffer.concat(Array.from({ length: BATCH }, () => encodeCommand(args())));
     for (let done = 0; done < WARMING_BATCHES; done += 1) slaves.run(batch());
     const batches = Array.from({ length: MEASURED_BATCHES }, batch);
     const before = { ...slaves.sums, allocated: allocated() };

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { expect } from 'chai';
 
 import type { ConsoleServer } from '../../../src/common/message/console.ts';
-import type { Moment } from '../../../src/status/picture.ts';
+import type { PictureUpdate } from '../../../src/status/picture.ts';
 import { Program } from '../../support/processes/program.ts';
 
 /** The page of a cluster must open at once, also far away from it. */
@@ -76,7 +76,7 @@ describe('the pages of the dashboard', () => {
     const first = await live.body?.getReader().read();
     const [, json = ''] = /^data: (.*)\n\n/.exec(new TextDecoder().decode(first?.value as Uint8Array)) ?? [];
     expect(JSON.parse(json)).to.include({ kind: 'picture' });
-    const moments = (await (await fetch(`${address}/recording`)).json()) as readonly Moment[];
+    const moments = (await (await fetch(`${address}/recording`)).json()) as readonly PictureUpdate[];
     expect(moments[0]?.kind).to.equal('picture');
   });
 
@@ -90,8 +90,8 @@ describe('the pages of the dashboard', () => {
   });
 
   it('get no command through at /commands that /console refuses as one that would hang', async () => {
-    for (const words of [['BLPOP', 'k', '0'], ['MONITOR'], ['AUTH', 'a']])
-      expect((await run(words)).status, words[0]).to.equal(400);
+    for (const args of [['BLPOP', 'k', '0'], ['MONITOR'], ['AUTH', 'a']])
+      expect((await run(args)).status, args[0]).to.equal(400);
   });
 
   describe('at /console', () => {
@@ -138,14 +138,14 @@ describe('the pages of the dashboard', () => {
   it('are told that their commands are too long', async () => {
     const length = 40 * 1024 * 1024;
     const head = ['POST /commands HTTP/1.1', 'host: localhost', 'content-type: application/json'];
-    const answer = await new Promise<string>((resolve, reject) => {
+    const reply = await new Promise<string>((resolve, reject) => {
       const browser = connect({ host: '127.0.0.1', port: Number(new URL(address).port) }).on('error', reject);
       browser.write([...head, `content-length: ${length}`, '', ''].join('\r\n'));
       // It listens only when it has sent everything.
       browser.write(Buffer.alloc(length), () => browser.once('data', (bytes) => resolve(bytes.toString())));
       browser.on('close', () => resolve(''));
     });
-    expect(answer).to.match(/^HTTP\/1\.1 413 .*\r\n\r\nmore than 8388608 bytes\n$/s);
+    expect(reply).to.match(/^HTTP\/1\.1 413 .*\r\n\r\nmore than 8388608 bytes\n$/s);
   });
 
   it('are told what is wrong with their commands', async () => {

@@ -10,7 +10,7 @@ import { key, type Key, keyIn } from '../../../src/common/ids.ts';
 import type { DiskStore } from '../../../src/storage/io/disk-store.ts';
 import type { Effect } from '../../../src/redis/keyspace/write-set.ts';
 import { dataKey } from '../../../src/slave/log/store-layout.ts';
-import { AnswerCache } from '../../../src/slave/tables/answer-cache.ts';
+import { ReadCache } from '../../../src/slave/tables/read-cache.ts';
 import type { AllCounted } from '../../../src/slave/tables/audit.ts';
 import { Checkpoint } from '../../../src/slave/tables/checkpoint.ts';
 import { isIntactRecord } from '../../../src/slave/tables/record.ts';
@@ -36,7 +36,7 @@ describe('the deferred check of a large store', () => {
   let store: DiskStore;
   let table: Table;
   let told: string[];
-  const cache = new AnswerCache(8_192);
+  const cache = new ReadCache(8_192);
 
   function open(checkedBytesMax = 0): void {
     told = [];

@@ -34,19 +34,19 @@ async function linesOf(command: ChildProcess, most = Infinity): Promise<readonly
   return lines;
 }
 
-const node = (dir: string, ...words: readonly string[]): readonly string[] => [child, dir, ...words];
+const node = (dir: string, ...args: readonly string[]): readonly string[] => [child, dir, ...args];
 
 describe('what a store on disk calls done', () => {
   let dir: string;
   const children: ChildProcess[] = [];
-  const start = (command: string, words: readonly string[], stderr: 'inherit' | 'ignore'): ChildProcess => {
-    const started = spawn(command, words, { stdio: ['ignore', 'pipe', stderr] });
+  const start = (command: string, args: readonly string[], stderr: 'inherit' | 'ignore'): ChildProcess => {
+    const started = spawn(command, args, { stdio: ['ignore', 'pipe', stderr] });
     children.push(started);
     return started;
   };
 
   /** Where: a file of the store; only calls on it are changed. strace counts `when` for each thread on its own. */
-  const traced = (rule: string, where: string, ...words: readonly string[]): ChildProcess =>
+  const traced = (rule: string, where: string, ...args: readonly string[]): ChildProcess =>
     start(
       'strace',
       [
@@ -59,7 +59,7 @@ describe('what a store on disk calls done', () => {
         '-e',
         `inject=${rule}`,
         process.execPath,
-        ...node(dir, ...words),
+        ...node(dir, ...args),
       ],
       // LMDB prints what goes wrong; here that is wanted to go wrong.
       'ignore',

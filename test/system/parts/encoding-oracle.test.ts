@@ -1,6 +1,6 @@
 /**
  * Beside a real Valkey with the same limits: collections have the same encoding, and while that is a compact one, the same order in
- * every answer, and a scan of one page. That holds for records and for pages, and also within scripts.
+ * every reply, and a scan of one page. That holds for records and for pages, and also within scripts.
  */
 import { expect } from 'chai';
 
@@ -85,7 +85,7 @@ describeWith(valkey9(), 'compact encodings beside a real Valkey', function (prog
     redis.stop();
   });
 
-  /** Returns the answer of both. */
+  /** Returns the reply of both. */
   async function alike(args: readonly Buffer[]): Promise<string> {
     const theirs = `${await connection.ask([args])}`;
     expect(`${encodeReply(model.answer(args), 2)}`, args.join(' ').slice(0, 300)).to.equal(theirs);
@@ -108,7 +108,7 @@ describeWith(valkey9(), 'compact encodings beside a real Valkey', function (prog
     await alike(argsOf(`SINTER ${keys.join(' ')}`));
     const name = ['SDIFF', 'SINTER', 'SUNION'][below(random, 3)] ?? '';
     await alike(argsOf(`${name}STORE s4 ${keys.join(' ')}`));
-    // Otherwise Valkey gathers the answer in a hash table.
+    // Otherwise Valkey gathers the reply in a hash table.
     if ((await compare('s4')) && !encodings.some((one) => one.includes('listpack')))
       await alike(argsOf(`${name} ${keys.join(' ')}`));
     if ((await encodingOf('s4')).includes('intset')) await alike(argsOf('SPOP s4 9999'));

@@ -81,9 +81,9 @@ describe('an exact backup', function () {
 
   /** On a machine that is busy with other tests, slaves may need longer than writes may wait. */
   const backup = async (file: string): Promise<ToolEnd> => {
-    const words = ['--connect', `${HOST}:${cluster.ports.port}`, 'backup', '--exact', file];
+    const args = ['--connect', `${HOST}:${cluster.ports.port}`, 'backup', '--exact', file];
     for (let tries = 1; ; tries += 1) {
-      const end = await runTool(process.execPath, [programFile('piazza-client'), ...words]);
+      const end = await runTool(process.execPath, [programFile('piazza-client'), ...args]);
       if (tries === TRIES || !/^TRYAGAIN s\d (could not pause|resumed writes before)/.test(end.err))
         return end;
       expect([end.status, existsSync(file)]).to.deep.equal([1, false]);

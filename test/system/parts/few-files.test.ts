@@ -46,9 +46,9 @@ for (const kind of SOCKETS)
       ends.push(() => clients.forEach(({ socket }) => socket.destroy()));
       for (let count = 0; count < ROOM + 200; count += 1) clients.push(await RawClient.connect(port));
       for (const client of clients) client.send(['PING']);
-      const answers = await Promise.all(clients.map((client) => client.hear(7)));
-      const told = answers.filter((answer) => answer === TOO_MANY).length;
-      expect(answers.filter((answer) => answer === '+PONG\r\n')).to.have.length(ROOM);
+      const replies = await Promise.all(clients.map((client) => client.hear(7)));
+      const told = replies.filter((reply) => reply === TOO_MANY).length;
+      expect(replies.filter((reply) => reply === '+PONG\r\n')).to.have.length(ROOM);
       expect(told).to.equal(200);
 
       clients[0]?.send(['CONFIG', 'GET', 'maxclients']);

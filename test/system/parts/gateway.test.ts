@@ -62,19 +62,19 @@ class FakeSlave {
     await this.#server?.close();
   }
 
-  #answer(words: readonly string[]): Reply {
-    const [name = '', first = ''] = words;
-    this.heard.push(words.join(' '));
-    if (name === 'PIAZZA') return this.#piazza(first, words.slice(2));
+  #answer(args: readonly string[]): Reply {
+    const [name = '', first = ''] = args;
+    this.heard.push(args.join(' '));
+    if (name === 'PIAZZA') return this.#piazza(first, args.slice(2));
     if (name === 'DBSIZE') return this.keys.size;
     const place = `${partitionOf(slotOf(first), PARTITIONS)}`;
     if (this.refusing !== undefined) this.#latched.add(place);
     if (this.#latched.has(place)) return new Failure(this.refusing ?? 'TRYAGAIN behind a refusal');
-    return this.#evaluate(words);
+    return this.#evaluate(args);
   }
 
-  #evaluate(words: readonly string[]): Reply {
-    const [name = '', first = '', second = ''] = words;
+  #evaluate(args: readonly string[]): Reply {
+    const [name = '', first = '', second = ''] = args;
     switch (name.toUpperCase()) {
       case 'SET':
         this.keys.set(first, Buffer.from(second));
@@ -82,17 +82,17 @@ class FakeSlave {
       case 'GET':
         return this.keys.get(first);
       case 'MGET':
-        return words.slice(1).map((word) => this.keys.get(word));
+        return args.slice(1).map((arg) => this.keys.get(arg));
       case 'DEL':
-        return words.slice(1).filter((word) => this.keys.delete(word)).length;
+        return args.slice(1).filter((arg) => this.keys.delete(arg)).length;
       default:
         return new Failure(`ERR a fake slave does not know ${name}`);
     }
   }
 
-  #piazza(word: string, [place = '', after = '']: readonly string[]): Reply {
-    if (word === 'RESUME') this.#latched.delete(place);
-    if (word !== 'SCANPART') return OK;
+  #piazza(arg: string, [place = '', after = '']: readonly string[]): Reply {
+    if (arg === 'RESUME') this.#latched.delete(place);
+    if (arg !== 'SCANPART') return OK;
     const inside = [...this.keys]
       .filter(([name]) => `${partitionOf(slotOf(name), PARTITIONS)}` === place)
       .sort();

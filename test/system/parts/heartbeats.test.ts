@@ -19,12 +19,12 @@ import {
   type HeartbeatListener,
   listenForHeartbeats,
 } from '../../../src/coordination/io/heartbeat-listener.ts';
-import type * as senders from '../../../src/slave/io/heartbeat-sender.ts';
+import type * as senders from '../../../src/slave/io/heartbeat-thread.ts';
 
 // As it is built: the sender starts a worker thread, and those read no TypeScript.
 await build({
   ...moduleOptions('dist'),
-  entryPoints: { 'test/heartbeat-sender': 'src/slave/io/heartbeat-sender.ts' },
+  entryPoints: { 'test/heartbeat-sender': 'src/slave/io/heartbeat-thread.ts' },
 });
 const { startHeartbeats } = (await import(
   new URL('../../../dist/test/heartbeat-sender.js', import.meta.url).href
@@ -54,7 +54,7 @@ describe('heartbeats over UDP', () => {
   let unknown = 0;
   const failures: Error[] = [];
   let listener: HeartbeatListener;
-  let sender: senders.HeartbeatSender | undefined;
+  let thread: senders.HeartbeatThread | undefined;
 
   const fail = (error: Error): void => {
     failures.push(error);
@@ -67,8 +67,8 @@ describe('heartbeats over UDP', () => {
       onHeartbeat: (heartbeat, from) => heard.push({ heartbeat, from }),
       onFailure: fail,
     });
-  const start = (): senders.HeartbeatSender => {
-    sender = startHeartbeats({
+  const start = (): senders.HeartbeatThread => {
+    thread = startHeartbeats({
       pace: { heartbeatMs: HEARTBEAT_MS, looksPerBeat: 1, turnMsMax: 30_000 },
       onTurn: () => undefined,
       onUnknown: () => {
@@ -76,9 +76,9 @@ describe('heartbeats over UDP', () => {
       },
       onFailure: fail,
     });
-    return sender;
+    return thread;
   };
-  const startTowards = (host: string): senders.HeartbeatSender => {
+  const startTowards = (host: string): senders.HeartbeatThread => {
     const started = start();
     started.identify(signing);
     started.retarget({ host, port: listener.port });
@@ -93,8 +93,8 @@ describe('heartbeats over UDP', () => {
   });
 
   afterEach(async () => {
-    await sender?.stop();
-    sender = undefined;
+    await thread?.stop();
+    thread = undefined;
     await listener.close();
     expect(failures).to.deep.equal([]);
   });
@@ -159,15 +159,15 @@ describe('heartbeats over UDP', () => {
     const { counters } = startTowards('127.0.0.1');
     await until(() => heard.length > 0);
     const { heartbeat, from } = heard[0] as Heard;
-    const answer = { sequence: heartbeat.sequence, verdict: 'register-afresh' } as const;
-    listener.answer(from, identity, { ...answer, clusterId: 'another' });
-    listener.answer(from, identity, { ...answer, clusterId: 'c1', sequence: 1_000_000 });
+    const reply = { sequence: heartbeat.sequence, verdict: 'register-afresh' } as const;
+    listener.answer(from, identity, { ...reply, clusterId: 'another' });
+    listener.answer(from, identity, { ...reply, clusterId: 'c1', sequence: 1_000_000 });
     await pause(2 * HEARTBEAT_MS);
     expect([counters.answeredMsAgo(), unknown]).to.deep.equal([Infinity, 0]);
-    listener.answer(from, identity, { ...answer, clusterId: 'c1', verdict: 'heard' });
+    listener.answer(from, identity, { ...reply, clusterId: 'c1', verdict: 'heard' });
     await until(() => counters.answeredMsAgo() < PATIENCE_MS);
     expect(unknown).to.equal(0);
-    listener.answer(from, identity, { ...answer, clusterId: 'c1' });
+    listener.answer(from, identity, { ...reply, clusterId: 'c1' });
     await until(() => unknown === 1);
   });
 

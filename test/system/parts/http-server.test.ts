@@ -45,7 +45,7 @@ describe('the HTTP server', () => {
     fetch(`http://${host}:${server?.port}${path}`, { method });
 
   it('answers pipelined requests in their order, and hangs up on a flood of them', async () => {
-    const answersTo = async (paths: readonly string[]): Promise<string> => {
+    const repliesTo = async (paths: readonly string[]): Promise<string> => {
       const socket = createConnection({ host, port: server?.port ?? 0 }).on('error', () => undefined);
       const last = 'GET /healthz HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n';
       socket.write(paths.map((path) => `GET ${path} HTTP/1.1\r\nhost: localhost\r\n\r\n`).join('') + last);
@@ -55,8 +55,8 @@ describe('the HTTP server', () => {
       );
       return heard;
     };
-    expect(await answersTo(['/metrics', '/'])).to.match(/piazza_up.*epoch 12.*ok\n$/s);
-    const flood = await answersTo(Array.from({ length: 2_000 }, () => '/metrics'));
+    expect(await repliesTo(['/metrics', '/'])).to.match(/piazza_up.*epoch 12.*ok\n$/s);
+    const flood = await repliesTo(Array.from({ length: 2_000 }, () => '/metrics'));
     expect(flood.split('piazza_up').length).to.be.below(40);
   });
 
@@ -72,9 +72,9 @@ describe('the HTTP server', () => {
     expect((await ask('/readyz')).status).to.equal(200);
     expect((await ask('/safez')).status).to.equal(503);
     notReady = 'the journal is being read';
-    const answer = await ask('/readyz');
-    expect(answer.status).to.equal(503);
-    expect(await answer.text()).to.equal('the journal is being read\n');
+    const reply = await ask('/readyz');
+    expect(reply.status).to.equal(503);
+    expect(await reply.text()).to.equal('the journal is being read\n');
     expect((await ask('/healthz')).status).to.equal(200);
   });
 
@@ -99,10 +99,10 @@ describe('the HTTP server', () => {
   });
 
   it('answers HEAD with the head', async () => {
-    const answer = await ask('/status', 'HEAD');
-    expect(answer.status).to.equal(200);
-    expect(Number(answer.headers.get('content-length'))).to.be.greaterThan(10);
-    expect(await answer.text()).to.equal('');
+    const reply = await ask('/status', 'HEAD');
+    expect(reply.status).to.equal(200);
+    expect(Number(reply.headers.get('content-length'))).to.be.greaterThan(10);
+    expect(await reply.text()).to.equal('');
   });
 
   it('says what it does not have, and what it does not do', async () => {
@@ -143,13 +143,13 @@ describe('the HTTP server', () => {
       `GET / HTTP/1.1\r\nx: ${'y'.repeat(20_000)}\r\n\r\n`,
     ]) {
       const socket = createConnection({ host, port: server?.port ?? 0 });
-      const answer = await new Promise<string>((resolve) => {
+      const reply = await new Promise<string>((resolve) => {
         let text = '';
         socket.on('data', (chunk) => (text += chunk.toString()));
         socket.on('error', () => undefined).on('close', () => resolve(text));
         socket.write(bytes);
       });
-      expect(answer).to.match(/^HTTP\/1\.1 4(00|31) /);
+      expect(reply).to.match(/^HTTP\/1\.1 4(00|31) /);
     }
     expect((await ask('/healthz')).status).to.equal(200);
   });

@@ -48,24 +48,24 @@ describe('the entry point of the image', () => {
     return at(name);
   }
 
-  function run(words: readonly string[]) {
+  function run(args: readonly string[]) {
     const env = { PATH: `${at('bin')}:/usr/bin:/bin`, TMPDIR: root, ...variables };
-    return spawnSync(at(`${SCRIPTS}/entrypoint.sh`), words, { cwd: at('data'), env, encoding: 'utf8' });
+    return spawnSync(at(`${SCRIPTS}/entrypoint.sh`), args, { cwd: at('data'), env, encoding: 'utf8' });
   }
 
-  function started(...words: readonly string[]) {
-    const { status, stdout, stderr } = run(words);
+  function started(...argv: readonly string[]) {
+    const { status, stdout, stderr } = run(argv);
     expect(status, stderr).to.equal(0);
     const [user = '', ...args] = stdout.replace(/\n$/, '').split('\n');
     return { user: Number(user), args };
   }
 
-  function setupOf(...words: readonly string[]) {
-    const outcome = readServerCommandLine(started(...words).args, {});
+  function setupOf(...args: readonly string[]) {
+    const outcome = readServerCommandLine(started(...args).args, {});
     return outcome.kind === 'setup' ? outcome.setup : expect.fail(JSON.stringify(outcome));
   }
 
-  const configOf = (...words: readonly string[]) => setupOf(...words).config;
+  const configOf = (...args: readonly string[]) => setupOf(...args).config;
 
   function refusal(): string {
     const { status, stdout, stderr } = run([]);
@@ -75,9 +75,9 @@ describe('the entry point of the image', () => {
 
   it('starts a server that is open at every address, with or without its name', () => {
     const open = { bind: '* -::*', protectedMode: 'no', dir: '/data' };
-    const words = ['--save', '', '--port', '8'];
+    const args = ['--save', '', '--port', '8'];
     for (const first of [[], ['redis-server'], ['valkey-server']])
-      expect(configOf(...first, ...words)).to.include({ ...open, port: 8 });
+      expect(configOf(...first, ...args)).to.include({ ...open, port: 8 });
     expect(configOf()).to.include(open);
     expect(configOf('sh', '-c', 'redis-server --port 9')).to.include({ ...open, port: 9 });
   });
@@ -125,8 +125,8 @@ describe('the entry point of the image', () => {
 
   it('follows the variables and the file of Redis Stack', () => {
     variables = { REDIS_ARGS: '--requirepass pw --port 8' };
-    for (const words of [[], ['redis-server'], ['redis-stack-server']])
-      expect(setupOf(...words).redis.requirepass).to.equal('pw');
+    for (const args of [[], ['redis-server'], ['redis-stack-server']])
+      expect(setupOf(...args).redis.requirepass).to.equal('pw');
     variables = { ...variables, REDISEARCH_ARGS: 'MINPREFIX 1 WORKERS 2' };
     expect(setupOf().tuned).to.deep.equal([['search-min-prefix', '1']]);
     put('redis-stack.conf', 'requirepass filed\nport 7\ndaemonize yes\ndir /elsewhere\n');

@@ -35,7 +35,7 @@ describe('a stream that is kept', () => {
   it('is read again from the start, however far it was read, and its file has no name', async () => {
     const source = await keepStream(
       name,
-      Readable.from(['one ', 'two ', 'three'].map((word) => Buffer.from(word))),
+      Readable.from(['one ', 'two ', 'three'].map((arg) => Buffer.from(arg))),
     );
     expect(await textOf(source.read(), 1)).to.equal('one ');
     expect(readdirSync(folder)).to.deep.equal([]);

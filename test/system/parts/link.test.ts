@@ -210,10 +210,10 @@ describe('dialling', () => {
   it('a process that ends a moment later is found to be gone, and one that stays is not', async () => {
     const going = await listenLinks({ host, port: 0, accepted: () => new Ear() });
     const staying = await listenLinks({ host, port: 0, accepted: () => new Ear() });
-    const answers = Promise.all([going, staying].map(({ port }) => isGone(host, port, 1000)));
+    const replies = Promise.all([going, staying].map(({ port }) => isGone(host, port, 1000)));
     await new Promise((resolve) => setTimeout(resolve, 20));
     await going.close();
-    expect(await answers).to.deep.equal([true, false]);
+    expect(await replies).to.deep.equal([true, false]);
     await staying.close();
   });
 
@@ -225,13 +225,13 @@ describe('dialling', () => {
       const port = Number(await new Promise((resolve) => stopped.stdout.once('data', resolve)));
       stopped.kill('SIGSTOP');
       // The system lets a few in on the stopped one's behalf; then it falls silent.
-      const answers: string[] = [];
-      for (let dials = 0; dials < 8 && !answers.includes('silent'); dials += 1) {
+      const replies: string[] = [];
+      for (let dials = 0; dials < 8 && !replies.includes('silent'); dials += 1) {
         const filler = createConnection({ host, port }).on('error', () => undefined);
         sockets.push(filler);
-        answers.push(await probePort(host, port, 100));
+        replies.push(await probePort(host, port, 100));
       }
-      expect(answers).to.include('silent');
+      expect(replies).to.include('silent');
       expect(await codeOfDialling(host, port, 100)).to.equal('ETIMEDOUT');
     } finally {
       stopped.kill('SIGKILL');

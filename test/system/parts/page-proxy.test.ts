@@ -8,18 +8,18 @@ import type { Bound } from '../../../src/common/io/ports.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { ProxiedPages } from '../../../src/coordination/io/web/proxied-pages.ts';
 import { proxyTo, type Upstream } from '../../../src/coordination/io/web/proxy.ts';
-import { type Route, routeAmong, send, serveHttp } from '../../../src/coordination/io/web/server.ts';
+import { type HttpRoute, routeAmong, send, serveHttp } from '../../../src/coordination/io/web/server.ts';
 import { until } from '../../support/processes/program.ts';
 
 const LARGE = randomBytes(4 << 20);
 
 describe('the proxy for the pages of the leader', () => {
   const streams = new Set<ServerResponse>();
-  const stream: Route = (_, response) => {
+  const stream: HttpRoute = (_, response) => {
     streams.add(response.on('close', () => streams.delete(response)));
     response.write('first');
   };
-  const pages = new Map<string, Route>([
+  const pages = new Map<string, HttpRoute>([
     ['/large', (_, response) => send(response, 200, 'application/octet-stream', LARGE)],
     ['/stream', stream],
   ]);
@@ -32,11 +32,11 @@ describe('the proxy for the pages of the leader', () => {
 
   before(async () => {
     const address = { host: '10.0.0.1', port: 6459 };
-    const proxy = (): Route => proxyTo({ address, isSecure: false, ask: (words) => ask(words) });
+    const proxy = (): HttpRoute => proxyTo({ address, isSecure: false, ask: (args) => ask(args) });
     standby = await serveHttp({ host: '127.0.0.1', port: 0, names: [], pages: new Map(), proxy });
   });
 
-  beforeEach(() => (ask = (words) => leader.answer(words.slice(1).map(String))));
+  beforeEach(() => (ask = (args) => leader.answer(args.slice(1).map(String))));
 
   after(() => standby.close());
 

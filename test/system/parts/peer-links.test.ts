@@ -143,6 +143,6 @@ describe('links between slaves', function () {
     way.sockets[1]?.destroy();
     await until('they are made anew', () => way.sockets.length === 4);
     for (const { heard } of [a, b])
-      expect(heard.filter((word) => /ed$/.test(word))).to.deep.equal(['opened', 'closed', 'opened']);
+      expect(heard.filter((arg) => /ed$/.test(arg))).to.deep.equal(['opened', 'closed', 'opened']);
   });
 });

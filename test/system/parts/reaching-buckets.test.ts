@@ -8,7 +8,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { archiveAt, type BucketWords } from '../../../src/archive/io/options.ts';
+import { archiveAt, type BucketArgs } from '../../../src/archive/io/options.ts';
 import { proxyFor } from '../../../src/archive/io/s3/proxy.ts';
 import { MockAws } from '../../support/archive/mock-aws.ts';
 import { BUCKET, CREDENTIALS } from '../../support/archive/programs.ts';
@@ -20,11 +20,11 @@ describe('the way to a bucket', () => {
   let proxied: string[];
 
   /** Whatever is asked of this proxy, it connects only to the two mocks. */
-  const proxy = createServer((asked, answer) => {
+  const proxy = createServer((asked, reply) => {
     const { method, headers, url } = asked;
     proxied.push(`${method} ${new URL(url).host}`);
     const onward = request(plain.endpoint + new URL(url).pathname, { method, headers });
-    asked.pipe(onward).on('response', (response) => response.pipe(answer.writeHead(response.statusCode)));
+    asked.pipe(onward).on('response', (response) => response.pipe(reply.writeHead(response.statusCode)));
   }).on('connect', ({ url }, socket) => {
     proxied.push(`CONNECT ${url}`);
     socket.write('HTTP/1.1 200 OK\r\n\r\n');
@@ -54,11 +54,11 @@ describe('the way to a bucket', () => {
     rmSync(dir, { recursive: true });
   });
 
-  async function put(words: BucketWords, variables: object = {}): Promise<string> {
+  async function put(args: BucketArgs, variables: object = {}): Promise<string> {
     const env = { ...process.env, ...CREDENTIALS, ...variables };
     const world = { env, signal: new AbortController().signal, sleep: () => Promise.resolve() };
     try {
-      const { bucket } = archiveAt(`s3://${BUCKET}`, words, { ...world, complain: expect.fail });
+      const { bucket } = archiveAt(`s3://${BUCKET}`, args, { ...world, complain: expect.fail });
       await bucket.put('x', Buffer.from('x'));
       return 'stored';
     } catch (error) {

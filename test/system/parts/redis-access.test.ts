@@ -1,5 +1,5 @@
 /**
- * Users beside a real Redis: the same users on both, the same answers to them, and the same commands allowed.
+ * Users beside a real Redis: the same users on both, the same replies to them, and the same commands allowed.
  *
  * Only what both have is compared. In particular, Redis makes up a user's rules about commands anew whenever it shows them, in an
  * order that changes with each start, so no user with several such rules is shown here.
@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 
 import { expect } from 'chai';
 
-import { CATEGORIES, powersIn } from '../../../src/redis/acl/powers.ts';
+import { CATEGORIES, commandsIn } from '../../../src/redis/acl/acl-categories.ts';
 import { commandOf, commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 import { prng } from '../../../src/common/util/prng.ts';
 import { randomCommands } from '../../redis/datatypes/random-commands.ts';
@@ -24,9 +24,9 @@ const RANDOM = 3_000;
 /** That Redis has no JSON or search. */
 const SHARED_CATEGORIES = CATEGORIES.filter((category) => !['json', 'search'].includes(category));
 
-type Words = readonly Buffer[];
+type Args = readonly Buffer[];
 
-const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.from(word, 'latin1'));
+const argsOf = (line: string): Args => line.split(' ').map((arg) => Buffer.from(arg, 'latin1'));
 
 (hasRedis ? describe : describe.skip)(
   hasRedis ? name : `${name} (redis-server is not installed)`,
@@ -46,21 +46,20 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
 
     afterEach(() => redis.stop());
 
-    async function expectSame(who: 'admin' | 'guest', batch: readonly Words[]): Promise<void> {
-      const answers = await theirs[who].ask(batch);
-      const text = (words: Words): string => words.map((word) => word.toString('latin1')).join(' ');
-      for (const [index, words] of batch.entries()) {
-        const expected = answers[index]?.toString('latin1').trimEnd().replaceAll('\r\n', ' ') ?? '';
-        const answer = asOfRedis7(ours[who].sayWords(words)[0] ?? '');
-        if (answer !== expected)
-          expect(`${text(words)} → ${answer}`).to.equal(`${text(words)} → ${expected}`);
+    async function expectSame(who: 'admin' | 'guest', batch: readonly Args[]): Promise<void> {
+      const replies = await theirs[who].ask(batch);
+      const text = (args: Args): string => args.map((arg) => arg.toString('latin1')).join(' ');
+      for (const [index, args] of batch.entries()) {
+        const expected = replies[index]?.toString('latin1').trimEnd().replaceAll('\r\n', ' ') ?? '';
+        const reply = asOfRedis7(ours[who].sayArgs(args)[0] ?? '');
+        if (reply !== expected) expect(`${text(args)} → ${reply}`).to.equal(`${text(args)} → ${expected}`);
       }
     }
 
     it('are changed, shown and turned down alike', async () => {
       for (const line of CONVERSATION.trim().split('\n')) {
-        const [who = '', ...words] = line.trim().split(' ');
-        await expectSame(who === 'guest:' ? 'guest' : 'admin', [wordsOf(words.join(' '))]);
+        const [who = '', ...args] = line.trim().split(' ');
+        await expectSame(who === 'guest:' ? 'guest' : 'admin', [argsOf(args.join(' '))]);
       }
     });
 
@@ -68,13 +67,13 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
       const rules = SHARED_CATEGORIES.flatMap((category) => [`+@${category}`, `+@all -@${category}`]);
       await expectSame(
         'admin',
-        rules.map((rule, index) => wordsOf(`ACL SETUSER u${index} ~* &* ${rule}`)),
+        rules.map((rule, index) => argsOf(`ACL SETUSER u${index} ~* &* ${rule}`)),
       );
       // WAIT has been in the category `blocking` since Redis 7.2.
       const all = commands
         .flatMap((spec) => [...(spec.subcommands ?? [spec])])
         .filter((spec) => spec.name !== 'wait');
-      const found = await theirs.admin.ask(all.map((spec) => wordsOf(`COMMAND INFO ${spec.name}`)));
+      const found = await theirs.admin.ask(all.map((spec) => argsOf(`COMMAND INFO ${spec.name}`)));
       const known = all.filter((_, index) => !/^\*1\r\n.-1/.test(found[index]?.toString() ?? ''));
       const tries = rules.flatMap((_, index) => known.map((spec) => dryRunOf(`u${index}`, spec)));
       await expectSame('admin', tries);
@@ -82,43 +81,43 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
 
     it('may have rules about any command of Redis', async () => {
       const lists = await theirs.admin.ask(
-        SHARED_CATEGORIES.map((category) => wordsOf(`ACL CAT ${category}`)),
+        SHARED_CATEGORIES.map((category) => argsOf(`ACL CAT ${category}`)),
       );
       const namesIn = (list: Buffer): readonly string[] => list.toString().match(/^[a-z][^\r]*/gm) ?? [];
       for (const [index, category] of SHARED_CATEGORIES.entries())
-        expect(powersIn(category), category).to.include.members([...namesIn(lists[index] ?? Buffer.of())]);
+        expect(commandsIn(category), category).to.include.members([...namesIn(lists[index] ?? Buffer.of())]);
       const names = new Set(lists.flatMap(namesIn));
       expect(names.size).to.be.above(300);
       await expectSame(
         'admin',
-        [...names].map((name) => wordsOf(`ACL SETUSER u nocommands +${name}`)),
+        [...names].map((name) => argsOf(`ACL SETUSER u nocommands +${name}`)),
       );
       await expectSame(
         'admin',
-        [...names].map((name) => wordsOf(`ACL SETUSER u allcommands -${name}`)),
+        [...names].map((name) => argsOf(`ACL SETUSER u allcommands -${name}`)),
       );
     });
 
     it(`may use the same keys in ${RANDOM} random commands`, async () => {
-      await expectSame('admin', [wordsOf('ACL SETUSER u +@all %R~a* %W~b ~count* %R~float')]);
+      await expectSame('admin', [argsOf('ACL SETUSER u +@all %R~a* %W~b ~count* %R~float')]);
       const random = randomCommands(prng(7));
       // Redis ends a key at its first zero when it names it.
-      const plain = (word: Buffer): Buffer =>
-        Buffer.from(word.toString('latin1').replaceAll('\0', '0'), 'latin1');
+      const plain = (arg: Buffer): Buffer =>
+        Buffer.from(arg.toString('latin1').replaceAll('\0', '0'), 'latin1');
       const asked = Array.from({ length: RANDOM }, () => random.next().map(plain))
         .filter(isOfRedis7)
         .filter(namesItsKeys);
       await expectSame(
         'admin',
-        asked.map((words) => [...wordsOf('ACL DRYRUN u'), ...words]),
+        asked.map((args) => [...argsOf('ACL DRYRUN u'), ...args]),
       );
     });
   },
 );
 
 /** Piazza has the words and fields of Valkey 9.1. Redis 7.0 names no user, and has no rules about databases. */
-const asOfRedis7 = (answer: string): string =>
-  answer
+const asOfRedis7 = (reply: string): string =>
+  reply
     .replace(
       /^\$(\d+) (User \S+) has no/,
       (_, length: string, who: string) =>
@@ -134,12 +133,12 @@ const asOfRedis7 = (answer: string): string =>
     .replaceAll('*8 $8 commands', '*6 $8 commands')
     .replaceAll(' $9 databases $6 alldbs', '');
 
-function dryRunOf(user: string, { name: full, arity }: CommandSpec): Words {
-  const words = full.split('|');
+function dryRunOf(user: string, { name: full, arity }: CommandSpec): Args {
+  const args = full.split('|');
   // Redis 7.0 wants a word more for these.
   const count = Math.abs(arity) + Number(full.startsWith('command|getkeys'));
-  const rest = Array.from({ length: Math.max(0, count - words.length) }, () => '1');
-  return wordsOf(['ACL DRYRUN', user, ...words, ...rest].join(' '));
+  const rest = Array.from({ length: Math.max(0, count - args.length) }, () => '1');
+  return argsOf(['ACL DRYRUN', user, ...args, ...rest].join(' '));
 }
 
 const CONVERSATION = `
@@ -270,21 +269,21 @@ admin: ACL SETUSER
 admin: ACL WHOAMI x
 `;
 
-function isOfRedis7([name = Buffer.alloc(0), ...words]: Words): boolean {
+function isOfRedis7([name = Buffer.alloc(0), ...args]: Args): boolean {
   const { since = '1.0.0', name: known } = commandOf(name) ?? {};
   // It finds no key in a PFMERGE without sources.
-  if (known === 'pfmerge' && words.length === 1) return false;
+  if (known === 'pfmerge' && args.length === 1) return false;
   // It takes a group that is named `streams` for the option.
-  if (words.filter((word) => /^streams$/i.test(`${word}`)).length > 1) return false;
-  if (/^z(rev)?rank$/.test(known ?? '') && words.length > 2) return false;
-  return since >= '1' && since < '7.1' && !words.some((word) => /^ifeq$/i.test(`${word}`));
+  if (args.filter((arg) => /^streams$/i.test(`${arg}`)).length > 1) return false;
+  if (/^z(rev)?rank$/.test(known ?? '') && args.length > 2) return false;
+  return since >= '1' && since < '7.1' && !args.some((arg) => /^ifeq$/i.test(`${arg}`));
 }
 
 /** If there are fewer keys than a command says, Redis takes none for one, and lets it go on to its syntax error. */
-function namesItsKeys(words: Words): boolean {
-  const [name = Buffer.alloc(0)] = words;
+function namesItsKeys(args: Args): boolean {
+  const [name = Buffer.alloc(0)] = args;
   const counted = commandOf(name)?.keys.find(({ isCounted }) => isCounted);
   if (counted === undefined) return true;
-  const count = Number(words[counted.from]?.toString());
-  return count > 0 && counted.from + count < words.length;
+  const count = Number(args[counted.from]?.toString());
+  return count > 0 && counted.from + count < args.length;
 }

@@ -85,13 +85,13 @@ const streams: readonly (readonly string[])[] = [
       rmSync(folder, { recursive: true });
     });
 
-    /** Each answer in one line. Fails at the first error. */
+    /** Each reply in one line. Fails at the first error. */
     async function ask(...batch: readonly (readonly (string | Buffer)[])[]): Promise<readonly string[]> {
-      const words = batch.map((line) => line.map((word) => Buffer.from(word as string, 'latin1')));
-      const answers = (await connection.ask(words)).map((answer) => answer.toString('latin1').trimEnd());
-      for (const [index, answer] of answers.entries())
-        if (answer.startsWith('-')) throw new Error(`${batch[index]?.[0]?.toString() ?? ''}: ${answer}`);
-      return answers;
+      const args = batch.map((line) => line.map((arg) => Buffer.from(arg as string, 'latin1')));
+      const replies = (await connection.ask(args)).map((reply) => reply.toString('latin1').trimEnd());
+      for (const [index, reply] of replies.entries())
+        if (reply.startsWith('-')) throw new Error(`${batch[index]?.[0]?.toString() ?? ''}: ${reply}`);
+      return replies;
     }
 
     async function dumped(): Promise<Buffer> {
@@ -138,8 +138,8 @@ const streams: readonly (readonly string[])[] = [
       const there = new RedisConnection(await connected(other.port));
       try {
         const asked = async (...lines: readonly (readonly string[])[]): Promise<string[]> =>
-          (await there.ask(lines.map((words) => words.map((word) => Buffer.from(word))))).map((answer) =>
-            answer.toString('latin1').trimEnd(),
+          (await there.ask(lines.map((args) => args.map((arg) => Buffer.from(arg))))).map((reply) =>
+            reply.toString('latin1').trimEnd(),
           );
         await until('it has loaded the file', async () => (await asked(['PING']))[0] === '+PONG');
         return await asked(...batch);
@@ -164,9 +164,9 @@ const streams: readonly (readonly string[])[] = [
 
       after(() => cluster.end());
 
-      async function client(words: readonly string[], input = Buffer.of()): Promise<string> {
+      async function client(args: readonly string[], input = Buffer.of()): Promise<string> {
         const where = ['--connect', `${HOST}:${cluster.ports.port}`];
-        const command = [programFile('piazza-client'), ...where, ...words];
+        const command = [programFile('piazza-client'), ...where, ...args];
         return (await runTool(process.execPath, command, { input })).err;
       }
 
@@ -225,12 +225,12 @@ const streams: readonly (readonly string[])[] = [
         ['XPENDING', 'stream', 'group'],
         ['XRANGE', 'long stream', '-', '+'],
       ];
-      const answers = await ask(...questions);
+      const replies = await ask(...questions);
       await ask(['FLUSHALL'], ['FUNCTION', 'FLUSH']);
       expect((await restore(file, Buffer.of(), '--merge', 'keep', '--partly')).err).to.match(
         /^left out: 1 key of a missing database.*\nloaded 1 function library\nrestored 3 keys; 0 refused; 1 left out\n$/,
       );
-      expect(await ask(...questions)).to.deep.equal(answers);
+      expect(await ask(...questions)).to.deep.equal(replies);
       expect(await ask(['FCALL', 'f', '1', 'a'])).to.deep.equal(['$1\r\n1']);
     });
   },

@@ -1,5 +1,6 @@
 /**
- * Beside a real Valkey, and a Redis 8 for what only that has: the same commands, the same answers, byte for byte, and the same keys left.
+ * Beside a real Valkey, and a Redis 8 for what only that has: the same commands, the same replies, byte for byte, and
+ * the same keys left.
  *
  * What is left to differ on purpose: times to live may differ by the moment between two clocks (and by what a double cannot
  * hold, beyond the year 287,396).
@@ -12,15 +13,15 @@ import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { sessionCommandOf } from '../../../src/redis/frontend/session/session-commands.ts';
 import { description } from '../../../src/redis/frontend/session/command-listing.ts';
 import { STRING_BYTES_MAX } from '../../../src/common/limits.ts';
-import { facts } from '../../../src/redis/commands/facts.ts';
-import { redisFacts } from '../../../src/redis/commands/redis-facts.ts';
+import { commandMetadata } from '../../../src/redis/commands/command-metadata.ts';
+import { redisMetadata } from '../../../src/redis/commands/redis-metadata.ts';
 import { key, keyIn } from '../../../src/common/ids.ts';
 import { type Prng, prng } from '../../../src/common/util/prng.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { encodeReply, type Protocol } from '../../../src/redis/resp/writer.ts';
 import { fakeSession, depsOf } from '../../redis/commands/fake-session.ts';
-import { withoutAnswer } from '../../redis/commands/without-answer.ts';
+import { withoutReply } from '../../redis/commands/without-answer.ts';
 import { Model } from '../../redis/datatypes/model.ts';
 import {
   keys as generalKeys,
@@ -44,10 +45,10 @@ import {
   startServer,
   valkey9,
 } from '../../support/processes/real-redis.ts';
-import { FACTS_FILE, factsFile } from '../../tools/redis-facts.ts';
+import { METADATA_FILE, metadataFile } from '../../tools/redis-metadata.ts';
 import { ONLY_IN_REDIS } from '../../support/only-in-redis.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
-import { sortedAnswer } from '../../support/unordered.ts';
+import { sortedReply } from '../../support/unordered.ts';
 
 const [SEED, COMMANDS] = [20_260_101, 20_000];
 /** Of these, through real servers. */
@@ -102,19 +103,19 @@ function saysTheSame(args: readonly Buffer[], theirs: string, mine: string): boo
 
 /** What Redis said, or, where the two may differ and differ by no more than they may, what Piazza did. */
 function comparable(args: readonly Buffer[], theirs: string, mine: string): string {
-  const word = args[0]?.toString().toLowerCase() ?? '';
-  if (['hrandfield', 'srandmember', 'zrandmember'].includes(word) && args.length === 2)
+  const arg = args[0]?.toString().toLowerCase() ?? '';
+  if (['hrandfield', 'srandmember', 'zrandmember'].includes(arg) && args.length === 2)
     return theirs.slice(0, 1) === mine.slice(0, 1) ? mine : theirs;
   if (saysTheSame(args, theirs, mine)) return mine;
-  const unitMs = UNIT_MS[word];
+  const unitMs = UNIT_MS[arg];
   if (unitMs === undefined) return theirs;
-  return isNear(msOf(theirs, unitMs), msOf(mine, unitMs), word.endsWith('expiretime')) ? mine : theirs;
+  return isNear(msOf(theirs, unitMs), msOf(mine, unitMs), arg.endsWith('expiretime')) ? mine : theirs;
 }
 
-const settled = (word: string, wire: string): string =>
-  sortedAnswer(
-    word,
-    word.startsWith('z') ? withPlainScores(wire, word === 'zscan' ? ANY_SCORE : LONG_SCORE) : wire,
+const settled = (arg: string, wire: string): string =>
+  sortedReply(
+    arg,
+    arg.startsWith('z') ? withPlainScores(wire, arg === 'zscan' ? ANY_SCORE : LONG_SCORE) : wire,
   );
 
 /** Valkey keeps the sign of a zero in large sorted sets, and Piazza in none. One score in a thousand has a digit too many there. */
@@ -128,7 +129,7 @@ const withPlainScores = (wire: string, scores: RegExp): string =>
     return sign === ',' ? `,${text}` : `$${text.length}\r\n${text}`;
   });
 
-/** An integer answer in milliseconds; not a number for any other. */
+/** An integer reply in milliseconds; not a number for any other. */
 const msOf = (reply: string, unitMs: number): number =>
   reply.startsWith(':') ? Number(reply.slice(1)) * unitMs : NaN;
 
@@ -140,9 +141,9 @@ function isNear(theirMs: number, myMs: number, absolute: boolean): boolean {
   return Math.min(theirMs, myMs) > 0 && Math.abs(theirMs - myMs) <= CLOCK_TOLERANCE_MS;
 }
 
-const command = (...words: readonly string[]): readonly Buffer[] => words.map((word) => Buffer.from(word));
+const command = (...args: readonly string[]): readonly Buffer[] => args.map((arg) => Buffer.from(arg));
 
-/** Their answers look different in RESP3. */
+/** Their replies look different in RESP3. */
 const SHAPED = [
   command('SET', 'x{s}', 'ohmytext'),
   command('SET', 'y{s}', 'mynewtext'),
@@ -227,7 +228,7 @@ for (const server of [redis7(), redis8()])
         const [list = ''] = await redis.connection.ask([command('COMMAND', 'LIST')]);
         const names = `${list}`.toLowerCase().match(/^[a-z].*(?=\r)/gm) ?? [];
         expect(names).to.include('client|id');
-        expect(withoutAnswer(names)).to.deep.equal([]);
+        expect(withoutReply(names)).to.deep.equal([]);
       } finally {
         redis.stop();
       }
@@ -237,7 +238,7 @@ for (const server of [redis7(), redis8()])
 describeWith(redis8(), 'the commands of Redis 8', () => {
   describeWith(valkey9(), 'and those of Valkey', () => {
     it('have their facts in a file that is as `npm run facts` writes it', async () => {
-      expect(readFileSync(FACTS_FILE, 'utf8')).to.equal(await factsFile());
+      expect(readFileSync(METADATA_FILE, 'utf8')).to.equal(await metadataFile());
     }).timeout(60_000);
   });
 });
@@ -276,7 +277,7 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
     }
     const looks = keys.flatMap((bytes) => {
       const reading = hyperLogLogKeys.includes(bytes) ? 'STRLEN' : 'GET';
-      return [reading, 'HGETALL', 'TYPE', 'PEXPIRETIME'].map((word) => [Buffer.from(word), bytes]);
+      return [reading, 'HGETALL', 'TYPE', 'PEXPIRETIME'].map((arg) => [Buffer.from(arg), bytes]);
     });
     for (const database of [0, 1, 2]) {
       await expectSame(model, looks, database);
@@ -353,16 +354,16 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
   });
 
   it('are described to clients alike, also those that are not here yet', async () => {
-    const names = redisFacts
+    const names = redisMetadata
       .trim()
       .replace(/ .*/g, '')
       .split('\n')
-      .filter((word) => !ONLY_IN_REDIS.has(word));
+      .filter((arg) => !ONLY_IN_REDIS.has(arg));
     const theirs = await redis.connection.ask(
-      names.map((word) => ['COMMAND', 'INFO', word].map((part) => Buffer.from(part))),
+      names.map((arg) => ['COMMAND', 'INFO', arg].map((part) => Buffer.from(part))),
     );
-    for (const [index, word] of names.entries()) {
-      const told = facts.get(word);
+    for (const [index, arg] of names.entries()) {
+      const told = commandMetadata.get(arg);
       // The list of subcommands comes last, and each is in this loop.
       const mine = told && wireOf([description(told)]).replace(/\*0\r\n$/, '');
       // Redis adds remarks in prose to some key specifications.
@@ -379,7 +380,7 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
       const args = line
         .trim()
         .split(' ')
-        .map((word) => Buffer.from(word === "''" ? '' : word));
+        .map((arg) => Buffer.from(arg === "''" ? '' : arg));
       const [theirs] = await redis.connection.ask([args]);
       expect(`${line} → ${answerAlone(args)}`).to.equal(`${line} → ${theirs?.toString('latin1')}`);
     }

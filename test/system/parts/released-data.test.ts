@@ -7,7 +7,7 @@
  *     format-3    commit d2eea18: the log is in files of its own
  *     format-4    commit d78da3d: other databases, collections in one record each, and functions
  *     format-5    commit 1528019: collections on pages, also on too many, and answers that are kept
- *     format-6    commit 9cc481a: long keys, and long answers that are kept
+ *     format-6    commit 9cc481a: long keys, and long replies that are kept
  *     format-7    commit 20deb18: one `piazza-server`, beside a dump that it has loaded, of which a key was deleted since
  *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
  *     format-9    commit 2569b76: `format-8-server` after more writes, with flush marks and declared users
@@ -121,21 +121,21 @@ async function checkTall(redis: Redis): Promise<void> {
 
 /** Its tree has become higher than a page can say. */
 async function checkDamaged(redis: Redis): Promise<void> {
-  for (const words of [
+  for (const args of [
     ['ZRANGE', 0, 0],
     ['ZADD', 1, 'a'],
   ] as const) {
-    const [name, ...rest] = words;
+    const [name, ...rest] = args;
     expect(await redis.call(name, 'damaged', ...rest).catch(String)).to.contain('ERR this key is damaged');
   }
   expect([await redis.del('damaged'), await redis.zadd('damaged', 1, 'a')]).to.deep.equal([1, 1]);
 }
 
-/** A write that comes again gets the answer that it had, and takes nothing more. */
-async function checkKept(redis: Redis, prefix: string, writer: string, answer: string): Promise<void> {
+/** A write that comes again gets the reply that it had, and takes nothing more. */
+async function checkKept(redis: Redis, prefix: string, writer: string, reply: string): Promise<void> {
   const until = Number(await redis.call('PIAZZA', 'ONCE')) + 60_000;
   const list = `${prefix}:taken`;
-  expect(await redis.call('PIAZZA', 'ONCE', writer.repeat(16), 1, until, 'LPOP', list)).to.equal(answer);
+  expect(await redis.call('PIAZZA', 'ONCE', writer.repeat(16), 1, until, 'LPOP', list)).to.equal(reply);
   expect(await redis.lrange(list, 0, -1)).to.deep.equal(['last']);
 }
 
@@ -314,8 +314,8 @@ const INDEXED = ['stored:1', 'stored:2', 'logged:1', 'logged:2'];
 /** The index `stored` has hashes, and `logged` JSON. Only the log says that `changed` was altered, and `dropped` dropped. */
 async function checkIndexes(redis: Redis): Promise<void> {
   await redis.select(0);
-  const keysOf = async (...words: readonly (string | Buffer)[]): Promise<unknown> =>
-    JSON.stringify(await redis.call('FT.SEARCH', ...words, 'NOCONTENT')).match(/\w+:\d/g);
+  const keysOf = async (...args: readonly (string | Buffer)[]): Promise<unknown> =>
+    JSON.stringify(await redis.call('FT.SEARCH', ...args, 'NOCONTENT')).match(/\w+:\d/g);
   const vector = Buffer.from(Float32Array.of(0, 1).buffer);
   for (const name of ['stored', 'logged']) {
     const query = 'invoice @owner:{ada} @price:[1 1] @place:[13 52 1 km]';
@@ -335,7 +335,7 @@ const checkIndexOrder =
     const names = ['changed', 'logged', 'stored', ...numberedNames];
     expect(await redis.call('FT._LIST')).to.have.members(names);
     const commands = (await redis.call('FT._CATALOG')) as string[][];
-    expect(commands.filter(([word]) => word === 'FT.CREATE').map(([, name]) => name)).to.deep.equal(names);
+    expect(commands.filter(([arg]) => arg === 'FT.CREATE').map(([, name]) => name)).to.deep.equal(names);
   };
 
 /** The collections `changed:…` are in the tables, and the removal of their first elements is only in the log. */
@@ -480,8 +480,8 @@ describe('data of a released version', function () {
       const source = await startServer(program, '--dir', join(dir, 'source'));
       const from = ['--from', `redis://127.0.0.1:${source.port}`];
       // The comparison of both sides takes half of the default pause, and more beside other tests.
-      const words = ['--dir', join(dir, 'spool'), ...from, '--cut-over', '--pause', '20'];
-      const { status, out, err } = await runClient(redis.options.port ?? 0, 'move-in', ...words).finally(() =>
+      const args = ['--dir', join(dir, 'spool'), ...from, '--cut-over', '--pause', '20'];
+      const { status, out, err } = await runClient(redis.options.port ?? 0, 'move-in', ...args).finally(() =>
         source.stop(),
       );
       expect(status, out + err).to.equal(0);

@@ -22,10 +22,10 @@ const refusal = (status: number, code: string): Answer => [
 ];
 
 describe('a bucket of S3', () => {
-  let answers: Answer[], asked: string[], bucket: S3Bucket;
-  /** The last answer is repeated. */
+  let replies: Answer[], asked: string[], bucket: S3Bucket;
+  /** The last reply is repeated. */
   const server = createServer((request, response) => {
-    const [status, body, headers] = answers.length > 1 ? answers.shift() : answers[0];
+    const [status, body, headers] = replies.length > 1 ? replies.shift() : replies[0];
     asked.push(request.url);
     response.writeHead(status, headers);
     if (headers?.['content-length'] === undefined) response.end(body);
@@ -42,7 +42,7 @@ describe('a bucket of S3', () => {
   after(() => server.close().closeAllConnections());
 
   async function listed(...given: readonly Answer[]): Promise<readonly string[] | string> {
-    [answers, asked] = [[...given], []];
+    [replies, asked] = [[...given], []];
     const names: string[] = [];
     try {
       for await (const { name } of bucket.list('log/')) names.push(name);
@@ -65,7 +65,7 @@ describe('a bucket of S3', () => {
     expect(asked[1]).to.equal('/b/?list-type=2&prefix=a%26b%2Flog%2F&continuation-token=x%2B%2F%3D');
   });
 
-  for (const [what, answer, line] of [
+  for (const [what, reply, line] of [
     ['refuses', refusal(403, 'AccessDenied'), 'refuses LIST: 403 AccessDenied No way'],
     ['always throttles', refusal(503, 'SlowDown'), '503 SlowDown'],
     ['is in another region', [301, '', { 'x-amz-bucket-region': 'eu-west-1' }], 'give --region eu-west-1'],
@@ -74,12 +74,12 @@ describe('a bucket of S3', () => {
     ['has no order', page(['2', '1']), 'out of order'],
   ] as const)
     it(`is never taken for empty if it ${what}`, async () => {
-      expect(await listed(answer)).to.include(line);
+      expect(await listed(reply)).to.include(line);
     });
 
   it('lacks an object only by NoSuchKey, and gives none that is cut short', async () => {
     const got = (...given: readonly Answer[]): Promise<unknown> => {
-      [answers, asked] = [[...given], []];
+      [replies, asked] = [[...given], []];
       return bucket.get('x').then(
         (bytes) => bytes?.toString(),
         ({ message }) => message,

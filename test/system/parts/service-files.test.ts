@@ -38,7 +38,7 @@ const presentFor = (program: string): string => resolve(programFile(basename(pro
 const files = unitFiles.map((file): ServiceFile => {
   const [path = '', ...args] = valuesOf(file, 'ExecStart')[0]?.split(' ') ?? [];
   // The name of the machine, which systemd puts there.
-  return { ...file, program: path, args: args.map((word) => word.replace('%H', 'machine-1')) };
+  return { ...file, program: path, args: args.map((arg) => arg.replace('%H', 'machine-1')) };
 });
 
 const servers = files.filter(({ program }) => program.endsWith('-server'));

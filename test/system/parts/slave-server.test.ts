@@ -187,8 +187,8 @@ describe('a slave server', function () {
       await client.ask('SET color ochre');
       second.kill('SIGKILL');
       const sentAt = performance.now();
-      const [answer, read] = await client.ask('SET color red', 'GET color');
-      expect(answer).to.match(/^-UNCERTAIN /);
+      const [reply, read] = await client.ask('SET color red', 'GET color');
+      expect(reply).to.match(/^-UNCERTAIN /);
       expect(read).to.match(/^-(CLUSTERDOWN|TRYAGAIN) /);
       expect(performance.now() - sentAt).to.be.within(1_000, 6_000);
       expect((await client.ask('SET color blue'))[0]).to.match(/^-(CLUSTERDOWN|TRYAGAIN) /);
@@ -352,9 +352,9 @@ describe('a slave server', function () {
       const strace = spawn('strace', [...rule, '-p', `${pid}`], { stdio: 'ignore' });
       try {
         await untilAllThreads(pid, /^TracerPid:\s+[1-9]/m);
-        const answers = client.ask('SET a 2');
+        const replies = client.ask('SET a 2');
         slave.kill('SIGCONT');
-        expect((await answers)[0]).to.match(/^-UNCERTAIN /);
+        expect((await replies)[0]).to.match(/^-UNCERTAIN /);
         await client.over();
         expect((await scene.coordination.message('s1', 'failed')).why).to.match(/EIO/);
         expect(await slave.ended).to.deep.equal({ status: 1, signal: undefined });

@@ -74,11 +74,11 @@ for (const kind of SOCKETS)
       client.socket.write(asked);
       await settled();
       client.socket.resume();
-      const answers = Array.from(
+      const replies = Array.from(
         { length: count },
         (_, index) => `$${`${index}`.length}\r\n${index}\r\n`,
       ).join('');
-      expect((await client.hear(answers.length)) === answers).to.equal(true);
+      expect((await client.hear(replies.length)) === replies).to.equal(true);
     });
 
     it('goes on when clients reset their connections at any moment', async () => {

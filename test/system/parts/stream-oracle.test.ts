@@ -1,4 +1,7 @@
-/** Streams beside real servers: the same answers but for times and radix trees, and payloads that each takes from the other. */
+/**
+ * Streams beside real servers: the same replies but for times and radix trees, and payloads that each takes from the
+ * other.
+ */
 import { expect } from 'chai';
 
 import { prng } from '../../../src/common/util/prng.ts';
@@ -32,11 +35,11 @@ const [BATCHES, BATCH] = [Number(process.env['FC_RUNS'] ?? 50), 100];
 const STRING = Buffer.from('string');
 
 /** Without what depends on a clock, or on how Redis keeps a stream. */
-function settled([name, word]: Args, reply: Reply): string {
+function settled([name, arg]: Args, reply: Reply): string {
   const text = textOf(reply);
   if (`${name}` === 'xadd') return text.replace(/^"\d{13}-\d+"$/, 'id');
   if (`${name}` === 'xpending') return text.replace(/" \d+ (\d+\])/g, '" idle $1');
-  if (`${name}` !== 'xinfo' || `${word}` === 'GROUPS') return text;
+  if (`${name}` !== 'xinfo' || `${arg}` === 'GROUPS') return text;
   return text.replace(/("(?:radix-tree-\w+|idle|inactive)") \d+/g, '$1').replace(/ \d{13}\b/g, ' instant');
 }
 

@@ -7,7 +7,7 @@ import { connect as connectSecurely, createServer } from 'node:tls';
 import { expect } from 'chai';
 
 import { throttleHandshakes } from '../../../src/common/io/throttle/handshakes.ts';
-import { type Route, sendText, serveHttp } from '../../../src/coordination/io/web/server.ts';
+import { type HttpRoute, sendText, serveHttp } from '../../../src/coordination/io/web/server.ts';
 import { Echo, RawClient, serveEcho, SOCKETS } from '../../support/fakes/echo-server.ts';
 import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 
@@ -88,7 +88,7 @@ describe('work before a login', function () {
   }
 
   it('is paced for HTTP requests', async () => {
-    const page: Route = (_, response) => {
+    const page: HttpRoute = (_, response) => {
       work.do();
       sendText(response, 200, 'ok');
     };
@@ -100,7 +100,7 @@ describe('work before a login', function () {
   });
 
   it('ends at a CONNECT that has waited with more behind it', async () => {
-    const page: Route = (_, response) => {
+    const page: HttpRoute = (_, response) => {
       work.do();
       sendText(response, 200, 'ok');
     };

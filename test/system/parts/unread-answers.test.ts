@@ -1,4 +1,4 @@
-/** Clients that do not read their answers, or read them late: nothing hangs, nothing is lost, and there is a limit. */
+/** Clients that do not read their replies, or read them late: nothing hangs, nothing is lost, and there is a limit. */
 import { expect } from 'chai';
 
 import type { RespLimits, RespServer } from '../../../src/redis/frontend/connections/io/server.ts';
@@ -55,8 +55,8 @@ for (const kind of SOCKETS)
       const asked = Buffer.concat(new Array<Buffer>(30).fill(encodeCommand(['ECHO', value])));
       await new Promise((resolve) => client.socket.write(asked, resolve));
       client.socket.resume();
-      const answers = `$1000000\r\n${value}\r\n`.repeat(30);
-      expect((await client.hear(answers.length)) === answers).to.equal(true);
+      const replies = `$1000000\r\n${value}\r\n`.repeat(30);
+      expect((await client.hear(replies.length)) === replies).to.equal(true);
     });
 
     it('are given in full to a client that has said all and closed its half', async () => {
@@ -67,8 +67,8 @@ for (const kind of SOCKETS)
       client.socket.end();
       await settled();
       client.socket.resume();
-      const answers = `$100000\r\n${'v'.repeat(100_000)}\r\n`.repeat(200);
-      expect((await client.gone()) === answers).to.equal(true);
+      const replies = `$100000\r\n${'v'.repeat(100_000)}\r\n`.repeat(200);
+      expect((await client.gone()) === replies).to.equal(true);
     });
 
     it('that are too many end the connection with most of them, and the log says why', async () => {

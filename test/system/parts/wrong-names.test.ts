@@ -30,15 +30,15 @@ const nothing = (): undefined => undefined;
 describe('a name that leads to another server', function () {
   this.timeout(20_000);
   const [{ lookup }, { holdsOn }] = [dns, names];
-  const answers = new Map<string, string>();
+  const replies = new Map<string, string>();
   const ends: (() => unknown)[] = [];
   let count = 0;
   let host: string;
 
   before(() => {
     const fake = (name: string, options, done): void =>
-      answers.has(name)
-        ? process.nextTick(() => done(undefined, [{ address: answers.get(name) }]))
+      replies.has(name)
+        ? process.nextTick(() => done(undefined, [{ address: replies.get(name) }]))
         : lookup(name, options, done);
     Object.assign(dns, { lookup: fake });
     syncBuiltinESMExports();
@@ -54,7 +54,7 @@ describe('a name that leads to another server', function () {
   beforeEach(() => {
     host = `server-${(count += 1)}.invalid`;
     names.restore(host, [RIGHT]);
-    answers.set(host, WRONG);
+    replies.set(host, WRONG);
   });
 
   afterEach(async () => {
@@ -172,14 +172,14 @@ describe('a name that leads to another server', function () {
       lost: nothing,
       absences: nothing,
     };
-    answers.set(host, RIGHT);
+    replies.set(host, RIGHT);
     const servers = [host, WRONG].map((one) => ({ host: one, port }));
     const others = new OtherServers({ own: 'ours', servers, place: -1, log, events });
     ends.push(() => others.close());
     others.begin();
     await until('both have answered', () => told.length === 2);
     told.length = 0;
-    answers.set(host, WRONG);
+    replies.set(host, WRONG);
     for (const link of links) link.destroy();
     await until('it has answered again', () => told.length > 0);
     expect(told).to.deep.equal([`${host}:${port} ${b}`]);

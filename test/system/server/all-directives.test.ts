@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { passedOver, refused } from '../../../src/server/config/other-directives.ts';
-import { sort } from '../../../src/server/config/sorting.ts';
+import { classify } from '../../../src/server/config/classification.ts';
 import { describeWith, redis8, startServer, valkey9 } from '../../support/processes/real-redis.ts';
 
 /**
@@ -28,7 +28,7 @@ const TUNING: Readonly<Record<string, RegExp>> = {
 
 function classOf(name: string, value: string): string {
   if (refused.has(name)) return 'refused';
-  const { complaints } = sort([{ name, args: [Buffer.from(value)], line: 'redis.conf:1' }]);
+  const { complaints } = classify([{ name, args: [Buffer.from(value)], line: 'redis.conf:1' }]);
   if (complaints.length > 0) return complaints.join();
   if (!passedOver.has(name)) return 'followed';
   return Object.values(TUNING).some((names) => names.test(name))
@@ -42,9 +42,9 @@ for (const server of [redis8(), valkey9()])
       const real = await startServer(program);
       const client = new Redis({ host: '127.0.0.1', port: real.port, protocol: 2 });
       try {
-        const words = (await client.config('GET', '*')) as string[];
-        const classes = words.flatMap((name, at) =>
-          at % 2 === 0 ? [[name, classOf(name, words[at + 1] ?? '')] as const] : [],
+        const args = (await client.config('GET', '*')) as string[];
+        const classes = args.flatMap((name, at) =>
+          at % 2 === 0 ? [[name, classOf(name, args[at + 1] ?? '')] as const] : [],
         );
         expect(classes.length).to.be.above(200);
         expect(

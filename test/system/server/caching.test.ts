@@ -1,4 +1,7 @@
-/** Invalidations and events at three machines. More of their order is in `test/gateway/commands/hearing.test.ts`. */
+/**
+ * Invalidations and events at three machines. More of their order is in
+ * `test/gateway/commands/notification-order.test.ts`.
+ */
 import { connect, type Socket } from 'node:net';
 
 import { expect } from 'chai';

@@ -21,8 +21,8 @@ describe('JSON documents', function () {
   let server: PiazzaServer, address: string, redis: Redis;
   let archiver: Program | undefined;
 
-  const client = (...words: readonly string[]): Promise<unknown> =>
-    toolOutput(process.execPath, [programFile('piazza-client'), '--connect', address, ...words]);
+  const client = (...args: readonly string[]): Promise<unknown> =>
+    toolOutput(process.execPath, [programFile('piazza-client'), '--connect', address, ...args]);
 
   async function changeAll(): Promise<void> {
     for (const [name, text] of texts) {
@@ -31,9 +31,9 @@ describe('JSON documents', function () {
     }
   }
 
-  async function expectAllAfter(...words: readonly string[]): Promise<void> {
+  async function expectAllAfter(...args: readonly string[]): Promise<void> {
     await redis.flushall();
-    await client(...words);
+    await client(...args);
     for (const [name, text] of texts) {
       const isSame = (await redis.call('JSON.GET', name)) === text;
       expect([isSame, await redis.pexpiretime(name)], name).to.deep.equal([true, EXPIRES_AT]);

@@ -33,8 +33,8 @@ describe('search indexes', function () {
   let server: PiazzaServer, other: PiazzaServer, file: string, catalog: unknown;
   let program: Program | undefined;
 
-  async function client(...words: readonly string[]): Promise<void> {
-    const { status, err } = await server.client(...words);
+  async function client(...args: readonly string[]): Promise<void> {
+    const { status, err } = await server.client(...args);
     expect(status, err).to.equal(0);
   }
 

@@ -42,8 +42,8 @@ describe('a user with one database', function () {
   it('reaches no other at any machine', async () => {
     for (const at of servers.keys()) {
       const app = await clientAt(at);
-      const tried = (...[name, ...words]: readonly string[]): Promise<string> =>
-        app.call(name, ...words).then(String, (error: Error) => error.message);
+      const tried = (...[name, ...args]: readonly string[]): Promise<string> =>
+        app.call(name, ...args).then(String, (error: Error) => error.message);
       const denied = 'NOPERM No permissions to access database';
       expect([await tried('GET', 'a'), await tried('SET', 'a', '1')]).to.deep.equal([denied, denied]);
       expect([await tried('SELECT', '1'), await tried('SET', 'a', '1')]).to.deep.equal(['OK', 'OK']);
@@ -68,12 +68,12 @@ describe('a user with one database', function () {
     const [app, admin] = [await clientAt(1), await clientAt(2, false)];
     await app.select(1);
     await app.multi({ pipeline: false });
-    for (const [name, ...words] of [
+    for (const [name, ...args] of [
       ['SET', 'n', '1'],
       ['INCR', 'n'],
       ['GET', 'n'],
     ])
-      await app.call(name, ...words);
+      await app.call(name, ...args);
     await admin.acl('SETUSER', 'app', '-incr');
     const replies = await app.exec();
     await admin.acl('SETUSER', 'app', '+@all');

@@ -119,19 +119,19 @@ describe('the files of a Redis in the directory', () => {
     const [bare, holder, last] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
     writeFileSync(dumpAt(holder), dumpOf(1, '5'));
     await bare.start();
-    const answers: string[] = [];
+    const replies: string[] = [];
     const counting = until('counted', async () => {
-      answers.unshift(await ask(bare, 'INCR k0'));
-      return answers[0].startsWith(':');
+      replies.unshift(await ask(bare, 'INCR k0'));
+      return replies[0].startsWith(':');
     });
     // From now on the application's commands wait at the gateway, and no longer at the port.
-    await until('refused', () => answers.length > 0);
+    await until('refused', () => replies.length > 0);
     const popped = ask(bare, 'BLPOP queue 0');
     const loaded = holder.start();
-    await until('claimed', () => answers.some((answer) => /^(-LOADING|:)/.test(answer)));
+    await until('claimed', () => replies.some((reply) => /^(-LOADING|:)/.test(reply)));
     expect(await popped, 'a blocked client').to.match(/^-LOADING/);
     await Promise.all([loaded, last.start(), counting]);
-    expect(answers[0]).to.equal(':6');
+    expect(replies[0]).to.equal(':6');
   });
 
   it('are loaded if all machines have the same', async () => {

@@ -11,8 +11,8 @@ const NUMBERS = JSON.stringify(Array.from({ length: 500_000 }, () => 1));
 const command =
   (line: string, ...more: readonly string[]) =>
   (redis: Redis): Promise<unknown> => {
-    const [name = '', ...words] = line.split(' ');
-    return redis.call(name, ...words, ...more);
+    const [name = '', ...args] = line.split(' ');
+    return redis.call(name, ...args, ...more);
   };
 
 for (const count of [1, 3])
@@ -89,11 +89,11 @@ for (const count of [1, 3])
         const follower = cluster.servers.find((server) => server !== master) ?? master;
         const script = "redis.log(redis.LOG_WARNING, 'the script has begun') for i = 1, 1e8 do end";
         const send = (redis: Redis): Promise<unknown> => redis.multi().incr('n').eval(script, 1, 'n').exec();
-        const answer = cluster.ask(follower, send);
+        const reply = cluster.ask(follower, send);
         await until('begun', () => master.program.tail.includes('the script has begun'));
         await pause(300);
         await master.kill();
-        expect(await answer, cluster.story).to.equal('[[null,1],[null,null]]');
+        expect(await reply, cluster.story).to.equal('[[null,1],[null,null]]');
         expect(cluster.story.split('the script has begun').length - 1, 'runs of the script').to.be.above(1);
       });
   });

@@ -30,8 +30,8 @@ const READY = /^\d+:M \d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d\.\d{3} \* Ready to
 
 const unknown = (name: string): RegExp => new RegExp(`^-ERR unknown command '${name}'`);
 
-const calling = (...words: readonly string[]): string =>
-  `EVAL return(redis.call(${words.map((word) => `'${word}'`).join()})) 0`;
+const calling = (...args: readonly string[]): string =>
+  `EVAL return(redis.call(${args.map((arg) => `'${arg}'`).join()})) 0`;
 
 /** Resolves when it says what launchers of a Redis wait for. */
 async function startWith(server: PiazzaServer, lines: readonly string[]): Promise<void> {

@@ -56,10 +56,10 @@ for (const count of [1, 3])
 
     /** The reply, which must be the same everywhere as far as `seen` looks at it. */
     async function sameAtAll<Seen>(
-      words: readonly [string, ...string[]],
+      argv: readonly [string, ...string[]],
       seen: (reply: unknown) => Seen,
     ): Promise<Seen> {
-      const [name, ...args] = words;
+      const [name, ...args] = argv;
       const first = seen(await connect(there).call(name, ...args));
       for (const server of [master, here])
         expect(seen(await connect(server).call(name, ...args))).to.deep.equal(first);
@@ -140,9 +140,9 @@ for (const count of [1, 3])
       const monitor = await connect(there).monitor();
       clients.push(monitor);
       const seen: string[] = [];
-      monitor.on('monitor', (_, [name = '', word = '']: string[], source: string, database: string) =>
+      monitor.on('monitor', (_, [name = '', arg = '']: string[], source: string, database: string) =>
         seen.push(
-          `${source === 'lua' ? 'lua ' : ''}${database} ${name} ${name === 'eval' ? '' : word}`.trim(),
+          `${source === 'lua' ? 'lua ' : ''}${database} ${name} ${name === 'eval' ? '' : arg}`.trim(),
         ),
       );
       const script = "redis.call('set', KEYS[1], 1) return redis.call('get', KEYS[1])";

@@ -81,14 +81,14 @@ for (const count of [1, 3])
         it(`go through ${out} and ${back}`, async () => {
           const [{ host, port, dir }, client] = [servers[0] as PiazzaServer, connected()];
           const run = async (command: string): Promise<void> => {
-            const words = [
+            const args = [
               programFile('piazza-client'),
               '--connect',
               `${host}:${port}`,
               command,
               join(dir, out),
             ];
-            const { status, err } = await runTool(process.execPath, words);
+            const { status, err } = await runTool(process.execPath, args);
             expect(status, err).to.equal(0);
           };
           await client.set('result', VALUE);

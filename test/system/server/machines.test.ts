@@ -97,7 +97,7 @@ describe('three machines of piazza-server', () => {
     it(`only let the clients of the others wait when ${victim} is killed`, async () => {
       const place = ((await ownerPlace()) + (victim === 'the master' ? 0 : 1)) % 3;
       let killed: Promise<void> | undefined;
-      // Reads and writes are mixed, and none waits for the answer to another.
+      // Reads and writes are mixed, and none waits for the reply to another.
       const count = async (client: Redis, key: string): Promise<void> => {
         for (let done = 0; done < 600; done += 20) {
           if (done === 200) killed ??= servers[place].kill();

@@ -9,7 +9,7 @@ import { HOST } from '../../support/processes/cluster-processes.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { describeWith, redis8, startServer, valkey9 } from '../../support/processes/real-redis.ts';
 
-type Word = string | number;
+type Arg = string | number;
 
 describe('MIGRATE', function () {
   this.timeout(120_000);
@@ -29,9 +29,9 @@ describe('MIGRATE', function () {
   const migrate = (
     client: Redis,
     target: { host: string; port: number },
-    ...words: readonly Word[]
+    ...args: readonly Arg[]
   ): Promise<string> =>
-    client.call('MIGRATE', target.host, target.port, ...words).then(String, (error: Error) => error.message);
+    client.call('MIGRATE', target.host, target.port, ...args).then(String, (error: Error) => error.message);
 
   /** A way to the other Piazza. `before` decides whether the bytes of a RESTORE go on. */
   async function relay(before: () => Promise<boolean>): Promise<{ host: string; port: number }> {
@@ -161,12 +161,12 @@ describe('MIGRATE', function () {
 
   it('is refused in a transaction and in a script', async () => {
     await from.set('a', 1);
-    const words = [other.host, other.port, 'a', 0, 30_000];
+    const args = [other.host, other.port, 'a', 0, 30_000];
     const replies = await from
       .multi()
-      .call('MIGRATE', ...words)
+      .call('MIGRATE', ...args)
       .exec();
-    const thrown = await from.eval("return redis.call('MIGRATE', unpack(ARGV))", 0, ...words).catch(String);
+    const thrown = await from.eval("return redis.call('MIGRATE', unpack(ARGV))", 0, ...args).catch(String);
     for (const error of [replies?.[0][0], thrown])
       expect(String(error)).to.include('cannot be part of a transaction');
     expect([await from.get('a'), await to.exists('a')]).to.deep.equal(['1', 0]);
@@ -174,8 +174,8 @@ describe('MIGRATE', function () {
 
   it('works through piazza-client, and shows no password', async () => {
     await from.set('a', 1);
-    const words = ['MIGRATE', other.host, `${other.port}`, 'a', '0', '30000'];
-    expect((await servers[1].client(...words)).out).to.equal('OK\n');
+    const args = ['MIGRATE', other.host, `${other.port}`, 'a', '0', '30000'];
+    expect((await servers[1].client(...args)).out).to.equal('OK\n');
     await from.config('SET', 'slowlog-log-slower-than', 0);
     await migrate(from, other, '', 0, 30_000, 'AUTH2', 'ann', 'secret', 'KEYS', 'a');
     expect(String(await from.slowlog('GET', 10))).to.include('AUTH2,(redacted),(redacted),KEYS,a');

@@ -72,14 +72,14 @@ describe('the HTTP port of a standby', () => {
       { path: '/recording', headers: { origin: 'https://other.example' } },
       { path: '/recording', headers: { host: 'localhost:1', origin: 'https://localhost:1' } },
     ];
-    const answers = await Promise.all(asked.map((options) => open(standby, options)));
-    expect(answers.map((answer) => answer.resume().statusCode)).to.deep.equal([401, 401, 421, 403, 200]);
+    const replies = await Promise.all(asked.map((options) => open(standby, options)));
+    expect(replies.map((reply) => reply.resume().statusCode)).to.deep.equal([401, 401, 421, 403, 200]);
   });
 
   it('runs the commands of the dashboard', async () => {
     const options = { path: '/commands', method: 'POST', headers: { 'content-type': 'application/json' } };
-    const answer = await open(standby, options, '[["SET","a","1"],["GET","a"]]');
-    expect(JSON.parse(await text(answer))).to.deep.equal(['OK', '1']);
+    const reply = await open(standby, options, '[["SET","a","1"],["GET","a"]]');
+    expect(JSON.parse(await text(reply))).to.deep.equal(['OK', '1']);
   });
 
   it('streams the changes until the leader dies, and then has the pages of the next one', async () => {

@@ -81,11 +81,11 @@ describe('three machines with a ring', () => {
 
   it('are not safe once one stands still, before anybody suspects it', async () => {
     standbys[0].program.signal('SIGSTOP');
-    const answers = Promise.all([
+    const replies = Promise.all([
       codesOf('/safez', [leader, standbys[1]]),
       codesOf('/readyz', [leader, standbys[1]]),
     ]);
-    expect(await answers.finally(() => standbys[0].program.signal('SIGCONT'))).to.deep.equal([
+    expect(await replies.finally(() => standbys[0].program.signal('SIGCONT'))).to.deep.equal([
       [503, 503],
       [200, 200],
     ]);

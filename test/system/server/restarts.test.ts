@@ -29,9 +29,9 @@ async function ask({ host, port }: PiazzaServer, name: string, ...args: readonly
 }
 
 async function untilSafe(server: PiazzaServer): Promise<void> {
-  let answer = { status: 0, text: 'no answer\n' };
-  await until('safe', async () => (answer = await server.get('/safez')).status === 200, {
-    now: () => answer.text + server.program.tail,
+  let reply = { status: 0, text: 'no answer\n' };
+  await until('safe', async () => (reply = await server.get('/safez')).status === 200, {
+    now: () => reply.text + server.program.tail,
   });
 }
 

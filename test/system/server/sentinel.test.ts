@@ -22,7 +22,7 @@ const PASSWORD = 'for-the-master';
 const ADDRESS = 'SENTINEL GET-MASTER-ADDR-BY-NAME shop';
 const LIBRARY = ['CLIENT SETINFO LIB-NAME any', 'CLIENT SETINFO LIB-VER 1.0'];
 
-/** A command, and what the library needs of the answer. Without that, anything but an error will do. */
+/** A command, and what the library needs of the reply. Without that, anything but an error will do. */
 type Line = string | readonly [string, RegExp];
 
 interface Played {
@@ -111,8 +111,8 @@ const libraries: Readonly<Record<string, Played>> = {
 };
 
 /** Without what differs between any two Sentinels. Those of Redis here have reached none of the others. */
-const formOf = (answer: string): string =>
-  answer
+const formOf = (reply: string): string =>
+  reply
     .replace(/(runid) \$\d+ [0-9a-f]* /g, '$1 ID ')
     .replace(/,disconnected/g, '')
     .replace(/(master-link-status|master-host) \$\d+ \S+/g, '$1 ANY')
@@ -138,8 +138,8 @@ describe('the Sentinels of three machines', () => {
   async function play(address: Address, lines: readonly Line[]): Promise<Conversation> {
     const conversation = talkTo(address);
     const steps = lines.map((line) => (typeof line === 'string' ? ([line, /^[^-]/] as const) : line));
-    const answers = await conversation.say(...steps.map(([line]) => line));
-    for (const [index, [line, wanted]] of steps.entries()) expect(answers[index], line).to.match(wanted);
+    const replies = await conversation.say(...steps.map(([line]) => line));
+    for (const [index, [line, wanted]] of steps.entries()) expect(replies[index], line).to.match(wanted);
     return conversation;
   }
 
@@ -197,7 +197,7 @@ describe('the Sentinels of three machines', () => {
       'SENTINEL MASTER',
       'SENTINEL MYID',
       'SENTINEL MASTERS',
-      ...about.map((word) => `SENTINEL ${word} mymaster`),
+      ...about.map((arg) => `SENTINEL ${arg} mymaster`),
       'SUBSCRIBE a',
       'PSUBSCRIBE b*',
       'PING',

@@ -35,7 +35,7 @@ async function ask(
 
 const REWRITE = ['CONFIG', 'REWRITE'];
 const get = (...names: readonly string[]): readonly string[] => ['CONFIG', 'GET', ...names];
-const set = (...words: readonly string[]): readonly string[] => ['CONFIG', 'SET', ...words];
+const set = (...args: readonly string[]): readonly string[] => ['CONFIG', 'SET', ...args];
 
 describe('the settings of three machines', function () {
   this.timeout(120_000);

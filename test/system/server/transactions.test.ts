@@ -15,8 +15,8 @@ import {
 
 const SCRIPT = "return(redis.call('incr',KEYS[1]))";
 const SHA = sha1(Buffer.from(SCRIPT));
-const library = (answer: number): string =>
-  `#!lua\tname=l\nredis.register_function('f',function()return(${answer})end)`;
+const library = (reply: number): string =>
+  `#!lua\tname=l\nredis.register_function('f',function()return(${reply})end)`;
 
 /** The EXEC behind these does not run. */
 const SPOILED = 'WATCH w; SET w 1; MULTI';

@@ -8,10 +8,10 @@ import { pause, until } from '../../support/processes/program.ts';
 /** A slave that is silent for so long loses its vote. */
 const VOTER_CHANGE_MS = 1_600;
 
-async function ask({ host, port }: PiazzaServer, name: string, ...words: string[]): Promise<unknown> {
+async function ask({ host, port }: PiazzaServer, name: string, ...args: string[]): Promise<unknown> {
   const client = new Redis({ host, port, enableReadyCheck: false, retryStrategy: () => undefined });
   try {
-    return await client.call(name, ...words);
+    return await client.call(name, ...args);
   } finally {
     client.disconnect();
   }

@@ -67,7 +67,7 @@ function randomStream(random: Prng, first: number): { stream: Buffer; writes: re
 /** `0 MSET a 1 b 2` gives `0 a 1` and `0 b 2`. */
 function pairsIn(line: string): readonly string[] {
   const [database, , ...rest] = line.split(' ');
-  return rest.flatMap((word, index) => (index % 2 === 0 ? [`${database} ${word} ${rest[index + 1]}`] : []));
+  return rest.flatMap((arg, index) => (index % 2 === 0 ? [`${database} ${arg} ${rest[index + 1]}`] : []));
 }
 
 describe('the applier', () => {
@@ -233,7 +233,7 @@ describe('the applier', () => {
       ]);
     });
 
-    for (const [format, words] of [
+    for (const [format, args] of [
       [
         FORMAT,
         [
@@ -243,7 +243,7 @@ describe('the applier', () => {
       ],
       [FIRST_FORMAT, [['RESTORE']]],
     ] as const)
-      it(`stores a list of 20,000 by ${words[0][0]} in ${words.length} batches, with a ${format}`, async () => {
+      it(`stores a list of 20,000 by ${args[0][0]} in ${args.length} batches, with a ${format}`, async () => {
         const texts = Array.from({ length: 20_000 }, (_, index) => Buffer.from(`${100_000 + index}`));
         const value = encodeCollection({ type: 'list', isOutgrown: true, texts, scores: [] });
         const scene = new Scene({
@@ -252,7 +252,7 @@ describe('the applier', () => {
         });
         await scene.run({ format });
         const batches = scene.batches.map(({ lines }) => lines.map((line) => line.split(' ')[1]));
-        expect(batches.filter((batch) => batch.length > 0)).to.deep.equal(words);
+        expect(batches.filter((batch) => batch.length > 0)).to.deep.equal(args);
       });
 
     it('loads its libraries', async () => {

@@ -5,7 +5,7 @@ import { Applier, type ApplyOptions } from '../../../src/transfer/apply/applier.
 import type { SpoolReader } from '../../../src/transfer/apply/spool-reader.ts';
 import type { ResumePoint } from '../../../src/transfer/apply/positions.ts';
 import type { ApplyEnd } from '../../../src/transfer/apply/progress.ts';
-import type { Words } from '../../../src/client/words.ts';
+import type { Args } from '../../../src/client/args.ts';
 import { type Key, key } from '../../../src/common/ids.ts';
 import type { KeyRecord } from '../../../src/common/key-record.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
@@ -37,7 +37,7 @@ export interface Setting {
   readonly stream?: Buffer;
   readonly partitions?: number;
   readonly seed?: number;
-  /** Of a hundred batches, so many are lost, so many come late, and so many lose their answer. */
+  /** Of a hundred batches, so many are lost, so many come late, and so many lose their reply. */
   readonly faults?: number;
   /** The error of a command that fails. */
   readonly errorOf?: (line: string) => string | undefined;
@@ -183,8 +183,7 @@ export class Scene implements SpoolReader {
 
   #context(): Context {
     const status = { partitions: this.appliedOffsets.length, level: FEATURE_VERSION };
-    const command = (words: Words, { signal }: Context['call']): Promise<Reply> =>
-      this.#command(words, signal);
+    const command = (args: Args, { signal }: Context['call']): Promise<Reply> => this.#command(args, signal);
     return {
       call: { timeoutMs: 1_000 },
       world: { monotonicMs: () => this.#nowMs, sleep: () => this.later() },
@@ -192,25 +191,25 @@ export class Scene implements SpoolReader {
     } as unknown as Context; // An applier uses no more.
   }
 
-  async #command(words: Words, signal: AbortSignal): Promise<Reply> {
+  async #command(args: Args, signal: AbortSignal): Promise<Reply> {
     if (signal.aborted) throw new AbortedError(true);
-    if (words[0] === 'CONFIG') return [Buffer.from('databases'), Buffer.from('16')];
-    if (words[1] === 'MOVE') return this.#changeFunctions(words.slice(4).join(' '));
+    if (args[0] === 'CONFIG') return [Buffer.from('databases'), Buffer.from('16')];
+    if (args[1] === 'MOVE') return this.#changeFunctions(args.slice(4).join(' '));
     const fate = Math.floor(below(this.#random, 100) / this.#setting.faults);
     await this.later();
-    const isBatch = words.length > 7;
+    const isBatch = args.length > 7;
     if (fate === 0 || (this.isDown && isBatch)) throw new TimeoutError('the batch is lost');
-    if (fate === 1) return this.#delay(words);
-    const answer = this.#apply(words);
+    if (fate === 1) return this.#delay(args);
+    const reply = this.#apply(args);
     await this.later();
     if (fate === 2) throw new TimeoutError('the answer is lost');
-    if (answer instanceof RefusedError) throw answer;
-    return answer;
+    if (reply instanceof RefusedError) throw reply;
+    return reply;
   }
 
-  #delay(words: Words): never {
+  #delay(args: Args): never {
     const wait = (): void =>
-      void (below(this.#random, 8) === 0 ? this.#apply(words) : this.#events.push(wait));
+      void (below(this.#random, 8) === 0 ? this.#apply(args) : this.#events.push(wait));
     this.#events.push(wait);
     throw new TimeoutError('the batch is late');
   }
@@ -223,11 +222,11 @@ export class Scene implements SpoolReader {
     return OK;
   }
 
-  #apply(words: Words): number | RefusedError {
-    const [partition = 0, from, to = 0] = words.slice(4, 7).map(Number);
+  #apply(args: Args): number | RefusedError {
+    const [partition = 0, from, to = 0] = args.slice(4, 7).map(Number);
     const appliedOffset = this.appliedOffsets[partition] ?? 0;
     if (appliedOffset !== from) return appliedOffset;
-    const commands = commandsIn(words.slice(7) as Buffer[]);
+    const commands = commandsIn(args.slice(7) as Buffer[]);
     if (commands === undefined) throw new Error('a batch has an invalid command');
     const lines = commands.map(
       ({ database, args }) => `${database} ${args.map((arg) => arg.toString('latin1')).join(' ')}`,

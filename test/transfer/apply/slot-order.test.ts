@@ -28,11 +28,11 @@ function through(slots: readonly number[], partitions: number, commandsPerSweep:
         taken.push({ partition: run.partition, slot: slots[number], number, added });
       }
   };
-  const word = Buffer.from('INCR');
+  const arg = Buffer.from('INCR');
   for (const [number, slot] of slots.entries()) {
     order.add(slot as Slot, {
-      spec: commandOf(word),
-      args: [word, Buffer.from(`${number}`.padStart(8, '0'))],
+      spec: commandOf(arg),
+      args: [arg, Buffer.from(`${number}`.padStart(8, '0'))],
     });
     takeAll(number + 1);
   }

@@ -10,11 +10,11 @@ const KEYS = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 /** Each leaves its trace in what it writes, so a command that is lost, repeated or out of order shows. */
 function perform(data: Data, line: string): void {
-  const [name, ...words] = line.split(' ');
-  const [first = '', second = ''] = words;
+  const [name, ...args] = line.split(' ');
+  const [first = '', second = ''] = args;
   const valueOf = (key: string): string => data.get(key) ?? '';
   if (name === 'MULTI' || name === 'EXEC') return;
-  if (name === 'DEL') for (const key of words) data.set(key, '');
+  if (name === 'DEL') for (const key of args) data.set(key, '');
   else if (name === 'SUNIONSTORE') data.set(first, `(${valueOf(second)})`);
   else data.set(first, `${valueOf(first)} ${second}`);
 }

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import type { Context } from '../../../src/transfer/context.ts';
 import { RefusedError } from '../../../src/client/errors.ts';
 import { type CheckedSource, checkMove } from '../../../src/transfer/check/check.ts';
-import type { Words } from '../../../src/client/words.ts';
+import type { Args } from '../../../src/client/args.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { Failure, OK, type Reply, Simple } from '../../../src/common/reply.ts';
 
@@ -29,12 +29,12 @@ interface Sides {
 }
 
 function sourceOf({ info = {}, keys = {}, cursor = '0', forbidden, hidden, enabled }: Sides): CheckedSource {
-  const demand = ([name, word]: Words): Promise<Reply> => {
+  const demand = ([name, arg]: Args): Promise<Reply> => {
     if (name === forbidden) return Promise.reject(new RefusedError('NOPERM', `old refuses ${forbidden}`));
     if (name === 'SCAN')
       return Promise.resolve([Buffer.from(cursor), Object.keys(keys).map((key) => Buffer.from(key))]);
     expect(name).to.be.oneOf(['TYPE', 'SELECT']);
-    return Promise.resolve(name === 'TYPE' ? new Simple(keys[String(word)] ?? 'none') : OK);
+    return Promise.resolve(name === 'TYPE' ? new Simple(keys[String(arg)] ?? 'none') : OK);
   };
   const all = { used_memory: 0, cmdstat_info: 'calls=1', ...info };
   const fields = new Map(
@@ -66,15 +66,15 @@ async function allLinesOf(sides: Sides): Promise<readonly string[]> {
     usage: { disk: { freeBytes: (at + 1) * GIB } },
   }));
   const status = { level: FEATURE_VERSION, partitions: 1, replicas: 2, keys: 0, slaves, ...sides.status };
-  const command = (words: Words, { database = 0 }: { database?: number } = {}): Promise<Reply> => {
-    if (words[0] === 'DBSIZE')
+  const command = (args: Args, { database = 0 }: { database?: number } = {}): Promise<Reply> => {
+    if (args[0] === 'DBSIZE')
       return database < held.length
         ? Promise.resolve(held[database])
         : Promise.reject(new RefusedError('ERR', 'DB index is out of range'));
-    if (words.join(' ') === 'PIAZZA MOVE') return Promise.resolve(move ?? []);
-    if (words[0] === 'FT._CATALOG') return Promise.resolve([]);
-    expect(words.slice(0, 2)).to.deep.equal(['CONFIG', 'GET']);
-    return Promise.resolve([OK, Buffer.from(`${words[2] === 'databases' ? 16 : maxmemory}`)]);
+    if (args.join(' ') === 'PIAZZA MOVE') return Promise.resolve(move ?? []);
+    if (args[0] === 'FT._CATALOG') return Promise.resolve([]);
+    expect(args.slice(0, 2)).to.deep.equal(['CONFIG', 'GET']);
+    return Promise.resolve([OK, Buffer.from(`${args[2] === 'databases' ? 16 : maxmemory}`)]);
   };
   const cluster = { status: () => Promise.resolve(status), command };
   const context = { cluster, call: {}, world: { monotonicMs: () => 0 } } as unknown as Context; // It uses no more.

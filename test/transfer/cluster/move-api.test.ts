@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { RefusedError, TimeoutError } from '../../../src/client/errors.ts';
 import { MoveApi } from '../../../src/transfer/cluster/move-api.ts';
-import type { Words } from '../../../src/client/words.ts';
+import type { Args } from '../../../src/client/args.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { type Move, moveAfter, type MoveChange, moveChangeIn } from '../../../src/common/move.ts';
 import type { Reply } from '../../../src/common/reply.ts';
@@ -22,7 +22,7 @@ class FakeCluster {
   target(): Promise<MoveApi> {
     const cluster = {
       status: () => Promise.resolve({ level: FEATURE_VERSION, partitions: 1 }),
-      command: (words: Words, { database = 0 }) => Promise.resolve().then(() => this.#take(words, database)),
+      command: (args: Args, { database = 0 }) => Promise.resolve().then(() => this.#take(args, database)),
     };
     const sleep = (ms: number): Promise<void> => Promise.resolve(void (this.nowMs += ms));
     return MoveApi.open({
@@ -32,16 +32,16 @@ class FakeCluster {
     } as unknown as Means);
   }
 
-  #take(words: Words, database: number): Reply {
+  #take(args: Args, database: number): Reply {
     if (database > 0) throw new RefusedError('ERR', 'DB index is out of range');
-    const reply = this.#do(words.map(String));
-    this.after(words.join(' '));
+    const reply = this.#do(args.map(String));
+    this.after(args.join(' '));
     return reply;
   }
 
-  #do([name, word, ...rest]: readonly string[]): Reply {
+  #do([name, arg, ...rest]: readonly string[]): Reply {
     if (name === 'DBSIZE') return this.keys;
-    if (word === 'APPLY')
+    if (arg === 'APPLY')
       return (this.appliedOffset =
         Number(rest[3]) === this.appliedOffset ? Number(rest[4]) : this.appliedOffset);
     if (rest[0] === 'CLEAR') return (this.keys = 0);

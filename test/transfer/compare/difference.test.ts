@@ -11,9 +11,9 @@ import { type CollectionType, typeWith } from '../../../src/redis/datatypes/tabl
 
 const NOW = 1_000_000;
 
-const part = (name: CollectionType, words: string, ...scores: number[]): Part => ({
+const part = (name: CollectionType, args: string, ...scores: number[]): Part => ({
   type: typeWith(name, scores),
-  texts: words.split(' ').map((word) => Buffer.from(word)),
+  texts: args.split(' ').map((arg) => Buffer.from(arg)),
   scores,
 });
 
@@ -84,10 +84,10 @@ describe('the difference between two values', () => {
     });
 
   it('is found in the time of one field among many', () => {
-    const words = Array.from({ length: 1_000 }, (_, index) => `f${index} v`).join(' ');
+    const args = Array.from({ length: 1_000 }, (_, index) => `f${index} v`).join(' ');
     const times = Array<number>(1_000).fill(NOW + 9);
-    const other = of(part('hash', words, ...times.with(500, NOW + 10)));
-    expect(between(of(part('hash', words, ...times)), other)).to.equal('other expiry times of fields');
+    const other = of(part('hash', args, ...times.with(500, NOW + 10)));
+    expect(between(of(part('hash', args, ...times)), other)).to.equal('other expiry times of fields');
   });
 
   it('allows times a little apart, and names others', () => {

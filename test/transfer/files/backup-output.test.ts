@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import type { KeyRecord } from '../../../src/common/key-record.ts';
-import type { Family } from '../../../src/redis/rdb/opening.ts';
+import type { Family } from '../../../src/redis/rdb/header.ts';
 import { type Collection, encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { idOf } from '../../../src/redis/datatypes/stream/id.ts';
 import * as layout from '../../../src/redis/datatypes/stream/layout.ts';
@@ -9,7 +9,7 @@ import { partsOfString } from '../../../src/redis/datatypes/string/paged-type.ts
 import { BackupOutput } from '../../../src/transfer/files/backup-output.ts';
 import { newReader } from '../../../src/transfer/files/dump-file.ts';
 
-const buffers = (words: string): Buffer[] => words.split(' ').map((word) => Buffer.from(word));
+const buffers = (args: string): Buffer[] => args.split(' ').map((arg) => Buffer.from(arg));
 
 const recordOf = (
   type: Collection['type'],
@@ -78,9 +78,9 @@ const streamOf = (from: number, to?: number): Buffer =>
 
 /** Each value as a whole, and in parts. */
 const VALUES: Readonly<Record<string, readonly [Buffer, ...Buffer[]]>> = {
-  list: ['1 2 3', '1', '2 3'].map((words) => recordOf('list', buffers(words))) as [Buffer],
-  set: ['a b c', 'a b', 'c'].map((words) => recordOf('set', buffers(words))) as [Buffer],
-  hash: ['a 1 b 2', 'a 1', 'b 2'].map((words) => recordOf('hash', buffers(words))) as [Buffer],
+  list: ['1 2 3', '1', '2 3'].map((args) => recordOf('list', buffers(args))) as [Buffer],
+  set: ['a b c', 'a b', 'c'].map((args) => recordOf('set', buffers(args))) as [Buffer],
+  hash: ['a 1 b 2', 'a 1', 'b 2'].map((args) => recordOf('hash', buffers(args))) as [Buffer],
   'sorted set': [
     recordOf('zset', buffers('a b'), [1, 2]),
     recordOf('zset', buffers('a'), [1]),

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { parseRecord, recordText } from '../../../src/transfer/files/ndjson.ts';
 import { decodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { type CollectionType, typeNamed } from '../../../src/redis/datatypes/table.ts';
-import { Items } from '../../../src/redis/rdb/values/items.ts';
+import { ItemCollector } from '../../../src/redis/rdb/values/items.ts';
 
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));
 
@@ -58,7 +58,7 @@ describe('a record', () => {
           selector: ([name]) => name.toString('hex'),
         }),
         (type, all) => {
-          const items = new Items(typeNamed(type), 1 << 20);
+          const items = new ItemCollector(typeNamed(type), 1 << 20);
           for (const [name, value, number] of all) {
             items.add(name);
             if (type === 'hash') items.add(value);

@@ -1,22 +1,22 @@
 import { expect } from 'chai';
 
-import type { Words } from '../../../src/client/words.ts';
+import type { Args } from '../../../src/client/args.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { decodeReply } from '../../../src/redis/resp/decoder.ts';
 import { encodeReply } from '../../../src/redis/resp/writer.ts';
 import { catalogDifferences } from '../../../src/transfer/indexes/differences.ts';
-import { obstacleIn } from '../../../src/transfer/indexes/fitness.ts';
+import { obstacleIn } from '../../../src/transfer/indexes/compatibility.ts';
 import { listIn } from '../../../src/transfer/indexes/info-reader.ts';
 import { catalogOfRedis } from '../../../src/transfer/indexes/remote-catalog.ts';
 import { infoAfter, itemsOf, JOBS, NOTES } from '../../support/search-catalogs.ts';
 
-const list = (line: string): Reply[] => line.split(' ').map((word) => Buffer.from(word));
+const list = (line: string): Reply[] => line.split(' ').map((arg) => Buffer.from(arg));
 
 const serverWith = (replies: Record<string, Reply>) => ({
   name: 'old',
-  ask: (words: Words) =>
+  ask: (args: Args) =>
     Promise.resolve(
-      decodeReply(encodeReply(replies[words.slice(0, 2).join(' ')] ?? new Failure('ERR unknown command'), 2)),
+      decodeReply(encodeReply(replies[args.slice(0, 2).join(' ')] ?? new Failure('ERR unknown command'), 2)),
     ),
 });
 
@@ -80,12 +80,12 @@ describe('the search indexes of a Redis', () => {
         'INFO server': Buffer.from('valkey_version:9.1.0\r\n'),
         'INFO search': Buffer.from(`${count}\r\n`),
       });
-      const ask = (words: Words): Promise<Reply> => {
-        if (words[0] === 'FT._LIST' && selected > 0)
+      const ask = (args: Args): Promise<Reply> => {
+        if (args[0] === 'FT._LIST' && selected > 0)
           return Promise.resolve(selected === 3 ? list('jobs') : []);
-        if (words[0] !== 'SELECT') return first.ask(words);
-        if (Number(words[1]) > 15) return Promise.resolve(new Failure('ERR DB index is out of range'));
-        selected = Number(words[1]);
+        if (args[0] !== 'SELECT') return first.ask(args);
+        if (Number(args[1]) > 15) return Promise.resolve(new Failure('ERR DB index is out of range'));
+        selected = Number(args[1]);
         return Promise.resolve(OK);
       };
       const items = await catalogOfRedis({ name: 'old', ask });

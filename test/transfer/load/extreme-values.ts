@@ -7,7 +7,7 @@ import * as layout from '../../../src/redis/datatypes/stream/layout.ts';
 import { bytesOf, lengthOf, type Part } from '../../redis/rdb/dump-bytes.ts';
 import type { Draw } from '../../redis/datatypes/random-commands.ts';
 
-export type Words = readonly (string | Buffer | bigint)[];
+export type Args = readonly (string | Buffer | bigint)[];
 
 export interface Extremes {
   /** Without version and checksum. */
@@ -15,7 +15,7 @@ export interface Extremes {
   /** The format that a payload names. */
   readonly version?: number;
   /** Each changes the key `{k}`. */
-  readonly changes: () => readonly Words[];
+  readonly changes: () => readonly Args[];
   /** Together they show all of it. */
   readonly reads: readonly string[];
 }

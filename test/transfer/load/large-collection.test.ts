@@ -42,13 +42,13 @@ function clusterOf(held: Held, { level = 3, last = Infinity, ttl = 1_000 } = {})
   const asked: string[] = [];
   const cluster = mapCluster({
     status: () => Promise.resolve({ ...status, level }),
-    command: (words) => {
-      const [word = '', name = '', ...rest] = words.map(String);
-      if (word === 'DBSIZE' || word === 'PIAZZA') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
+    command: (args) => {
+      const [arg = '', name = '', ...rest] = args.map(String);
+      if (arg === 'DBSIZE' || arg === 'PIAZZA') return Promise.resolve(arg === 'DBSIZE' ? 0 : []);
       if (asked.length >= last) return Promise.reject(new RefusedError('NOSPACE', 'full'));
-      asked.push(word);
-      if (word === 'PTTL') return Promise.resolve(ttl);
-      return Promise.resolve(commands[word]?.(held, name, rest));
+      asked.push(arg);
+      if (arg === 'PTTL') return Promise.resolve(ttl);
+      return Promise.resolve(commands[arg]?.(held, name, rest));
     },
   });
   return { ...cluster, asked };
@@ -75,7 +75,7 @@ describe('a collection that is too large for one write', () => {
 
   it('keeps out all parts of a key that was there, also if that goes meanwhile', async () => {
     const asked: unknown[] = [];
-    const send = ([word]) => Promise.resolve(Number(asked.push(word) === 1));
+    const send = ([arg]) => Promise.resolve(Number(asked.push(arg) === 1));
     const key = Buffer.from('l');
     const large = new LargeCollection(key, { send, keeps: true, wallMs: () => 0 });
     const value = encodeCollection({ type: 'list', isOutgrown: true, texts: [key], scores: [] });
@@ -85,7 +85,7 @@ describe('a collection that is too large for one write', () => {
 
   it('puts a stream without entries in place', async () => {
     const asked: unknown[] = [];
-    const send = ([word]) => Promise.resolve((asked.push(word), word === 'XLEN' ? 0 : OK));
+    const send = ([arg]) => Promise.resolve((asked.push(arg), arg === 'XLEN' ? 0 : OK));
     const key = Buffer.from('s');
     const large = new LargeCollection(key, { send, keeps: false, wallMs: () => 0 });
     await large.add({ key, value: recordOf(streamType, [[HEAD_KEY, encodeHead(FIRST_HEAD)]]) });
@@ -95,8 +95,7 @@ describe('a collection that is too large for one write', () => {
   it('is done if its time passes just before it is renamed', async () => {
     const replies = { LLEN: 1, EXISTS: 0 };
     const gone = new RefusedError('ERR', 'no such key');
-    const send = ([word]) =>
-      word === 'RENAME' ? Promise.reject(gone) : Promise.resolve(replies[word] ?? OK);
+    const send = ([arg]) => (arg === 'RENAME' ? Promise.reject(gone) : Promise.resolve(replies[arg] ?? OK));
     const key = Buffer.from('l');
     const value = encodeCollection({ type: 'list', isOutgrown: true, texts: [key], scores: [] });
     const large = new LargeCollection(key, { send, keeps: false, wallMs: () => 0 });

@@ -16,14 +16,14 @@ type Asked = readonly string[];
 /** Stores the keys `k0`, `k1` and so on, and tells which commands came. */
 async function loaded(
   count: number,
-  answer: (words: Asked) => Reply | Error,
+  answer: (args: Asked) => Reply | Error,
   { keeps = false, value = Buffer.from('v'), isCollection = false } = {},
 ): Promise<{ readonly asked: readonly Asked[]; readonly loader: Loader }> {
   const asked: Asked[] = [];
   const cluster = mapCluster({
-    command: (words) => {
-      asked.push(words.map(String));
-      const reply = answer(words.map(String));
+    command: (args) => {
+      asked.push(args.map(String));
+      const reply = answer(args.map(String));
       return reply instanceof Error ? Promise.reject(reply) : Promise.resolve(reply);
     },
   });
@@ -39,7 +39,7 @@ async function loaded(
   return { asked, loader };
 }
 
-const keysIn = (words: Asked): Asked => words.filter((word) => /^k\d/.test(word));
+const keysIn = (args: Asked): Asked => args.filter((arg) => /^k\d/.test(arg));
 
 describe('a loader', () => {
   it('stores many short strings with one command, if they are in one partition', async () => {
@@ -47,17 +47,17 @@ describe('a loader', () => {
     expect([loader.stored, loader.kept, loader.failure]).to.deep.equal([20_000, 0, undefined]);
     expect(asked.flatMap(keysIn)).to.have.length(20_000);
     expect(new Set(asked.flatMap(keysIn)).size).to.equal(20_000);
-    for (const words of asked)
-      expect(new Set(keysIn(words).map((key) => partitionOf(slotOf(key), PARTITIONS))).size).to.equal(1);
+    for (const args of asked)
+      expect(new Set(keysIn(args).map((key) => partitionOf(slotOf(key), PARTITIONS))).size).to.equal(1);
     expect(asked.length).to.be.below(20_000 / 16);
   });
 
   it('stores each key alone, and all that follow, if the cluster does not take them together', async () => {
     const crossSlot = new RefusedError('CROSSSLOT', 'not the same slot');
-    const { asked, loader } = await loaded(20_000, ([word]) => (word === 'MSET' ? crossSlot : OK));
+    const { asked, loader } = await loaded(20_000, ([arg]) => (arg === 'MSET' ? crossSlot : OK));
     expect([loader.stored, loader.refused]).to.deep.equal([20_000, 0]);
-    expect(asked.filter(([word]) => word === 'SET')).to.have.length(20_000);
-    expect(asked.filter(([word]) => word === 'MSET').length).to.be.below(100);
+    expect(asked.filter(([arg]) => arg === 'SET')).to.have.length(20_000);
+    expect(asked.filter(([arg]) => arg === 'MSET').length).to.be.below(100);
   });
 
   for (const [refused, expected] of [
@@ -69,9 +69,9 @@ describe('a loader', () => {
     it(`stores a list of 10,000 if ${refused} is refused`, async () => {
       const texts = Array.from({ length: 10_000 }, (_, index) => Buffer.from(`${index}`));
       const value = encodeCollection({ type: 'list', isOutgrown: true, texts, scores: [] });
-      const answer = ([word]: Asked) => (word === refused ? new RefusedError('NOPERM', 'no') : texts.length);
+      const answer = ([arg]: Asked) => (arg === refused ? new RefusedError('NOPERM', 'no') : texts.length);
       const { asked, loader } = await loaded(1, answer, { value, isCollection: true });
-      expect(asked.map(([word]) => word).join(' ')).to.equal(expected);
+      expect(asked.map(([arg]) => arg).join(' ')).to.equal(expected);
       expect([loader.stored, loader.refused]).to.deep.equal([1, 0]);
     });
 
@@ -79,29 +79,27 @@ describe('a loader', () => {
     const texts = Array.from({ length: 10_000 }, (_, index) => Buffer.from(`${index}`));
     const value = encodeCollection({ type: 'hash', isOutgrown: true, texts, scores: Array(5_000).fill(9) });
     const { asked } = await loaded(1, () => 904, { value, isCollection: true });
-    expect(asked.map(([word]) => word).slice(-3)).to.deep.equal(['HLEN', 'DEL', 'RESTORE']);
+    expect(asked.map(([arg]) => arg).slice(-3)).to.deep.equal(['HLEN', 'DEL', 'RESTORE']);
   });
 
   it('names the key that is refused, and stops', async () => {
     const full = new RefusedError('NOSPACE', 'full');
-    const { loader } = await loaded(20_000, (words) => (words.includes('k7') ? full : OK));
+    const { loader } = await loaded(20_000, (args) => (args.includes('k7') ? full : OK));
     expect([loader.failure?.item.key.toString(), loader.refused]).to.deep.equal(['k7', 1]);
     expect(loader.stored).to.be.below(20_000);
   });
 
   it('stops if it is not known what has become of a command', async () => {
-    const { loader } = await loaded(20_000, ([word]) =>
-      word === 'MSET' ? new UncertainError('silence') : OK,
-    );
+    const { loader } = await loaded(20_000, ([arg]) => (arg === 'MSET' ? new UncertainError('silence') : OK));
     expect([loader.stored, loader.refused]).to.deep.equal([0, 0]);
     expect(loader.failure?.error).to.be.instanceOf(UncertainError);
   });
 
   it('keeps the keys that are there, and stores those beside them', async () => {
     const isThere = (key: string): boolean => key.endsWith('77');
-    const answer = (words: Asked): Reply => {
-      const kept = keysIn(words).filter(isThere).length;
-      return words[0] === 'EVAL' ? kept : kept === 0 ? OK : undefined;
+    const answer = (args: Asked): Reply => {
+      const kept = keysIn(args).filter(isThere).length;
+      return args[0] === 'EVAL' ? kept : kept === 0 ? OK : undefined;
     };
     const { loader } = await loaded(20_000, answer, { keeps: true });
     expect([loader.stored, loader.kept]).to.deep.equal([19_800, 200]);

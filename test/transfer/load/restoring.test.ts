@@ -18,7 +18,7 @@ import { interpreter } from '../../support/fakes/dispatcher-options.ts';
 import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
 import { argsOf, Model, textOf } from '../../redis/datatypes/model.ts';
 import { drawFrom } from '../../redis/datatypes/random-commands.ts';
-import { type Extremes, extremesOf, mutated, payloadWith, type Words } from './extreme-values.ts';
+import { type Extremes, extremesOf, mutated, payloadWith, type Args } from './extreme-values.ts';
 
 /** With a hash tag, a key in the same slot is found at once. */
 const KEY = Buffer.from('{k}');
@@ -27,8 +27,8 @@ const scripts = interpreter().within(1_000);
 
 const modelAt = (now: number): Model => Object.assign(new Model(scripts), { now: stamp(now) });
 
-const send = (model: Model, words: Words): Reply =>
-  model.answer(words.map((word) => (Buffer.isBuffer(word) ? word : Buffer.from(`${word}`, 'latin1'))));
+const send = (model: Model, args: Args): Reply =>
+  model.answer(args.map((arg) => (Buffer.isBuffer(arg) ? arg : Buffer.from(`${arg}`, 'latin1'))));
 
 /** With the times of the wall clock. */
 function recordsOf(model: Model): readonly KeyRecord[] {
@@ -60,9 +60,9 @@ function backupOf(model: Model): Buffer {
 /** As `piazza-client restore` does it. With few texts in a part, it goes the way of a large collection. */
 async function restored(backup: Buffer, now: number, textsMax?: number): Promise<Model> {
   const model = modelAt(now);
-  const store = (words: Words): Promise<Reply> => {
-    const reply = send(model, words);
-    expect(reply instanceof Failure ? reply.text : undefined, String(words[0])).to.equal(undefined);
+  const store = (args: Args): Promise<Reply> => {
+    const reply = send(model, args);
+    expect(reply instanceof Failure ? reply.text : undefined, String(args[0])).to.equal(undefined);
     return Promise.resolve(reply);
   };
   const large = new LargeCollection(KEY, { send: store, keeps: false, wallMs: () => now });

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 
 import { expect } from 'chai';
 
-import { Replica } from '../../../src/transfer/move-in/replica.ts';
+import { PsyncReplica } from '../../../src/transfer/move-in/replica.ts';
 
 const INFO = new Map([
   ['role', 'master'],
@@ -24,7 +24,7 @@ async function finishWith(staleKeys: number): Promise<string> {
     },
     applier: { progress: { offset: 100 }, staleKeys },
   };
-  const replica = new Replica({}, {}, [feed]);
+  const replica = new PsyncReplica({}, {}, [feed]);
   const running = replica.run(stop.signal);
   const outcome = replica.finish().then(
     () => 'finished',

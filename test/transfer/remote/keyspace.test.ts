@@ -1,22 +1,22 @@
 import { expect } from 'chai';
 
 import { keyspaceOf, sumOfKeyspaces } from '../../../src/transfer/remote/keyspace.ts';
-import type { Words } from '../../../src/client/words.ts';
+import type { Args } from '../../../src/client/args.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 
 /** The counts by database, or the complaint. `sizes`: of each database that the server has. */
 async function countsOf(sizes: readonly number[], info = {}, forbidden = ''): Promise<object | string> {
   let selected = 0;
-  const answer = ([name, word]: Words): Reply => {
+  const answer = ([name, arg]: Args): Reply => {
     if (name === forbidden) return new Failure('NOPERM no');
     if (name === 'DBSIZE') return sizes[selected];
-    if (Number(word) >= sizes.length) return new Failure('ERR DB index is out of range');
-    selected = Number(word);
+    if (Number(arg) >= sizes.length) return new Failure('ERR DB index is out of range');
+    selected = Number(arg);
     return OK;
   };
   const found = await keyspaceOf({
     name: 'old',
-    ask: (words) => Promise.resolve(answer(words)),
+    ask: (args) => Promise.resolve(answer(args)),
     info: () => Promise.resolve(new Map<string, string>(Object.entries(info))),
   }).catch(({ message }: Error) => message);
   expect(selected).to.equal(0);

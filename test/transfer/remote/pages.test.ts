@@ -7,7 +7,7 @@ describe('the pages of a hash', () => {
     const texts = 'gone 1 timed 2 lasting 3'.split(' ').map((text) => Buffer.from(text));
     const database = {
       abilities: { hasFieldTimes: true },
-      demand: (word) => Promise.resolve(word === 'HLEN' ? 3 : [Buffer.from('0'), texts]),
+      demand: (arg) => Promise.resolve(arg === 'HLEN' ? 3 : [Buffer.from('0'), texts]),
       serverOf: () => ({ demand: () => Promise.resolve([-2, 77, -1]) }),
     };
     const pages: unknown[] = [];

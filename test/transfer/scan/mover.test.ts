@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { RefusedError, UnreachableError } from '../../../src/client/errors.ts';
-import { Backlog } from '../../../src/transfer/scan/backlog.ts';
+import { KeyBacklog } from '../../../src/transfer/scan/backlog.ts';
 import { type MoverDeps, ScanMover } from '../../../src/transfer/scan/mover.ts';
 import { below } from '../../../src/common/util/prng.ts';
 import { ScanScene } from '../../support/fakes/scan-ends.ts';
@@ -47,14 +47,14 @@ describe('the scan mover', () => {
   it('has copied all before each catchUp, through cut links, flushes, restarts and too many reports', async () => {
     const law = fc.asyncProperty(fc.nat(), fc.constantFrom(500, 2_000, 1 << 20), async (seed, bytesMax) => {
       const scene = new ScanScene(seed);
-      let move = started(scene, { backlog: new Backlog(bytesMax) });
+      let move = started(scene, { backlog: new KeyBacklog(bytesMax) });
       const sights: (readonly [unknown, unknown, ScanScene['libraries']])[] = [];
       for (let turn = 0; turn < 4; turn += 1) {
         for (let left = below(scene.random, 40); left > 0; left -= 1)
           await scene.pass().then(() => disturb(scene));
         if (below(scene.random, 4) === 0) {
           await move.stop();
-          move = started(scene, { backlog: new Backlog(bytesMax) });
+          move = started(scene, { backlog: new KeyBacklog(bytesMax) });
         } else {
           await (turn % 2 === 0 ? move.mover.catchUp() : move.mover.finish());
           sights.push(structuredClone([scene.target, scene.source, scene.libraries]));

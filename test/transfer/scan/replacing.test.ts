@@ -2,35 +2,34 @@ import { expect } from 'chai';
 
 import { type Dialect, replacementOf } from '../../../src/transfer/scan/replacing.ts';
 import type { Value } from '../../../src/transfer/remote/values.ts';
-import type { Words } from '../../../src/client/words.ts';
+import type { Args } from '../../../src/client/args.ts';
 import type { Key } from '../../../src/common/ids.ts';
 import { encodeContents } from '../../../src/redis/keyspace/record.ts';
 import { payloadOf } from '../../../src/redis/dumps/payload.ts';
 import { type CollectionType, typeWith } from '../../../src/redis/datatypes/table.ts';
 
-function dumped(name: CollectionType, words: readonly string[], scores: readonly number[] = []): Value {
+function dumped(name: CollectionType, args: readonly string[], scores: readonly number[] = []): Value {
   const value = encodeContents(typeWith(name, scores), false, {
-    texts: words.map((word) => Buffer.from(word)),
+    texts: args.map((arg) => Buffer.from(arg)),
     scores,
   });
   return { payload: payloadOf({ value, isCollection: true }), expiresAtMs: 99 };
 }
 
-async function commandsOf(value: Value | undefined, dialect: Dialect): Promise<readonly Words[]> {
+async function commandsOf(value: Value | undefined, dialect: Dialect): Promise<readonly Args[]> {
   const replacement = replacementOf(0, { key: 'k' as Key, value }, dialect);
-  if ('words' in replacement) return [replacement.words];
-  const commands: Words[] = [];
+  if ('args' in replacement) return [replacement.args];
+  const commands: Args[] = [];
   for await (const step of replacement.steps) commands.push(...step);
   return commands;
 }
 
-const namesOf = (commands: readonly Words[]): string =>
-  [...new Set(commands.map(([name]) => name))].join(' ');
+const namesOf = (commands: readonly Args[]): string => [...new Set(commands.map(([name]) => name))].join(' ');
 
 describe('the commands that replace a key', () => {
   it('give Redis a hash with times field by field, and Piazza at once', async () => {
     const hash = dumped('hash', ['a', '1', 'b', '2'], [0, 77]);
-    const [first, , ...others] = (await commandsOf(hash, 'redis')).map((words) => words.join(' '));
+    const [first, , ...others] = (await commandsOf(hash, 'redis')).map((args) => args.join(' '));
     expect([first, ...others]).to.deep.equal(['UNLINK k', 'HPEXPIREAT k 77 FIELDS 1 b', 'PEXPIREAT k 99']);
     expect(namesOf(await commandsOf(hash, 'piazza'))).to.equal('RESTORE');
   });
@@ -42,7 +41,7 @@ describe('the commands that replace a key', () => {
     expect(
       commands
         .slice(1, -1)
-        .flatMap((words) => words.slice(2))
+        .flatMap((args) => args.slice(2))
         .join(),
     ).to.equal(items.join());
     expect(namesOf(await commandsOf(dumped('list', items), 'redis'))).to.equal('RESTORE');

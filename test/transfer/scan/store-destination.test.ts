@@ -4,7 +4,7 @@ import { itemsIn } from '../../../src/redis/dumps/indexes/catalog-item.ts';
 import { StoreDestination } from '../../../src/transfer/scan/store-destination.ts';
 
 const definitionOf = (name: string): Buffer[] =>
-  `FT.CREATE ${name} SCHEMA n NUMERIC`.split(' ').map((word) => Buffer.from(word));
+  `FT.CREATE ${name} SCHEMA n NUMERIC`.split(' ').map((arg) => Buffer.from(arg));
 
 describe('the target of a move by scan', () => {
   it('drops the indexes that the source lacks, except those that the move skips', async () => {

@@ -11,7 +11,7 @@
 import { ArchiveError } from '../../error.ts';
 import type { Bucket, Listed } from '../bucket.ts';
 import { type BucketRules, COLD_CLASSES, troublesOf } from './bucket-rules.ts';
-import { type Call, Calls, type S3Options } from './calls.ts';
+import { type Call, S3Client, type S3Options } from './client.ts';
 import { elementsOf, textOf } from './xml.ts';
 
 /** The timeout of a listing, which can take two minutes if the bucket has many delete markers. */
@@ -30,18 +30,18 @@ const isRefusal = (error: unknown): boolean => error instanceof ArchiveError && 
 export class S3Bucket implements Bucket {
   readonly place: string;
   readonly #prefix: string;
-  readonly #calls: Calls;
+  readonly #client: S3Client;
   #hasLeftMarker = false;
 
   constructor(options: S3Options) {
-    this.#calls = new Calls(options);
+    this.#client = new S3Client(options);
     this.#prefix = options.prefix;
-    this.place = this.#calls.place;
+    this.place = this.#client.place;
   }
 
   async get(name: string): Promise<Buffer | undefined> {
     try {
-      return await this.#calls.make({ method: 'GET', key: this.#prefix + name }, ({ body }) => body);
+      return await this.#client.make({ method: 'GET', key: this.#prefix + name }, ({ body }) => body);
     } catch (error) {
       if (isRefusal(error) && (await this.#isUnlisted(name))) return undefined;
       throw error;
@@ -65,7 +65,7 @@ export class S3Bucket implements Bucket {
    */
   async put(name: string, body: Buffer): Promise<void> {
     try {
-      await this.#calls.make({ method: 'PUT', key: this.#prefix + name, body }, () => true);
+      await this.#client.make({ method: 'PUT', key: this.#prefix + name, body }, () => true);
     } catch (error) {
       if (!isRefusal(error)) throw error;
       // Ignore a failure of this GET: the refusal of the PUT is more informative.
@@ -75,7 +75,7 @@ export class S3Bucket implements Bucket {
   }
 
   async remove(name: string): Promise<void> {
-    const isMarker = await this.#calls.make(
+    const isMarker = await this.#client.make(
       { method: 'DELETE', key: this.#prefix + name },
       ({ headers }) => headers['x-amz-delete-marker'] === 'true',
     );
@@ -99,7 +99,7 @@ export class S3Bucket implements Bucket {
 
   async #page(prefix: string, from: Readonly<Record<string, string>>): Promise<Page> {
     const query = { 'list-type': '2', prefix, ...from };
-    const page = await this.#calls.make(
+    const page = await this.#client.make(
       { method: 'GET', key: '', query, headers: WITH_RESTORE_STATUS, silenceMs: LIST_SILENCE_MS },
       ({ body }) => pageIn(body.toString().trimEnd()),
     );
@@ -124,7 +124,7 @@ export class S3Bucket implements Bucket {
   async #setting(name: string): Promise<string | undefined> {
     try {
       const call = { method: 'GET', key: '', query: { [name]: '' } } as const;
-      return await this.#calls.make(call, ({ body }) => body.toString());
+      return await this.#client.make(call, ({ body }) => body.toString());
     } catch (error) {
       if (isRefusal(error)) return undefined;
       throw error;

@@ -122,9 +122,9 @@ async function relay(http: Http, request: SdkRequest): Promise<{ readonly respon
   const url = new URL(`${protocol}//${hostname}${port === undefined ? '' : `:${port}`}${path}`);
   url.search = new URLSearchParams(query).toString();
   const body = request.body === undefined ? undefined : Buffer.from(request.body);
-  const answer = await http.send({ method, url, headers, body, silenceMs: SILENCE_MS });
+  const reply = await http.send({ method, url, headers, body, silenceMs: SILENCE_MS });
   return {
-    response: { statusCode: answer.status, headers: answer.headers, body: Readable.from([answer.body]) },
+    response: { statusCode: reply.status, headers: reply.headers, body: Readable.from([reply.body]) },
   };
 }
 

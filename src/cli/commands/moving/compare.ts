@@ -11,9 +11,9 @@ import { skipping, skippingIndexes } from '../../../transfer/skipped-keys.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import type { Endpoint } from '../../../transfer/remote/server.ts';
 import { inScope } from '../../../transfer/tasks.ts';
-import { ownEndpoints, Store } from '../../../transfer/remote/store.ts';
+import { ownEndpoints, RemoteStore } from '../../../transfer/remote/store.ts';
 import { keyText } from '../../../transfer/key-text.ts';
-import { Progress } from '../../../transfer/progress.ts';
+import { ProgressBar } from '../../../transfer/progress.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases, printJson } from '../command.ts';
 
@@ -32,16 +32,16 @@ export const compare: Command = (parser, run) =>
         ...endpointOptions('with', 'the other side, or any node of a Redis Cluster'),
         ...SKIP_OPTION,
       }),
-    (words) =>
-      run(ofAllDatabases(words), async (context) => {
-        const { endpoint } = await endpointOf('with', words, context);
-        return report(context, await outcomeOf(context, endpoint, skipOf(words) ?? []));
+    (args) =>
+      run(ofAllDatabases(args), async (context) => {
+        const { endpoint } = await endpointOf('with', args, context);
+        return report(context, await outcomeOf(context, endpoint, skipOf(args) ?? []));
       }),
   );
 
 function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): Promise<Outcome> {
   const { world, call } = context;
-  const progress = new Progress('compare', world);
+  const progress = new ProgressBar('compare', world);
   const said = new Set<string>();
   const sayOnce = (line: string): void => {
     if (said.has(line)) return;
@@ -59,8 +59,8 @@ function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): 
     await world.sleep(SETTLE_MS, call.signal);
   };
   return inScope(call.signal, async (signal) => {
-    const here = await Store.open(ownEndpoints(context), signal);
-    const there = await Store.open([other], signal);
+    const here = await RemoteStore.open(ownEndpoints(context), signal);
+    const there = await RemoteStore.open([other], signal);
     return new Comparison({
       here,
       there,

@@ -7,7 +7,7 @@ import { formatAddress, parseRedisAddress } from '../../../common/address.ts';
 import { secretLinesIn } from '../../../common/io/secret-lines.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { withoutUrls } from '../../redis-url.ts';
-import { plainWord } from '../../shield.ts';
+import { plainArg } from '../../value-escaping.ts';
 import type { World } from '../../world.ts';
 import { UsageError } from '../../../client/errors.ts';
 import type { Access } from '../../../transfer/spool/records.ts';
@@ -42,14 +42,14 @@ export function endpointOptions(name: string, what: string) {
  */
 export async function endpointOf(
   name: string,
-  words: Readonly<Record<string, unknown>>,
+  args: Readonly<Record<string, unknown>>,
   { world, call }: { readonly world: World; readonly call: { readonly timeoutMs: number } },
   kept?: Access,
 ): Promise<{ readonly endpoint: Endpoint; readonly access: Access }> {
-  const given = textOf(words, name);
+  const given = textOf(args, name);
   const known = given === undefined ? kept : undefined;
   const { address, options } = urlIn(name, given ?? known?.url);
-  const files = filesOf(name, words, known);
+  const files = filesOf(name, args, known);
   const read: Read = async (file) => files[file] && (await world.readText(files[file], 'latin1'));
   const { user, password = passwordIn(await read('password-file')) } = options;
   if (known?.hasPassword === true && password === undefined)
@@ -108,13 +108,13 @@ const identityCheckFor =
 
 function filesOf(
   name: string,
-  words: Readonly<Record<string, unknown>>,
+  args: Readonly<Record<string, unknown>>,
   kept: Access | undefined,
 ): Pick<Access, FileName> {
   const names = Object.keys(FILES) as FileName[]; // Object.keys loses the type.
   return Object.fromEntries(
     names.flatMap((file) => {
-      const path = textOf(words, `${name}-${file}`) ?? kept?.[file];
+      const path = textOf(args, `${name}-${file}`) ?? kept?.[file];
       return path === undefined ? [] : [[file, resolve(path)]];
     }),
   );
@@ -125,9 +125,9 @@ function passwordIn(text: string | undefined): Buffer | undefined {
   return first === undefined ? undefined : Buffer.from(first, 'latin1');
 }
 
-function textOf(words: Readonly<Record<string, unknown>>, option: string): string | undefined {
-  const value = words[option];
+function textOf(args: Readonly<Record<string, unknown>>, option: string): string | undefined {
+  const value = args[option];
   // The parser makes a list of an option that is given twice.
   if (Array.isArray(value)) throw new UsageError(`--${option} can be given only once`);
-  return typeof value === 'string' ? plainWord(value) : undefined;
+  return typeof value === 'string' ? plainArg(value) : undefined;
 }

@@ -11,7 +11,7 @@ import { Sources } from '../../../transfer/remote/sources.ts';
 import { recordIn } from '../../../transfer/spool/move-directory.ts';
 import { SPOOL_RECORD } from '../../../transfer/spool/spool.ts';
 import { Misuse } from '../../run-errors.ts';
-import { plainWord } from '../../shield.ts';
+import { plainArg } from '../../value-escaping.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases } from '../command.ts';
 import { reportCheck } from './check-report.ts';
@@ -53,23 +53,23 @@ export const moveIn: Command = (parser, run) =>
     'Copy a running Redis into an empty cluster, and follow it until the cut-over',
     (args) =>
       args.options({ ...endpointOptions('from', 'the source, or any node of a Redis Cluster'), ...OPTIONS }),
-    (words) =>
-      run(ofAllDatabases(words), async (context) => {
+    (args) =>
+      run(ofAllDatabases(args), async (context) => {
         // The parser makes a list of an option that is given twice.
-        if ([words.dir, words.by].some(Array.isArray))
+        if ([args.dir, args.by].some(Array.isArray))
           throw new UsageError('--dir and --by can be given only once');
-        const dir = words.dir === undefined ? undefined : plainWord(words.dir);
-        if (words.unverified === true && words['writers-stopped'] !== true)
+        const dir = args.dir === undefined ? undefined : plainArg(args.dir);
+        if (args.unverified === true && args['writers-stopped'] !== true)
           throw new Misuse('--unverified belongs to --writers-stopped');
-        const order = orderOf(words);
+        const order = orderOf(args);
         const options: MoveInOptions = {
-          source: (kept) => endpointOf('from', words, context, kept),
-          by: words.by,
-          skip: skipOf(words),
+          source: (kept) => endpointOf('from', args, context, kept),
+          by: args.by,
+          skip: skipOf(args),
           order,
-          listenMs: millisecondsOf('listen', words.listen ?? `${order === undefined ? LISTEN_SECONDS : 0}`),
+          listenMs: millisecondsOf('listen', args.listen ?? `${order === undefined ? LISTEN_SECONDS : 0}`),
         };
-        if (words.check === true) return check(context, dir, options);
+        if (args.check === true) return check(context, dir, options);
         if (dir !== undefined) return move(context, dir, options);
         if (order?.kind !== 'give-up') throw new Misuse('move-in needs --dir, or --check');
         await giveUpWithoutSpool(context, new Reporter(context).say);

@@ -14,7 +14,7 @@ import { ORDER_OPTIONS, orderOf, SKIP_OPTION, skipOf } from './options.ts';
 import { Reporter } from '../../../transfer/move/reporter.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Misuse } from '../../run-errors.ts';
-import { plainWord } from '../../shield.ts';
+import { plainArg } from '../../value-escaping.ts';
 import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases } from '../command.ts';
 import { reportCheck } from './check-report.ts';
@@ -36,18 +36,18 @@ export const moveOut: Command = (parser, run) =>
     'Copy this cluster into an empty Redis, Valkey or Piazza, and follow it until the cut-over',
     (args) =>
       args.options({ ...endpointOptions('to', 'the target, or any node of a Redis Cluster'), ...OPTIONS }),
-    (words) =>
-      run(ofAllDatabases(words), async (context) => {
+    (args) =>
+      run(ofAllDatabases(args), async (context) => {
         // The parser makes a list of an option that is given twice.
-        if (Array.isArray(words.dir)) throw new UsageError('--dir can be given only once');
-        const order = orderOf(words);
+        if (Array.isArray(args.dir)) throw new UsageError('--dir can be given only once');
+        const order = orderOf(args);
         const options: MoveOutOptions = {
-          target: (kept) => endpointOf('to', words, context, kept),
-          skip: skipOf(words),
+          target: (kept) => endpointOf('to', args, context, kept),
+          skip: skipOf(args),
           order,
         };
-        if (words.check === true) return check(context, options);
-        if (words.dir !== undefined) return move(context, plainWord(words.dir), options);
+        if (args.check === true) return check(context, options);
+        if (args.dir !== undefined) return move(context, plainArg(args.dir), options);
         if (order?.kind !== 'give-up') throw new Misuse('move-out needs --dir, or --check');
         await liftAnyFence(context, new Reporter(context).say);
         return exit.done;

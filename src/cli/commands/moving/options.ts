@@ -3,7 +3,7 @@ import { Misuse } from '../../run-errors.ts';
 import { UsageError } from '../../../client/errors.ts';
 import type { OrderOptions } from '../../../transfer/move/orders.ts';
 import { indexPattern } from '../../../transfer/skipped-keys.ts';
-import { plainWord } from '../../shield.ts';
+import { plainArg } from '../../value-escaping.ts';
 
 const PAUSE_SECONDS = 3;
 const SECONDS_MAX = 86_400;
@@ -32,7 +32,7 @@ export function skipOf({
   skip = [],
   'skip-index': indexes = [],
 }: Partial<Record<keyof typeof SKIP_OPTION, readonly string[] | undefined>>): readonly string[] | undefined {
-  const patterns = [...skip.map(plainWord), ...indexes.map(plainWord).map(indexPattern)];
+  const patterns = [...skip.map(plainArg), ...indexes.map(plainArg).map(indexPattern)];
   return patterns.length === 0 ? undefined : patterns;
 }
 
@@ -54,7 +54,7 @@ export const ORDER_OPTIONS = {
   'give-up': { type: 'boolean', describe: 'end the move, and leave the source as it was' },
 } as const;
 
-interface Words {
+interface MoveArgs {
   readonly 'cut-over'?: boolean | undefined;
   readonly pause?: string | undefined;
   readonly 'writers-stopped'?: boolean | undefined;
@@ -62,19 +62,19 @@ interface Words {
   readonly 'give-up'?: boolean | undefined;
 }
 
-export function orderOf(words: Words): OrderOptions | undefined {
+export function orderOf(args: MoveArgs): OrderOptions | undefined {
   const {
     'cut-over': isCutOver = false,
     'give-up': isGiveUp = false,
     'writers-stopped': areWritersStopped = false,
     pause,
-  } = words;
+  } = args;
   if (isCutOver && isGiveUp) throw new Misuse('--cut-over and --give-up cannot be given together');
   if (isCutOver)
     return {
       kind: 'cut-over',
       areWritersStopped,
-      isUnverified: words.unverified,
+      isUnverified: args.unverified,
       pauseMs: Math.max(1, millisecondsOf('pause', pause ?? `${PAUSE_SECONDS}`)),
     };
   if (areWritersStopped || pause !== undefined)

@@ -33,7 +33,7 @@ export function noteSlackElsewhere(ms: number): void {
   noteSlack(reported, ms, now());
 }
 
-/** How much longer than usual an answer may take at present. */
+/** How much longer than usual a reply may take at present. */
 export const slackMs = (): number => Math.max(ownSlackMs(), slackOf(reported, now()));
 
 /**

@@ -12,7 +12,7 @@ import yargs, { type Options } from 'yargs';
 import { addAll } from '../../util/add-to.ts';
 import { createLog, writeAll } from '../../io/log.ts';
 import { isUtf8, NOT_UTF8, plainBytes } from '../../io/plain-text.ts';
-import { wrongWords } from '../../io/wrong-words.ts';
+import { invalidArgs } from '../../io/invalid-utf8.ts';
 import { configFileIn, type Resolution, resolve, type Sources } from '../resolve.ts';
 import { CONFIG_OPTION, type Configs, type Program, type ProgramName, programs } from '../schema.ts';
 import { groups, type Setting } from '../setting.ts';
@@ -54,7 +54,7 @@ export function loadConfig<Name extends ServerName>(
   argv: readonly string[],
   env: Env,
 ): Configs[Name] {
-  const wrong = wrongWords(argv, env);
+  const wrong = invalidArgs(argv, env);
   const outcome = wrong.length > 0 ? complain(...wrong) : readCommandLine(program, argv, env);
   if (outcome.kind !== 'config') return endWith(program, outcome);
   const { config, warnings } = outcome;
@@ -64,7 +64,10 @@ export function loadConfig<Name extends ServerName>(
 }
 
 /** Prints the text or the complaints, and ends the process. */
-export function endWith(program: ServerName, outcome: Exclude<Words, { readonly kind: 'words' }>): never {
+export function endWith(
+  program: ServerName,
+  outcome: Exclude<ParsedArgs, { readonly kind: 'words' }>,
+): never {
   if (outcome.kind === 'print') {
     writeAll(1, `${outcome.text}\n`);
     process.exit(0);
@@ -83,12 +86,12 @@ export function readCommandLine<Name extends ServerName>(
   argv: readonly string[],
   env: Env,
 ): CommandLine<Name> {
-  const words = split(programs[program], argv);
-  if (words.kind !== 'words') return words;
+  const args = split(programs[program], argv);
+  if (args.kind !== 'words') return args;
 
-  const found = settingsFileOf(words.options, env);
+  const found = settingsFileOf(args.options, env);
   if (typeof found === 'string') return complain(found);
-  const { [CONFIG_OPTION]: _, ...commandLine } = words.options;
+  const { [CONFIG_OPTION]: _, ...commandLine } = args.options;
   return resolve(program, { commandLine, env, exists: existsSync, ...found });
 }
 
@@ -106,16 +109,16 @@ export function settingsFileOf(
 
 /** The help text for a program that parses its arguments itself. */
 export function helpOf(program: ServerName, wording: Wording): string {
-  const words = split(programs[program], ['--help'], wording);
-  return words.kind === 'print' ? words.text : '';
+  const args = split(programs[program], ['--help'], wording);
+  return args.kind === 'print' ? args.text : '';
 }
 
-type Words =
+type ParsedArgs =
   | { readonly kind: 'words'; readonly options: Sources['commandLine'] }
   | { readonly kind: 'print'; readonly text: string }
   | { readonly kind: 'complaints'; readonly complaints: readonly string[] };
 
-function split(program: Program, argv: readonly string[], wording = WORDING): Words {
+function split(program: Program, argv: readonly string[], wording = WORDING): ParsedArgs {
   let printed = '';
   const parsed: unknown = parser(program, wording).parse([...argv], {}, (_error, _argv, output) => {
     printed = output;
@@ -126,7 +129,7 @@ function split(program: Program, argv: readonly string[], wording = WORDING): Wo
   const extra: string[] = [];
   for (const [name, value] of Object.entries(parsed as Readonly<Record<string, unknown>>)) {
     if (name === '_' || name === '--')
-      addAll(extra, (value as readonly unknown[]).map(String)); // the lists of words that are not options
+      addAll(extra, (value as readonly unknown[]).map(String)); // the lists of arguments that are not options
     else if (name !== '$0' && value !== undefined) options[name] = textsOf(value);
   }
   if (extra.length > 0)

@@ -12,7 +12,7 @@ import { addAll } from '../../util/add-to.ts';
 import type { Epoll, Watched } from './epoll.ts';
 import { addressOf, fileOf, NetSocket, openServer } from './net-sockets.ts';
 import {
-  type DoorOptions,
+  type ListenerOptions,
   type PlainSocket,
   type SocketEvents,
   socketReads,
@@ -49,32 +49,32 @@ export function epollSockets(epoll: Epoll): Sockets {
     },
     listen: async (options, accept) => {
       // Node resolves the host and binds the port. A client that connects before we take over gets a Node socket.
-      const { server, door: ofNode } = await openServer(options, accept);
+      const { server, listener: ofNode } = await openServer(options, accept);
       const bound = fileOf(server);
       // Without the file descriptor, Node's own server goes on serving.
       if (bound === undefined) return ofNode;
       const file = epoll.system.adopt(bound, options.keepAliveMs);
       server.close();
-      const door = new EpollDoor(epoll, file, options, (client) =>
+      const listener = new EpollListener(epoll, file, options, (client) =>
         accept(new EpollSocket(epoll, input, client)),
       );
       return {
         port: ofNode.port,
         keepAliveAfter: (ms) => epoll.system.keepAliveAfter(file, ms),
-        close: () => door.close(),
+        close: () => listener.close(),
       };
     },
   };
 }
 
-class EpollDoor implements Watched {
+class EpollListener implements Watched {
   readonly #epoll: Epoll;
   readonly #file: number;
   readonly #accept: (client: Client) => void;
-  readonly #onRefused: DoorOptions['onRefused'];
+  readonly #onRefused: ListenerOptions['onRefused'];
   #retry: NodeJS.Timeout | undefined;
 
-  constructor(epoll: Epoll, file: number, { onRefused }: DoorOptions, accept: (client: Client) => void) {
+  constructor(epoll: Epoll, file: number, { onRefused }: ListenerOptions, accept: (client: Client) => void) {
     this.#epoll = epoll;
     this.#file = file;
     this.#accept = accept;

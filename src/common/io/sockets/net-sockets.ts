@@ -5,8 +5,8 @@ import { formatAddress } from '../../address.ts';
 import { codeOf } from '../../util/thrown.ts';
 import { listen } from '../listen.ts';
 import {
-  type Door,
-  type DoorOptions,
+  type SocketListener,
+  type ListenerOptions,
   type PlainSocket,
   type SocketEvents,
   socketReads,
@@ -23,13 +23,13 @@ const FULL_READ_BYTES = 64 * 1024;
 export const netSockets: Sockets = {
   kind: 'net',
   takeOver: (socket, address) => new NetSocket(socket, address),
-  listen: async (options, accept) => (await openServer(options, accept)).door,
+  listen: async (options, accept) => (await openServer(options, accept)).listener,
 };
 
 export async function openServer(
-  { host, port, backlog, keepAliveMs, onRefused }: DoorOptions,
+  { host, port, backlog, keepAliveMs, onRefused }: ListenerOptions,
   accept: (socket: PlainSocket) => void,
-): Promise<{ readonly server: Server; readonly door: Door }> {
+): Promise<{ readonly server: Server; readonly listener: SocketListener }> {
   const server = createServer({ noDelay: true, allowHalfOpen: true });
   let silenceMs = keepAliveMs;
   server.on('connection', (socket) => accept(new NetSocket(socket.setKeepAlive(silenceMs > 0, silenceMs))));
@@ -37,7 +37,7 @@ export async function openServer(
   // If a connection cannot be accepted, only its client is affected. The server goes on.
   server.on('error', (error) => onRefused(codeOf(error) ?? error.message));
   const keepAliveAfter = (ms: number): void => void (silenceMs = ms);
-  return { server, door: { port: opened, keepAliveAfter, close: () => void server.close() } };
+  return { server, listener: { port: opened, keepAliveAfter, close: () => void server.close() } };
 }
 
 export class NetSocket implements PlainSocket {

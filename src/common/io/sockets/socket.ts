@@ -70,7 +70,7 @@ export interface PlainSocket extends ClientSocket {
 }
 
 /** A listening socket. */
-export interface Door {
+export interface SocketListener {
   readonly port: number;
   /** Changes `keepAliveMs` for future connections. */
   keepAliveAfter(ms: number): void;
@@ -78,7 +78,7 @@ export interface Door {
   close(): void;
 }
 
-export interface DoorOptions {
+export interface ListenerOptions {
   readonly host: string;
   /** 0: chosen by the system. */
   readonly port: number;
@@ -102,5 +102,5 @@ export interface Sockets {
    */
   takeOver(socket: Socket, address?: string): PlainSocket;
   /** Rejects if it cannot listen, for instance because the port is taken. */
-  listen(options: DoorOptions, accept: (socket: PlainSocket) => void): Promise<Door>;
+  listen(options: ListenerOptions, accept: (socket: PlainSocket) => void): Promise<SocketListener>;
 }

@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
 
-import { Throttle } from './throttle.ts';
+import { PortThrottle } from './throttle.ts';
 import { afterSlack } from '../../clocks/io/thread-lateness.ts';
 
 /**
@@ -24,7 +24,7 @@ const RECORD_BYTES_MAX = 16 * 1024;
  * is closed, and reported like Node's own handshake timeout.
  */
 export function throttleHandshakes(server: Server, helloMsMax: number): void {
-  const throttle = new Throttle(undefined, HANDSHAKES_MIN);
+  const throttle = new PortThrottle(undefined, HANDSHAKES_MIN);
   const ofNode = server.listeners('connection');
   server.removeAllListeners('connection').on('connection', (socket: Socket) => {
     const cancelTimeout = afterSlack(helloMsMax, () => {

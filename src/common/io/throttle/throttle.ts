@@ -12,7 +12,7 @@ import { Deque } from '../../util/deque.ts';
 /** The time budget per turn. It is far below any heartbeat interval, even when summed over several ports. */
 const SLICE_MS = 2;
 
-export class Throttle {
+export class PortThrottle {
   readonly #now: () => number;
   readonly #waiting = new Deque<() => void>();
   /** When this turn's time slice ends. Undefined if none has begun. */
@@ -66,13 +66,13 @@ export class Throttle {
 }
 
 /** The throttling state of one connection. */
-export class Pace {
-  readonly #throttle: Throttle;
+export class ConnectionThrottle {
+  readonly #throttle: PortThrottle;
   readonly #resume: () => void;
   #stage: 'free' | 'waiting' | 'due' = 'free';
 
   /** `resume` is called when the connection may go on after a wait. */
-  constructor(throttle: Throttle, resume: () => void) {
+  constructor(throttle: PortThrottle, resume: () => void) {
     this.#throttle = throttle;
     this.#resume = resume;
   }

@@ -4,7 +4,7 @@
 const LINE_CHARACTERS_MAX = 16_384;
 
 /** Cuts text that arrives in pieces into lines, without their line ends. */
-export class LineCutter {
+export class LineSplitter {
   readonly #onLine: (line: string) => void;
   #rest = '';
 

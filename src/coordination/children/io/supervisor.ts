@@ -22,7 +22,7 @@ import { type Log, writeToStandardError } from '../../../common/io/log.ts';
 import { startPrompt } from '../../../common/io/priority.ts';
 import { PARENT_FD_VARIABLE } from '../../../common/io/process.ts';
 import { afterDeath, newborn } from '../restart-policy.ts';
-import { LineCutter, prefixedLine, readyPortOf } from './output.ts';
+import { LineSplitter, prefixedLine, readyPortOf } from './output.ts';
 
 /** How long slaves may take to stop before they are killed. Shorter than this process's own shutdown timeout. */
 const STOP_TIMEOUT_MS = 5_000;
@@ -62,18 +62,18 @@ export interface Slaves {
 }
 
 export function superviseSlaves(options: SuperviseOptions): Slaves {
-  const nannies = options.ports.map((port, index) => new Nanny(options, index, port));
-  for (const nanny of nannies) nanny.start();
+  const nannies = options.ports.map((port, index) => new ChildSupervisor(options, index, port));
+  for (const supervisor of nannies) supervisor.start();
   return {
     running: () => nannies.filter(({ isRunning }) => isRunning).map(({ id }) => id),
     stop: async () => {
-      await Promise.all(nannies.map((nanny) => nanny.stop()));
+      await Promise.all(nannies.map((supervisor) => supervisor.stop()));
     },
   };
 }
 
 /** Runs one slave, and restarts it when it exits. */
-class Nanny {
+class ChildSupervisor {
   readonly id: string;
   readonly #port: number;
   readonly #options: SuperviseOptions;
@@ -190,13 +190,13 @@ class Nanny {
 }
 
 function listenLines(stream: NodeJS.ReadableStream | undefined, onLine: (line: string) => void): void {
-  const cutter = new LineCutter(onLine);
+  const splitter = new LineSplitter(onLine);
   stream?.setEncoding('utf8');
   stream?.on('data', (text: string) => {
-    cutter.push(text);
+    splitter.push(text);
   });
   stream?.on('end', () => {
-    cutter.end();
+    splitter.end();
   });
   stream?.on('error', () => undefined);
 }

@@ -14,7 +14,7 @@ import type { Status } from '../../../common/message/admin.ts';
 import type { ToSlave } from '../../../common/message/control.ts';
 import { processReportsOf } from '../../../common/message/process-reports.ts';
 import type { View } from '../../../common/view.ts';
-import type { GatewayCounters, OwnFigures } from '../../../gateway/io/port.ts';
+import type { GatewayCounters, OwnStats } from '../../../gateway/io/port.ts';
 import type { LinkCounters } from '../control-links.ts';
 import { clusterTable, findingsTable } from './cluster-metrics.ts';
 import { indexTable } from './index-metrics.ts';
@@ -22,7 +22,7 @@ import { ALERTED_CODES, type Process, processTable } from './process-metrics.ts'
 import { createMetrics, fromZero, type Metrics, type Table, textOf } from './registry.ts';
 
 /** Counts events since this server started. */
-export class Happenings {
+export class EventCounters {
   deaths = 0;
   fences = 0;
   grows = 0;
@@ -64,13 +64,13 @@ function firstTime(known: Map<Partition, Epoch>, partition: Partition, epoch: Ep
 }
 
 export interface Sources {
-  readonly happenings: Happenings;
+  readonly eventCounters: EventCounters;
   /** Where the leader is, as far as this server knows. A leader without a quorum counts as `none`. */
   readonly leader: () => 'here' | 'elsewhere' | 'none';
   readonly status: () => Status;
   readonly findings: (status: Status) => readonly Finding[];
   /** This process's own metrics. Undefined if fetching them times out. */
-  readonly own: () => Promise<OwnFigures | undefined>;
+  readonly own: () => Promise<OwnStats | undefined>;
   readonly links: () => LinkCounters;
   readonly heartbeatsMalformed: () => number;
   readonly heartbeatsForged: () => number;
@@ -113,27 +113,27 @@ export const serverTable: Table<Sources> = {
   deaths_total: {
     kind: 'counter',
     help: 'Slaves that this server declared dead as the leader',
-    read: ({ happenings }) => happenings.deaths,
+    read: ({ eventCounters }) => eventCounters.deaths,
   },
   fences_total: {
     kind: 'counter',
     help: 'Fences that this server ordered as the leader, one for each failover or leadership transfer of a partition',
-    read: ({ happenings }) => happenings.fences,
+    read: ({ eventCounters }) => eventCounters.fences,
   },
   grows_total: {
     kind: 'counter',
     help: 'New replicas of partitions that this server ordered as the leader',
-    read: ({ happenings }) => happenings.grows,
+    read: ({ eventCounters }) => eventCounters.grows,
   },
   journal_commits_total: {
     kind: 'counter',
     help: 'Commits of the journal by this server as the leader',
-    read: ({ happenings }) => happenings.commits,
+    read: ({ eventCounters }) => eventCounters.commits,
   },
   heartbeats_total: {
     kind: 'counter',
     help: 'Heartbeats received',
-    read: ({ happenings }) => happenings.heartbeats,
+    read: ({ eventCounters }) => eventCounters.heartbeats,
   },
   heartbeats_malformed_total: {
     kind: 'counter',

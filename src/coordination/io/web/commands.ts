@@ -12,22 +12,22 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { type Command, COMMANDS_MAX } from '../../../common/message/console.ts';
 import { type ConsoleOptions, run } from './console.ts';
-import { ANSWER_MS_MAX } from './exchange.ts';
+import { REPLY_MS_MAX } from './exchange.ts';
 import { jsonPartsOf } from './json-replies.ts';
 import { BODY_BYTES_MAX, bodyOf } from './request-body.ts';
-import { headersOf, JSON_TYPE, type Route, sendText } from './server.ts';
+import { headersOf, JSON_TYPE, type HttpRoute, sendText } from './server.ts';
 
 /** An HTTP client that reads nothing for this long is disconnected, and its replies are dropped. */
 const UNREAD_MS_MAX = 30_000;
 
 export const commandsRoute =
-  (options: ConsoleOptions): Route =>
+  (options: ConsoleOptions): HttpRoute =>
   async (request, response) => {
     const body = await bodyOf(request);
     if (body === undefined) return sendText(response, 413, `more than ${BODY_BYTES_MAX} bytes`);
     const commands = commandsIn(body);
     if (commands === undefined) return sendText(response, 400, 'a list of commands, each a list of strings');
-    const outcome = await run({ commands, pipelineMs: ANSWER_MS_MAX }, request, options);
+    const outcome = await run({ commands, pipelineMs: REPLY_MS_MAX }, request, options);
     if ('error' in outcome) sendText(response, outcome.status, outcome.error.replace(/^\w+ /, ''));
     else await sendReplies(response, outcome);
   };
@@ -54,6 +54,6 @@ function commandsIn(body: string): readonly Command[] | undefined {
     return undefined;
   }
   const isCommand = (command: unknown): command is Command =>
-    Array.isArray(command) && command.length > 0 && command.every((word) => typeof word === 'string');
+    Array.isArray(command) && command.length > 0 && command.every((arg) => typeof arg === 'string');
   return Array.isArray(value) && value.length <= COMMANDS_MAX && value.every(isCommand) ? value : undefined;
 }

@@ -47,7 +47,7 @@ const ONLY_IN_PIPELINES: Refused = [
   [
     [
       ...namesIn('hello quit readonly readwrite asking'),
-      ...namesIn('tracking caching setname setinfo no-evict no-touch capa').map((word) => `client|${word}`),
+      ...namesIn('tracking caching setname setinfo no-evict no-touch capa').map((arg) => `client|${arg}`),
     ],
     CHANGES_CONNECTION,
   ],
@@ -59,8 +59,8 @@ const ASKING = [
   ...namesIn(
     'client|info client|id function|list function|stats script|exists lastsave latency|latest latency|history',
   ),
-  ...namesIn('channels numsub numpat shardchannels shardnumsub').map((word) => `pubsub|${word}`),
-  ...namesIn('status where events ring keyrange keyrange_read help').map((word) => `piazza|${word}`),
+  ...namesIn('channels numsub numpat shardchannels shardnumsub').map((arg) => `pubsub|${arg}`),
+  ...namesIn('status where events ring keyrange keyrange_read help').map((arg) => `piazza|${arg}`),
 ];
 
 export const READ_ONLY = 'READONLY this page may not change anything: see --http-writes';
@@ -80,7 +80,7 @@ export function refusalOf(commands: readonly Args[], rules: Rules): string | und
 
 function misuseOf(args: Args, { pipelineMs }: Rules): string | undefined {
   const refused = pipelineMs === undefined ? [...REFUSED, ...ONLY_IN_PIPELINES] : REFUSED;
-  const isLogin = isAmong(['hello'], args) && args.some((word) => lowerCase(word) === 'auth');
+  const isLogin = isAmong(['hello'], args) && args.some((arg) => lowerCase(arg) === 'auth');
   const why = isLogin ? CHANGES_CONNECTION : refused.find(([names]) => isAmong(names, args))?.[1];
   return why && `ERR ${nameOf(args)} ${why}`;
 }
@@ -103,15 +103,15 @@ function blockMsOf(args: Args): number | undefined {
 /** Longer than the name of any command. */
 const NAME_BYTES_MAX = 32;
 
-const lowerCase = (word: Buffer): string => word.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
+const lowerCase = (arg: Buffer): string => arg.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
 
 function isAmong(names: readonly string[], [first = EMPTY, second = EMPTY]: Args): boolean {
   return names.includes(lowerCase(first)) || names.includes(`${lowerCase(first)}|${lowerCase(second)}`);
 }
 
 function nameOf(args: Args): string {
-  const words = args.slice(0, isAmong(['client', 'piazza'], args) ? 2 : 1);
-  return words.map(lowerCase).join(' ').toUpperCase();
+  const nameArgs = args.slice(0, isAmong(['client', 'piazza'], args) ? 2 : 1);
+  return nameArgs.map(lowerCase).join(' ').toUpperCase();
 }
 
 const isAsking = (args: Args): boolean =>

@@ -23,10 +23,10 @@ import type { CommandNames } from '../../../redis/commands/command-names.ts';
 import { neverHeardOf } from '../../../redis/commands/unknown.ts';
 import { splitInline } from '../../../redis/resp/inline.ts';
 import { READ_ONLY, refusalOf, type Rules } from './console-rules.ts';
-import { cutReplies } from './cut-replies.ts';
+import { cutReplies } from './truncated-replies.ts';
 import { exchange, REPLY_BYTES_MAX, TOO_LONG } from './exchange.ts';
 import { BODY_BYTES_MAX, bodyOf } from './request-body.ts';
-import { JSON_TYPE, type Route, send, sendText } from './server.ts';
+import { JSON_TYPE, type HttpRoute, send, sendText } from './server.ts';
 
 const DIGESTS_MAX = 1_000;
 
@@ -50,14 +50,14 @@ export interface ConsoleOptions {
  * the leader.
  */
 export const serversRoute =
-  ({ servers }: ConsoleOptions): Route =>
+  ({ servers }: ConsoleOptions): HttpRoute =>
   (_, response) => {
     const all = servers().map((server) => ({ address: formatAddress(server), slave: server.slave }));
     send(response, 200, JSON_TYPE, JSON.stringify(all));
   };
 
 export const consoleRoute =
-  (options: ConsoleOptions): Route =>
+  (options: ConsoleOptions): HttpRoute =>
   async (request, response) => {
     const body = await bodyOf(request);
     if (body === undefined) return sendText(response, 413, `more than ${BODY_BYTES_MAX} bytes`);
@@ -66,9 +66,9 @@ export const consoleRoute =
       return sendText(response, 400, 'send { commands, database?, server?, cutAt?, whole? }');
     const { commands, database, server } = asked;
     const outcome = await run({ commands, database, server }, request, options);
-    const answers =
+    const replies =
       'error' in outcome ? commands.map(() => ({ error: outcome.error })) : cutReplies(outcome, asked);
-    send(response, 200, JSON_TYPE, JSON.stringify(answers));
+    send(response, 200, JSON_TYPE, JSON.stringify(replies));
   };
 
 type Batch = Pick<ConsoleRequest, 'commands' | 'database' | 'server'> & Pick<Rules, 'pipelineMs'>;
@@ -117,29 +117,29 @@ const errorAfter = (why: string, server = 'the gateway'): string =>
 
 /** The arguments of a command, or an error text. */
 function argsOf(command: Command | string): readonly Buffer[] | string {
-  if (typeof command !== 'string') return command.map((word) => Buffer.from(word, 'latin1'));
+  if (typeof command !== 'string') return command.map((arg) => Buffer.from(arg, 'latin1'));
   if (command.includes('\0')) return 'ERR write a zero byte as "\\x00"';
   const split = splitInline(Buffer.from(command, 'latin1'));
   if (split.kind === 'broken') return `ERR ${split.why}`;
   return split.args.length === 0 ? 'ERR the line has no command' : split.args;
 }
 
-/** The maximum number of words in a command, so that a large body cannot keep the leader busy. */
-const WORDS_MAX = 10_000;
+/** The maximum number of arguments in a command, so that a large body cannot keep the leader busy. */
+const ARGS_MAX = 10_000;
 
-const word = text(BODY_BYTES_MAX);
-const words = list(word, WORDS_MAX);
+const arg = text(BODY_BYTES_MAX);
+const args = list(arg, ARGS_MAX);
 const command: Shape<Command | string> = (value) => {
-  if (!Array.isArray(value)) return word(value);
-  return value.length === 0 ? REFUSED : words(value);
+  if (!Array.isArray(value)) return arg(value);
+  return value.length === 0 ? REFUSED : args(value);
 };
 
 const decodeRequest = decoderOf(
   record<ConsoleRequest>({
     commands: list(command, COMMANDS_MAX),
     database: optional(integer(0, DATABASES_MAX - 1)),
-    server: optional(word),
+    server: optional(arg),
     cutAt: optional(integer(0, WHOLE_BYTES_MAX)),
-    whole: optional(list(word, DIGESTS_MAX)),
+    whole: optional(list(arg, DIGESTS_MAX)),
   }),
 );

@@ -9,7 +9,7 @@ import type { IncomingMessage } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
-import { type Route, send, sendText } from './server.ts';
+import { type HttpRoute, send, sendText } from './server.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
@@ -38,7 +38,7 @@ const FILES: ReadonlyMap<string, string> = new Map([
   ),
 ]);
 
-export function dashboardFiles(folder: URL, otherwise: Route): ReadonlyMap<string, Route> {
+export function dashboardFiles(folder: URL, otherwise: HttpRoute): ReadonlyMap<string, HttpRoute> {
   const kept = new Map<string, Promise<Buffer | undefined>>();
   const read = async (name: string): Promise<Buffer | undefined> => {
     try {
@@ -54,7 +54,7 @@ export function dashboardFiles(folder: URL, otherwise: Route): ReadonlyMap<strin
     return file;
   };
   const routeTo =
-    (path: string, name: string): Route =>
+    (path: string, name: string): HttpRoute =>
     async (request, response) => {
       if (path === '/' && !isBrowser(request)) return otherwise(request, response);
       const file = await compressed(name);

@@ -4,7 +4,7 @@
  *    /, /lab, …   the pages             /live        what changes
  *    /commands    see `commands.ts`     /recording   the last minutes
  *    /console, /servers   see `console.ts`
- *    /visitor, /logout    see `visitor-routes.ts`
+ *    /visitor, /logout    see `login-routes.ts`
  *
  * Requests that come from other web pages are refused (`origin.ts`).
  */
@@ -14,12 +14,12 @@ import { isFromOtherPage } from './origin.ts';
 import { commandsRoute } from './commands.ts';
 import { type ConsoleOptions, consoleRoute, serversRoute } from './console.ts';
 import { dashboardFiles } from './dashboard-files.ts';
-import type { Live } from './live.ts';
-import { type HttpOptions, type Route, sendText } from './server.ts';
-import { logoutRoute, visitorRoute } from './visitor-routes.ts';
+import type { LiveFeed } from './live-feed.ts';
+import { type HttpOptions, type HttpRoute, sendText } from './server.ts';
+import { logoutRoute, visitorRoute } from './login-routes.ts';
 
 export interface DashboardOptions extends ConsoleOptions {
-  readonly live: Live;
+  readonly live: LiveFeed;
   /** The address of this server for clients. */
   readonly ownAddress: () => string | undefined;
   /** The text that clients other than browsers get at `/`. */
@@ -34,12 +34,12 @@ const JSON_ONLY = 'application/json';
 export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOptions, 'pages' | 'orders'>> {
   const { live, text } = options;
   const own =
-    (route: Route): Route =>
+    (route: HttpRoute): HttpRoute =>
     (request, response) =>
       isFromOtherPage(request.headers)
         ? sendText(response, 403, 'requests of other web pages are refused')
         : route(request, response);
-  const order = (route: Route): Route =>
+  const order = (route: HttpRoute): HttpRoute =>
     own((request, response) =>
       // An HTML form on another site cannot send this content type.
       request.headers['content-type']?.startsWith(JSON_ONLY) === true

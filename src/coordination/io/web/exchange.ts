@@ -8,13 +8,13 @@ import type { Address } from '../../../common/address.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { ClientConnection } from '../../../redis/resp/io/client-connection.ts';
 import { SIGN } from '../../../redis/resp/sign.ts';
 import { encodeCommand } from '../../../redis/resp/writer.ts';
-import { loginOf } from './visitors.ts';
+import { loginOf } from './authentication.ts';
 
-export const ANSWER_MS_MAX = 10_000;
+export const REPLY_MS_MAX = 10_000;
 
 /** The size limit for a request's replies. It fits the largest element of a collection: a hash field with its value. */
 export const REPLY_BYTES_MAX = 40 * 1024 * 1024;
@@ -47,7 +47,7 @@ export function exchange(
     let isSent = false;
     const send = (): void => {
       isSent = true;
-      connection.send(Buffer.concat(commands.map((words) => encodeCommand(words))));
+      connection.send(Buffer.concat(commands.map((args) => encodeCommand(args))));
     };
     const end = (outcome: readonly Buffer[] | string): void => {
       resolve(outcome);
@@ -63,7 +63,7 @@ export function exchange(
     };
     const connection = new ClientConnection(options, {
       opened: () => {
-        for (const words of opening) connection.send(encodeCommand(words));
+        for (const args of opening) connection.send(encodeCommand(args));
       },
       replies: (some) => {
         addAll(replies, some);
@@ -75,7 +75,7 @@ export function exchange(
         resolve(why);
       },
     });
-    const late = setTimeout(() => connection.close(`no answer within ${ANSWER_MS_MAX} ms`), ANSWER_MS_MAX);
+    const late = setTimeout(() => connection.close(`no answer within ${REPLY_MS_MAX} ms`), REPLY_MS_MAX);
   });
 }
 
@@ -93,6 +93,6 @@ function refusalIn(
   commands: Exchange['commands'],
 ): Buffer | undefined {
   if (selected?.[0] === SIGN.error) return selected;
-  const isOurs = ([name = EMPTY]: readonly Buffer[]): boolean => isWord(name, 'piazza');
+  const isOurs = ([name = EMPTY]: readonly Buffer[]): boolean => isKeyword(name, 'piazza');
   return visitor?.[0] === SIGN.error && commands.some(isOurs) ? TOO_OLD : undefined;
 }

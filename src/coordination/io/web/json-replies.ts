@@ -23,7 +23,7 @@ export function* jsonPartsOf(replies: readonly Buffer[]): Generator<string> {
   let part = '[';
   for (const [index, raw] of replies.entries()) {
     if (index > 0) part += ',';
-    for (const token of new Tokens(raw).value()) {
+    for (const token of new RespTokens(raw).value()) {
       part += token;
       if (part.length < PART_LENGTH) continue;
       yield part;
@@ -33,7 +33,7 @@ export function* jsonPartsOf(replies: readonly Buffer[]): Generator<string> {
   yield `${part}]`;
 }
 
-class Tokens {
+class RespTokens {
   readonly #raw: Buffer;
   #at = 0;
 

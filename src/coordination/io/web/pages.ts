@@ -8,27 +8,27 @@ import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import type { SlaveId } from '../../../common/ids.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
-import { keepingText } from '../../../status/text/keeping-text.ts';
+import { quorumText } from '../../../status/text/quorum-text.ts';
 import { bindPort, type Bound } from '../../../common/io/ports.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import type { Gateway, OwnFigures } from '../../../gateway/io/port.ts';
+import type { Gateway, OwnStats } from '../../../gateway/io/port.ts';
 import type { ClientTls } from '../../../redis/frontend/connections/io/client-tls.ts';
-import type { AccessLog } from '../../../redis/acl/access-log.ts';
+import type { AclLog } from '../../../redis/acl/acl-log.ts';
 import type { Accounts } from '../../../redis/acl/accounts.ts';
 import type { State } from '../../state.ts';
 import type { LinkCounters } from '../control-links.ts';
 import type { HeartbeatListener } from '../heartbeat-listener.ts';
 import type { Observer } from '../observer.ts';
-import { type Happenings, serverMetrics } from '../metrics/server-metrics.ts';
-import type { Leading } from '../standby.ts';
+import { type EventCounters, serverMetrics } from '../metrics/server-metrics.ts';
+import type { KnownLeader } from '../standby.ts';
 import type { Dialled } from './console.ts';
 import { dashboardRoutes } from './dashboard.ts';
-import { Live } from './live.ts';
+import { LiveFeed } from './live-feed.ts';
 import { ProxiedPages } from './proxied-pages.ts';
 import { proxyTo } from './proxy.ts';
-import { type Route, routeAmong, serveHttp } from './server.ts';
+import { type HttpRoute, routeAmong, serveHttp } from './server.ts';
 import { statusPages, type StatusSources } from './status-pages.ts';
-import { mayReadEvents, maySeeIndexes, refusalOf, type Refused } from './visitors.ts';
+import { mayReadEvents, maySeeIndexes, refusalOf, type Refused } from './authentication.ts';
 
 interface Sources {
   readonly observer: Observer;
@@ -36,10 +36,10 @@ interface Sources {
   readonly secret: ClusterSecret | undefined;
   readonly accounts: Accounts;
   /** The ACL LOG of the port to which clients connect. */
-  readonly accessLog: Pick<AccessLog, 'note'>;
+  readonly aclLog: Pick<AclLog, 'note'>;
   readonly encryption: ClientTls | undefined;
-  readonly happenings: Happenings;
-  readonly own: () => Promise<OwnFigures | undefined>;
+  readonly eventCounters: EventCounters;
+  readonly own: () => Promise<OwnStats | undefined>;
   readonly links: () => LinkCounters;
   readonly gateway: () => Gateway;
   /** The host on which the gateway listens. */
@@ -49,13 +49,13 @@ interface Sources {
   readonly otherGateways: () => readonly Address[];
   readonly state: () => State;
   /** The leader, which has the newest cluster state, if this server is a standby. */
-  readonly leader: () => Leading | undefined;
-  readonly ask: (leader: Leading, words: readonly Buffer[]) => Promise<Reply | undefined>;
+  readonly leader: () => KnownLeader | undefined;
+  readonly ask: (leader: KnownLeader, args: readonly Buffer[]) => Promise<Reply | undefined>;
 }
 
 export interface Pages {
   readonly bound: Bound;
-  readonly live: Live;
+  readonly live: LiveFeed;
   readonly proxied: ProxiedPages;
 }
 
@@ -63,11 +63,11 @@ export async function bindPages(
   config: CoordinationConfig & { readonly tlsRules?: TlsRules },
   sources: Sources,
 ): Promise<Pages> {
-  const { observer, listener, secret, accounts, encryption, happenings, links, state } = sources;
+  const { observer, listener, secret, accounts, encryption, eventCounters, links, state } = sources;
   const { gateway } = sources;
   const { host, httpPort, httpWrites } = config;
   const metrics = serverMetrics({
-    happenings,
+    eventCounters,
     leader: () => observer.leader,
     status: () => observer.status(),
     findings: (status) => observer.diagnosis(status, true).findings,
@@ -76,11 +76,11 @@ export async function bindPages(
     heartbeatsForged: () => listener.forged(),
     own: sources.own,
   });
-  const live = new Live({
+  const live = new LiveFeed({
     state,
     peerPort: listener.port,
     latencies: sources.beside === undefined ? () => gateway().latencies : undefined,
-    journal: () => keepingText(observer.keeping),
+    journal: () => quorumText(observer.quorumStatus),
     status: () => observer.status(),
     conditionOf: (status) => observer.diagnosis(status, false).headline.condition,
     mayReadEvents: (request) => mayReadEvents(accounts, request),
@@ -128,8 +128,8 @@ export async function bindPages(
   return { bound, live, proxied };
 }
 
-function noted(refused: Refused | undefined, { accessLog }: Sources): Refused | undefined {
-  if (refused?.entry !== undefined) accessLog.note(refused.entry);
+function noted(refused: Refused | undefined, { aclLog }: Sources): Refused | undefined {
+  if (refused?.entry !== undefined) aclLog.note(refused.entry);
   return refused;
 }
 
@@ -156,14 +156,14 @@ function serversOf(sources: Sources, advertise: string | undefined): readonly Di
 
 const GONE = new Failure('ERR another coordination server leads now: try again');
 
-function proxyOf({ leader, ask, encryption }: Sources): Route | undefined {
+function proxyOf({ leader, ask, encryption }: Sources): HttpRoute | undefined {
   const first = leader();
   if (first === undefined) return undefined;
   return proxyTo({
     address: { host: first.host, port: first.httpPort },
     isSecure: encryption?.certify !== undefined,
     // If the leader has changed, the link to the old one is closed, and a request on it would never be answered.
-    ask: (words) => (leader()?.server === first.server ? ask(first, words) : Promise.resolve(GONE)),
+    ask: (args) => (leader()?.server === first.server ? ask(first, args) : Promise.resolve(GONE)),
   });
 }
 

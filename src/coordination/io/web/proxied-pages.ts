@@ -21,8 +21,8 @@ import { duplexPair } from 'node:stream';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
-import { inTime } from '../in-time.ts';
-import type { Route } from './server.ts';
+import { inTime } from '../timeout.ts';
+import type { HttpRoute } from './server.ts';
 
 export const PAGE = 'PAGE';
 
@@ -66,7 +66,7 @@ export class ProxiedPages {
   /** Callbacks that wake the requests which wait for a page to close. */
   readonly #waiting = new Set<() => void>();
 
-  constructor(route: Route) {
+  constructor(route: HttpRoute) {
     this.#server = createServer((asked, response) => void route(asked, response));
   }
 
@@ -102,12 +102,12 @@ export class ProxiedPages {
     });
     // A later error also ends the body, and is reported when that is read.
     asked.on('error', () => undefined).end();
-    const [answer] = (await once(asked, 'response')) as [IncomingMessage]; // The event's documented type.
-    page.parts = partsOf(answer);
+    const [reply] = (await once(asked, 'response')) as [IncomingMessage]; // The event's documented type.
+    page.parts = partsOf(reply);
     const head: PageHead = {
       id,
-      status: answer.statusCode ?? 500,
-      headers: without(HOP_BY_HOP, answer.headers),
+      status: reply.statusCode ?? 500,
+      headers: without(HOP_BY_HOP, reply.headers),
     };
     return Buffer.from(JSON.stringify(head));
   }

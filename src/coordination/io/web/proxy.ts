@@ -14,18 +14,18 @@ import { pipeline } from 'node:stream/promises';
 import { type Address, formatAddress, hostIn, isLoopback } from '../../../common/address.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { PAGE, type PageHead, type PageRequest } from './proxied-pages.ts';
-import { type Route, sendText } from './server.ts';
+import { type HttpRoute, sendText } from './server.ts';
 
 export interface Upstream {
   /** Resolves with undefined if the leader's version does not know the request. */
-  readonly ask: (words: readonly Buffer[]) => Promise<Reply | undefined>;
+  readonly ask: (args: readonly Buffer[]) => Promise<Reply | undefined>;
   /** The leader's HTTP address. Clients are redirected there if the leader's version does not support proxying. */
   readonly address: Address;
   readonly isSecure: boolean;
 }
 
 export const proxyTo =
-  (leader: Upstream): Route =>
+  (leader: Upstream): HttpRoute =>
   async (request, response) => {
     const { method = 'GET', url = '/', headers } = request;
     const opened = await ask(leader, 'open', JSON.stringify({ method, url, headers } satisfies PageRequest));
@@ -35,8 +35,8 @@ export const proxyTo =
     await relay(leader, head, response);
   };
 
-const ask = (leader: Upstream, ...words: readonly string[]): Promise<Reply | undefined> =>
-  leader.ask([PAGE, ...words].map((word) => Buffer.from(word)));
+const ask = (leader: Upstream, ...args: readonly string[]): Promise<Reply | undefined> =>
+  leader.ask([PAGE, ...args].map((arg) => Buffer.from(arg)));
 
 async function relay(leader: Upstream, { id, status, headers }: PageHead, response: ServerResponse) {
   const close = (): void => void ask(leader, 'close', id);
@@ -56,7 +56,7 @@ async function* partsOf(leader: Upstream, id: string): AsyncGenerator<Buffer> {
 }
 
 const redirectTo =
-  ({ address: { host, port }, isSecure }: Upstream): Route =>
+  ({ address: { host, port }, isSecure }: Upstream): HttpRoute =>
   ({ url = '/', headers }, response) => {
     // A leader at a loopback address is on this machine, so use the name by which the visitor has reached us.
     const at = isLoopback(host) ? hostIn(headers.host ?? '') || (headers.host ?? host) : host;

@@ -9,7 +9,7 @@ export async function bodyOf(request: IncomingMessage): Promise<string | undefin
   const parts: Buffer[] = [];
   let size = 0;
   try {
-    // Read even an oversized body to its end. Otherwise the connection is reset, and the client misses the answer.
+    // Read even an oversized body to its end. Otherwise the connection is reset, and the client misses the reply.
     for await (const part of request as AsyncIterable<Buffer>) {
       size += part.length;
       if (size <= BODY_BYTES_MAX) parts.push(part);

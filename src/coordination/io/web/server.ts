@@ -12,10 +12,10 @@ import { TLSSocket } from 'node:tls';
 import { throttleHandshakes } from '../../../common/io/throttle/handshakes.ts';
 import { listen } from '../../../common/io/listen.ts';
 import type { Bound } from '../../../common/io/ports.ts';
-import { WaitingRoom } from '../../../common/io/waiting-room.ts';
+import { PendingConnections } from '../../../common/io/pending-connections.ts';
 import { misdirection } from './origin.ts';
-import { Turns } from './turns.ts';
-import type { Refused } from './visitors.ts';
+import { RequestScheduler } from './request-scheduler.ts';
+import type { Refused } from './authentication.ts';
 
 const HEADER_BYTES_MAX = 8 * 1024;
 const REQUEST_MS_MAX = 10_000;
@@ -38,7 +38,7 @@ const LIMITS = {
 } as const;
 
 /** Answers a request. A promise must not reject, unless there is a bug, which then ends the process. */
-export type Route = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
+export type HttpRoute = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
 
 export interface HttpOptions {
   readonly host: string;
@@ -53,24 +53,24 @@ export interface HttpOptions {
   /** Why a request is denied, or undefined if it is allowed. Not called for health checks and metrics. */
   readonly refusalOf?: (request: IncomingMessage) => Refused | undefined;
   /** The route that proxies page requests to the leader, while this server is a standby. */
-  readonly proxy?: () => Route | undefined;
+  readonly proxy?: () => HttpRoute | undefined;
   /** The routes for GET and HEAD, by path. */
-  readonly pages: ReadonlyMap<string, Route>;
+  readonly pages: ReadonlyMap<string, HttpRoute>;
   /** The routes for POST, by path. */
-  readonly orders?: ReadonlyMap<string, Route>;
+  readonly orders?: ReadonlyMap<string, HttpRoute>;
 }
 
 /** Rejects with the system's error (`EADDRINUSE`, …) if it cannot listen there. */
 export async function serveHttp(options: HttpOptions): Promise<Bound> {
   const server = serverWith(options);
-  const room = new WaitingRoom(server, CONNECTIONS_MAX);
-  const turns = new Turns();
-  server.on(options.certify ? 'secureConnection' : 'connection', (socket: Socket) => turns.pace(socket));
+  const pending = new PendingConnections(server, CONNECTIONS_MAX);
+  const scheduler = new RequestScheduler();
+  server.on(options.certify ? 'secureConnection' : 'connection', (socket: Socket) => scheduler.pace(socket));
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
     response.on('error', () => undefined);
-    turns.take(request.socket, response, () => {
-      room.leave(request.socket);
-      response.prependListener('close', () => room.comeBack(request.socket));
+    scheduler.take(request.socket, response, () => {
+      pending.leave(request.socket);
+      response.prependListener('close', () => pending.comeBack(request.socket));
       void routeOf(options, request)(request, response);
     });
   });
@@ -93,7 +93,7 @@ function serverWith({ certify, isMutual = false }: HttpOptions): Server {
   return secure;
 }
 
-/** Paths that accept any Host name, since their answers reveal no keys or values. */
+/** Paths that accept any Host name, since their replies reveal no keys or values. */
 const PROBES: readonly string[] = ['/healthz', '/readyz', '/safez'];
 
 /** Paths that need no login. Metrics collectors often cannot log in, and none of these reveals keys or values. */
@@ -104,7 +104,7 @@ const NO_CERTIFICATE: Refused = {
   why: 'this page needs a client certificate, as the port for clients does',
 };
 
-function routeOf(options: HttpOptions, request: IncomingMessage): Route {
+function routeOf(options: HttpOptions, request: IncomingMessage): HttpRoute {
   const { method, headers } = request;
   const path = pathOf(request);
   const why = PROBES.includes(path) ? undefined : misdirection(headers, options.names);
@@ -125,7 +125,7 @@ const pathOf = ({ url = '/' }: IncomingMessage): string => url.split('?', 1)[0] 
 
 /** A route that serves `pages` without any access checks. */
 export const routeAmong =
-  (pages: HttpOptions['pages']): Route =>
+  (pages: HttpOptions['pages']): HttpRoute =>
   (request, response) =>
     routeAt(pathOf(request), request.method, { pages })(request, response);
 
@@ -134,7 +134,7 @@ export function askForLogin(response: ServerResponse): void {
 }
 
 const turnAway =
-  ({ status, why }: Refused): Route =>
+  ({ status, why }: Refused): HttpRoute =>
   (_, response) => {
     if (status === 401) askForLogin(response);
     // Close the connection, since the request's body is not read.
@@ -146,7 +146,7 @@ function routeAt(
   path: string,
   method: string | undefined,
   { pages, orders }: Pick<HttpOptions, 'pages' | 'orders'>,
-): Route {
+): HttpRoute {
   const page = pages.get(path);
   const order = orders?.get(path);
   if (method === 'POST' && order !== undefined) return order;
@@ -155,11 +155,11 @@ function routeAt(
   return allowed.length === 0 ? notFound : notAllowed(allowed);
 }
 
-const notFound: Route = (_, response) =>
+const notFound: HttpRoute = (_, response) =>
   sendText(response, 404, 'page not found; there are / /status /healthz /readyz /safez /metrics');
 
 const notAllowed =
-  (allowed: readonly string[]): Route =>
+  (allowed: readonly string[]): HttpRoute =>
   (_, response) => {
     // Close the connection, since the request's body is not read.
     response.setHeader('connection', 'close').setHeader('allow', allowed.join(', '));

@@ -9,11 +9,11 @@
  */
 import type { IncomingMessage } from 'node:http';
 
-import { inTime } from '../in-time.ts';
-import { JSON_TYPE, type Route, send, sendText } from './server.ts';
+import { inTime } from '../timeout.ts';
+import { JSON_TYPE, type HttpRoute, send, sendText } from './server.ts';
 
 /** The timeout for rendering `/metrics`, after which the response is a 503. */
-const ANSWER_MS_MAX = 5_000;
+const REPLY_MS_MAX = 5_000;
 
 export interface StatusSources {
   /** The content of `/status`, as a value for JSON. */
@@ -33,8 +33,8 @@ export const statusPages = ({
   ready,
   safe,
   metrics,
-}: StatusSources): ReadonlyMap<string, Route> =>
-  new Map<string, Route>([
+}: StatusSources): ReadonlyMap<string, HttpRoute> =>
+  new Map<string, HttpRoute>([
     ['/', (request, response) => sendText(response, 200, text(request))],
     [
       '/status',
@@ -47,15 +47,15 @@ export const statusPages = ({
     [
       '/metrics',
       async (request, response) => {
-        const body = await inTime(metrics.text(request), ANSWER_MS_MAX);
-        if (body === undefined) sendText(response, 503, `no answer within ${ANSWER_MS_MAX} ms`);
+        const body = await inTime(metrics.text(request), REPLY_MS_MAX);
+        if (body === undefined) sendText(response, 503, `no answer within ${REPLY_MS_MAX} ms`);
         else send(response, 200, metrics.contentType, body);
       },
     ],
   ]);
 
 const probe =
-  (whyNot: () => Promise<string | undefined>): Route =>
+  (whyNot: () => Promise<string | undefined>): HttpRoute =>
   async (_, response) => {
     const why = await whyNot();
     sendText(response, why === undefined ? 200 : 503, why ?? 'ok');

@@ -10,7 +10,7 @@ import { existsSync, readFileSync, watchFile } from 'node:fs';
 
 import { changedUsers, type UsersChange, type UsersRequest } from '../../../redis/acl/change.ts';
 import { declaredLinesOf, fullLinesOf } from '../../../redis/acl/declared-lines.ts';
-import { Mistake } from '../../../redis/acl/rules.ts';
+import { RuleProblem } from '../../../redis/acl/rules.ts';
 import { DEFAULT_USER } from '../../../redis/acl/user.ts';
 import { fileTextOf, isOpen, linesOf, type Users, usersIn } from '../../../redis/acl/users.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
@@ -21,7 +21,7 @@ import { replaceFile } from '../../../common/io/replacement.ts';
 import { secretLinesOf } from '../../../common/io/secret-lines.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../../common/message/servers.ts';
-import type { Refusal } from '../../membership/order.ts';
+import type { OrderRefusal } from '../../membership/order.ts';
 import { digestOf } from './declarations.ts';
 import { isInForce } from '../merged-users.ts';
 import type { UsersStep } from '../../../common/users-notes.ts';
@@ -56,7 +56,7 @@ interface UsersFilesDeps {
   readonly declarer: Declarer;
   readonly log: Log;
   /** Resolves when the change is in force everywhere, or with the reason why it is not. */
-  readonly order: (change: UsersChange, by: string) => Promise<Refusal>;
+  readonly order: (change: UsersChange, by: string) => Promise<OrderRefusal>;
   readonly users: () => Users;
   /** The version of the settings record that the users are from. Undefined until one has arrived. */
   readonly version: () => number | undefined;
@@ -91,7 +91,7 @@ function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }:
   const read = (dropsIdleRules: boolean): Users => {
     const found = usersIn(text, bytesOf(usersFile), { hash: passwords.hash, hasAllChannels, dropsIdleRules });
     // The message quotes raw bytes of the file. Decode them, since it is encoded again when it is shown.
-    if (found instanceof Mistake) throw new Error(Buffer.from(found.text, 'latin1').toString('utf8'));
+    if (found instanceof RuleProblem) throw new Error(Buffer.from(found.text, 'latin1').toString('utf8'));
     return found;
   };
   const users = read(false);
@@ -138,7 +138,7 @@ export class UsersFiles {
   }
 
   /** Runs ACL SETUSER, DELUSER, LOAD or SAVE. Resolves with an error message if the command fails. */
-  async change(request: UsersRequest, by: string): Promise<Refusal> {
+  async change(request: UsersRequest, by: string): Promise<OrderRefusal> {
     if (request.kind === 'set' && this.#wouldProtectNothing(request)) return noSecret;
     if (request.kind === 'set' || request.kind === 'delete') return this.#deps.order(request, by);
     const { usersFile } = this.#files;
@@ -176,7 +176,7 @@ export class UsersFiles {
     await declarer.note({ kind: 'written', ...write, users: this.#usersFileNow() ?? write.users });
   }
 
-  async #load(users: DeclaredUsers, by: string): Promise<Refusal> {
+  async #load(users: DeclaredUsers, by: string): Promise<OrderRefusal> {
     const { declarer, order } = this.#deps;
     const alike = ['', digestOf(users)];
     const digests = await declarer.askToReread('DIGEST');
@@ -245,7 +245,10 @@ export class UsersFiles {
     const before = this.#deps.users();
     const after = changedUsers(before, change);
     return (
-      this.#files.secretFile === undefined && isOpen(before) && !(after instanceof Mistake) && !isOpen(after)
+      this.#files.secretFile === undefined &&
+      isOpen(before) &&
+      !(after instanceof RuleProblem) &&
+      !isOpen(after)
     );
   }
 

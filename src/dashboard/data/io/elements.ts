@@ -1,7 +1,7 @@
 /** Reads pages of a collection, and carries out edits. */
 import type { Command } from '../../../common/message/console.ts';
 import { addAll } from '../../../common/util/add-to.ts';
-import { errorIn, isCut, leavesOf, listOf, scalarOf, type Text } from '../../answers.ts';
+import { errorIn, isCut, leavesOf, listOf, scalarOf, type Text } from '../../replies.ts';
 import { run, runOne } from '../../io/commands.ts';
 import { CHANGED, type Edit, markOf, scriptOf } from '../edit.ts';
 import { type Kind, NO_EXPIRY, type Page, PAGE_ROWS, type Reader, type Row } from '../kind.ts';
@@ -30,8 +30,8 @@ export async function readPage(database: number, reader: Reader, start: string):
     const commandFor = (count: number): Command => reader.command(from, count);
     // The first scan of a search asks for only one page of rows, because the pattern may match everything.
     const wanted = isSparse && scans < SCANS_MAX ? PER_SCAN : PAGE_ROWS;
-    const { answer, count } = await askFitting(commandFor, wanted, { database, cutAt: CELL_BYTES });
-    const page = reader.page(answer, from, count);
+    const { reply, count } = await askFitting(commandFor, wanted, { database, cutAt: CELL_BYTES });
+    const page = reader.page(reply, from, count);
     addAll(
       rows,
       page.rows.map((row) => ({ ...row, source: commandFor(count) })),
@@ -63,10 +63,10 @@ export async function withExpiries<One extends Row>(
 ): Promise<readonly One[]> {
   const names = rows.map(({ cells }) => cells[0]).filter((name) => typeof name === 'string');
   if (kind.expiries === undefined || names.length === 0) return rows;
-  const [answer] = await run([kind.expiries(key, names)], { database });
-  const error = errorIn(answer);
+  const [reply] = await run([kind.expiries(key, names)], { database });
+  const error = errorIn(reply);
   if (error !== undefined && !error.startsWith('NOPERM ')) throw new Error(error);
-  const times = new Map<Text | undefined, unknown>(listOf(answer).map((time, at) => [names[at], time]));
+  const times = new Map<Text | undefined, unknown>(listOf(reply).map((time, at) => [names[at], time]));
   return rows.map((row) => {
     const time = times.get(row.cells[0]);
     return typeof time === 'number' && time >= NO_EXPIRY ? { ...row, expiresAt: time } : row;
@@ -76,12 +76,12 @@ export async function withExpiries<One extends Row>(
 /** Applies an edit. If nothing was written, rejects with a message for the user. */
 export async function apply({ database, key }: Located, edit: Edit): Promise<void> {
   if (edit.checks.length === 0 && edit.writes.length === 1) return applyInSteps(database, edit);
-  const [answer] = await run([scriptOf(key, edit)], { database });
-  const error = errorIn(answer);
+  const [reply] = await run([scriptOf(key, edit)], { database });
+  const error = errorIn(reply);
   if (error !== undefined && NO_SCRIPTS.test(error) && edit.isByIndex !== true)
     return applyInSteps(database, edit);
   if (error !== undefined) throw new Error(error.replace(/ script: \w+, on @user_script:\d+\.$/, ''));
-  if (answer !== 0) throw new Error(edit.checks[Number(scalarOf(answer)) - 1]?.otherwise ?? CHANGED);
+  if (reply !== 0) throw new Error(edit.checks[Number(scalarOf(reply)) - 1]?.otherwise ?? CHANGED);
 }
 
 const NO_SCRIPTS = /^NOPERM .*'eval'/;

@@ -1,6 +1,6 @@
 /** Lists the keys of a database with their types, sizes and TTLs, using ordinary Redis commands. */
-import { type Answer, type Command, COMMANDS_MAX } from '../../../common/message/console.ts';
-import { errorIn, isPartial, listOf, textsOf, startOf, wordOf } from '../../answers.ts';
+import { type ConsoleReply, type Command, COMMANDS_MAX } from '../../../common/message/console.ts';
+import { errorIn, isPartial, listOf, textsOf, startOf, argOf } from '../../replies.ts';
 import { type Options, run, runOne } from '../../io/commands.ts';
 import { KINDS } from '../kinds.ts';
 
@@ -11,7 +11,7 @@ export const PER_SCAN = 1_000;
 export const TOO_LARGE = 'This is too large to be shown here.';
 
 export interface Counted {
-  readonly answer: Answer;
+  readonly reply: ConsoleReply;
   readonly count: number;
 }
 
@@ -21,10 +21,10 @@ export async function askFitting(
   count: number,
   options: Options,
 ): Promise<Counted> {
-  const [answer = []] = await run([commandFor(count)], options);
-  const error = errorIn(answer);
+  const [reply = []] = await run([commandFor(count)], options);
+  const error = errorIn(reply);
   if (error !== undefined && !error.startsWith('LIMIT ')) throw new Error(error);
-  if (error === undefined && !isPartial(answer)) return { answer, count };
+  if (error === undefined && !isPartial(reply)) return { reply, count };
   if (count === 1) throw new Error(TOO_LARGE);
   return askFitting(commandFor, Math.ceil(count / 8), options);
 }
@@ -40,10 +40,10 @@ export async function findKeys(database: number, pattern: string, from = '0'): P
   let cursor = from;
   for (let looked = 0; looked < LOOKED_AT; looked += PER_SCAN) {
     const scan = (count: number): Command => ['SCAN', cursor, 'MATCH', pattern, 'COUNT', `${count}`];
-    const [next, some] = listOf((await askFitting(scan, PER_SCAN, { database })).answer);
+    const [next, some] = listOf((await askFitting(scan, PER_SCAN, { database })).reply);
     // Keys are never long enough to be truncated, so `startOf` returns the whole key.
     for (const key of textsOf(some)) keys.add(startOf(key));
-    cursor = wordOf(next);
+    cursor = argOf(next);
     if (cursor === '0') return { keys: [...keys], cursor: undefined };
   }
   return { keys: [...keys], cursor };
@@ -72,17 +72,17 @@ export async function factsOf(
     keys.map((key) => ['TYPE', key]),
     { database },
   );
-  const answers = await runAll(
-    keys.flatMap((key, at) => [sizeCommand(wordOf(types[at]), key), ['PTTL', key]]),
+  const replies = await runAll(
+    keys.flatMap((key, at) => [sizeCommand(argOf(types[at]), key), ['PTTL', key]]),
     { database },
   );
   return types.map((type, at) => {
-    const size = answers[2 * at];
-    const ttlMs = answers[2 * at + 1];
+    const size = replies[2 * at];
+    const ttlMs = replies[2 * at + 1];
     const error = errorIn(type) ?? errorIn(size) ?? errorIn(ttlMs);
     if (error !== undefined) return error;
-    if (ttlMs === GONE || wordOf(type) === 'none') return undefined;
-    return { type: wordOf(type), size: Number(wordOf(size)), ttlMs: Number(wordOf(ttlMs)) };
+    if (ttlMs === GONE || argOf(type) === 'none') return undefined;
+    return { type: argOf(type), size: Number(argOf(size)), ttlMs: Number(argOf(ttlMs)) };
   });
 }
 
@@ -93,9 +93,12 @@ const GONE = -2;
 const REQUEST_BYTES = 1024 * 1024;
 
 /** Runs the commands, split into as many requests as needed. */
-export async function runAll(commands: readonly Command[], options: Options): Promise<readonly Answer[]> {
+export async function runAll(
+  commands: readonly Command[],
+  options: Options,
+): Promise<readonly ConsoleReply[]> {
   if (commands.length === 0) return [];
-  const bytes = commands.flat().reduce((sum, word) => sum + word.length, 0);
+  const bytes = commands.flat().reduce((sum, arg) => sum + arg.length, 0);
   if (commands.length === 1 || (commands.length <= COMMANDS_MAX && bytes <= REQUEST_BYTES))
     return run(commands, options);
   const half = Math.ceil(commands.length / 2);

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 
 import type { Theme } from '../../hues.ts';
-import { useRefresh } from '../../io/asking.ts';
+import { useRefresh } from '../../io/requests.ts';
 import type { Scene } from '../../scene.ts';
 import type { Located } from '../io/keyspace.ts';
 import { KeyList } from './key-list.tsx';

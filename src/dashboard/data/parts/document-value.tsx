@@ -1,8 +1,8 @@
 /** The container of a JSON document's tree. The tree's code is loaded on demand, so that the dashboard opens fast. */
 import { useEffect, useRef } from 'preact/hooks';
 
-import { useAsked } from '../../io/asking.ts';
-import { Refusal } from '../../parts/widgets.tsx';
+import { useAsked } from '../../io/requests.ts';
+import { ErrorMessage } from '../../parts/widgets.tsx';
 import type { ValueProps } from './fields.tsx';
 
 export function DocumentValue(props: ValueProps) {
@@ -11,5 +11,5 @@ export function DocumentValue(props: ValueProps) {
   useEffect(() => {
     if (place.current) tree?.show(place.current, props);
   }, [tree, props.facts]);
-  return error === undefined ? <div class="rows" ref={place} /> : <Refusal text={error} />;
+  return error === undefined ? <div class="rows" ref={place} /> : <ErrorMessage text={error} />;
 }

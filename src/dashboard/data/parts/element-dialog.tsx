@@ -1,9 +1,9 @@
 /** The dialog that adds, changes or deletes an element of a collection. */
 import { useState } from 'preact/hooks';
 
-import { isCut } from '../../answers.ts';
-import { useAction } from '../../io/asking.ts';
-import { Dialog, Refusal } from '../../parts/widgets.tsx';
+import { isCut } from '../../replies.ts';
+import { useAction } from '../../io/requests.ts';
+import { Dialog, ErrorMessage } from '../../parts/widgets.tsx';
 import type { Edit } from '../edit.ts';
 import { apply } from '../io/elements.ts';
 import type { Located } from '../io/keyspace.ts';
@@ -52,7 +52,7 @@ export function ElementDialog({ located, kind, chosen, onChanged, onClose }: Ele
     >
       <Fields names={columns} drafts={drafts} stored={stored} onChange={isFixed ? undefined : setDrafts} />
       {kind.hasPairs && !isFixed ? <PairButtons drafts={drafts} onChange={setDrafts} /> : undefined}
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
       <footer>
         {chosen === undefined ? (
           places && <Places places={places} onChoose={setPlace} />

@@ -2,11 +2,11 @@
 import { useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
-import { inGroupsOf, isCut, shownText, type Text } from '../../answers.ts';
-import { useAction, useAsked } from '../../io/asking.ts';
+import { inGroupsOf, isCut, shownText, type Text } from '../../replies.ts';
+import { useAction, useAsked } from '../../io/requests.ts';
 import { bytesOf } from '../../keys.ts';
 import { dateAndTime } from '../../io/clock.ts';
-import { Refusal } from '../../parts/widgets.tsx';
+import { ErrorMessage } from '../../parts/widgets.tsx';
 import { markOf } from '../edit.ts';
 import { readPage, type ReadRow, wholeRow, withExpiries } from '../io/elements.ts';
 import type { Facts, Located } from '../io/keyspace.ts';
@@ -51,7 +51,7 @@ export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
           Add {kind.units[0]}
         </button>
       </Search>
-      <Refusal text={error ?? opening.error} />
+      <ErrorMessage text={error ?? opening.error} />
       {page && (
         <>
           <div class="rows" key={`${page.place.search} ${page.from}`} aria-busy={isWaiting}>

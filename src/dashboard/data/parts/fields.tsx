@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 
 import { WHOLE_BYTES_MAX } from '../../../common/message/console.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
-import { isCut, type Text } from '../../answers.ts';
+import { isCut, type Text } from '../../replies.ts';
 import type { Facts, Located } from '../io/keyspace.ts';
 import { SCORE } from '../kinds.ts';
 import type { Draft } from '../value-draft.ts';

@@ -2,11 +2,11 @@
 import { useState } from 'preact/hooks';
 
 import { durationText } from '../../../common/text/amounts.ts';
-import { isPartial, shownText, startOf } from '../../answers.ts';
-import { useAsked } from '../../io/asking.ts';
+import { isPartial, shownText, startOf } from '../../replies.ts';
+import { useAsked } from '../../io/requests.ts';
 import { runOne } from '../../io/commands.ts';
-import { Headings, Refusal } from '../../parts/widgets.tsx';
-import { grouped } from '../../words.ts';
+import { Headings, ErrorMessage } from '../../parts/widgets.tsx';
+import { grouped } from '../../state-text.ts';
 import type { Facts, Located } from '../io/keyspace.ts';
 import { type Info, infosOf } from '../stream.ts';
 
@@ -21,7 +21,7 @@ export function Groups({ located, facts }: GroupsProps) {
   const { value = [], error } = useAsked(() => runOne(['XINFO', 'GROUPS', key], { database }), [facts]);
   const [chosen, choose] = useState<string>();
   const groups = infosOf(value);
-  if (groups.length === 0) return <Refusal text={error} />;
+  if (groups.length === 0) return <ErrorMessage text={error} />;
   return (
     <div class="card groups">
       <table aria-label="Consumer groups">

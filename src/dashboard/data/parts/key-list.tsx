@@ -3,7 +3,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
-import { useAsked } from '../../io/asking.ts';
+import { useAsked } from '../../io/requests.ts';
 import {
   bytesOf,
   expiryText,
@@ -15,8 +15,8 @@ import {
   prefixPattern,
   shown,
 } from '../../keys.ts';
-import { Headings, Refusal } from '../../parts/widgets.tsx';
-import { amount, grouped } from '../../words.ts';
+import { Headings, ErrorMessage } from '../../parts/widgets.tsx';
+import { amount, grouped } from '../../state-text.ts';
 import { type Facts, factsOf, findKeys, type FoundKeys } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
 import { Type } from './fields.tsx';
@@ -77,7 +77,7 @@ export function KeyList(props: KeyListProps) {
         <button onClick={onNew}>New key</button>
       </div>
       <Path prefix={prefix ?? ''} onOpen={onFolder} />
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
       <Keys
         {...props}
         key={`${database} ${pattern}`}

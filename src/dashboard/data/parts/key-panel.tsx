@@ -3,13 +3,13 @@ import { useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
 import { hueOf, type Theme } from '../../hues.ts';
-import { useAction, useAsked, useRefresh } from '../../io/asking.ts';
+import { useAction, useAsked, useRefresh } from '../../io/requests.ts';
 import { runOne } from '../../io/commands.ts';
 import { partitionOfKey } from '../../../common/slot.ts';
 import { shown } from '../../keys.ts';
-import { Form, Refusal } from '../../parts/widgets.tsx';
+import { Form, ErrorMessage } from '../../parts/widgets.tsx';
 import type { Scene } from '../../scene.ts';
-import { amount, placeText, slotsText } from '../../words.ts';
+import { amount, placeText, slotsText } from '../../state-text.ts';
 import { deleteKey, DOCUMENT, factsOf, type Located, setExpiry } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
 import { DocumentValue } from './document-value.tsx';
@@ -42,7 +42,7 @@ export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPane
         <h2 class="key">{shown(key)}</h2>
         <button onClick={reload}>Reload</button>
       </header>
-      <Refusal text={typeof value === 'string' ? value : error} />
+      <ErrorMessage text={typeof value === 'string' ? value : error} />
       {facts && (
         <>
           <p class="place soft">
@@ -85,7 +85,7 @@ function Lifetime({ located, facts, onChanged, onDeleted }: ValueProps & { reado
       {typed === undefined ? undefined : <button class="main">Set</button>}
       <span class="gap" />
       <Delete what="key" onDelete={() => start(() => deleteKey(located).then(onDeleted))} />
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
     </Form>
   );
 }

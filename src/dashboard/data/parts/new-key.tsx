@@ -1,8 +1,8 @@
 /** The dialog that creates a key of any type, with its value or its first element. */
 import { useState } from 'preact/hooks';
 
-import { useAction } from '../../io/asking.ts';
-import { Dialog, Refusal } from '../../parts/widgets.tsx';
+import { useAction } from '../../io/requests.ts';
+import { Dialog, ErrorMessage } from '../../parts/widgets.tsx';
 import { apply } from '../io/elements.ts';
 import { DOCUMENT, STRING } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
@@ -58,7 +58,7 @@ export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
       </div>
       <Fields names={columns} drafts={drafts} onChange={setTyped} />
       {kind?.hasPairs ? <PairButtons drafts={drafts} onChange={setTyped} /> : undefined}
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
       <footer>
         <button type="button" onClick={onClose}>
           Cancel

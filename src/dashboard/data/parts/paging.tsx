@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 
 import { Form } from '../../parts/widgets.tsx';
-import { grouped } from '../../words.ts';
+import { grouped } from '../../state-text.ts';
 import { type Page, PAGE_ROWS, type Reader } from '../kind.ts';
 
 /** The current search and page. `trail` is the paging history: the start position of each page after the first. */

@@ -1,11 +1,11 @@
 /** The editor for the value of a string key. */
 import { useMemo, useState } from 'preact/hooks';
 
-import { isCut, scalarOf, startOf, type Text, wordOf } from '../../answers.ts';
-import { useAction, useAsked } from '../../io/asking.ts';
+import { isCut, scalarOf, startOf, type Text, argOf } from '../../replies.ts';
+import { useAction, useAsked } from '../../io/requests.ts';
 import { runOne } from '../../io/commands.ts';
-import { Form, Refusal } from '../../parts/widgets.tsx';
-import { amount } from '../../words.ts';
+import { Form, ErrorMessage } from '../../parts/widgets.tsx';
+import { amount } from '../../state-text.ts';
 import { unchanged } from '../edit.ts';
 import { apply } from '../io/elements.ts';
 import type { Located } from '../io/keyspace.ts';
@@ -28,7 +28,7 @@ export function StringValue({ located, facts, onChanged }: ValueProps) {
   const [typed, type] = useState<Typed>();
   const [saved, setSaved] = useState<string>();
   const { start, isRunning, error } = useAction();
-  if (stored === undefined) return <Refusal text={asked.error} />;
+  if (stored === undefined) return <ErrorMessage text={asked.error} />;
   const draft = typed?.over === stored ? typed.draft : untouched;
   const save = async (): Promise<void> => {
     const [value = ''] = valuesOf([draft]);
@@ -50,7 +50,7 @@ export function StringValue({ located, facts, onChanged }: ValueProps) {
       />
       <div class="tools">
         {startOf(stored).startsWith('HYLL') && <Estimate located={located} stored={stored} />}
-        <Refusal text={error} />
+        <ErrorMessage text={error} />
         {saved === stored && !isChanged ? <output>Saved.</output> : undefined}
         <span class="gap" />
         <button class="main" disabled={!isChanged || isRunning}>
@@ -70,6 +70,6 @@ function Estimate({
   readonly stored: Text;
 }) {
   const { value, error } = useAsked(() => runOne(['PFCOUNT', key], { database }), [stored]);
-  if (value === undefined) return <Refusal text={error} />;
-  return <p>A HyperLogLog of about {amount(Number(wordOf(value)), 'element', 'elements')}.</p>;
+  if (value === undefined) return <ErrorMessage text={error} />;
+  return <p>A HyperLogLog of about {amount(Number(argOf(value)), 'element', 'elements')}.</p>;
 }

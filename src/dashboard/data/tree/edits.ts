@@ -1,6 +1,6 @@
 /** The edits of a JSON document. The user's input goes to the server unchanged, and the server refuses invalid JSON. */
 import type { Command } from '../../../common/message/console.ts';
-import type { Text } from '../../answers.ts';
+import type { Text } from '../../replies.ts';
 import { type Check, type Edit, unchanged } from '../edit.ts';
 import { type Editing, ENDS, HEAD } from '../kind.ts';
 import { placeIn, type Value } from './value.ts';

@@ -1,5 +1,5 @@
 /** Formats JSON text for display. The text is never parsed, so member order and all digits are preserved. */
-import { isCut, quotedText, shownText, type Text } from '../../answers.ts';
+import { isCut, quotedText, shownText, type Text } from '../../replies.ts';
 import type { Place } from './value.ts';
 
 /** Escapes DEL, the only control character that the server leaves unescaped. */

@@ -1,5 +1,5 @@
 /** The data behind one row of the JSON tree: a value within the document, and its JSONPath. */
-import type { Text } from '../../answers.ts';
+import type { Text } from '../../replies.ts';
 import { type Check, unchanged, withNeighbours } from '../edit.ts';
 
 export interface Place {

@@ -1,18 +1,18 @@
 /**
- * The controller of the laboratory page. It runs a simulated cluster in a web worker, and keeps a recording (the film)
+ * The controller of the laboratory page. It runs a simulated cluster in a web worker, and keeps a history
  * of all that has happened.
  *
  * Rewinding only shows the recording, so it is instant. If the user acts at a past time, the cluster is simulated again
  * from the start up to that time.
  */
-import { Film } from '../../film.ts';
+import { SceneHistory } from '../../scene-history.ts';
 import { sane } from '../link.ts';
 import type { Deed, Fault, Question, Setup, Told, Trail } from '../messages.ts';
 
 /** The simulated time at which a run is first shown. The cluster has finished starting by then. */
 const START_MS = 2_000;
 /** How long to wait for a traced command's reply, in simulated time. After that, the trace is shown without it. */
-const ANSWER_MS = 6_000;
+const REPLY_MS = 6_000;
 const FRAME_MS = 16;
 const TRAILS_MAX = 2;
 
@@ -23,7 +23,7 @@ const TRAILS_MAX = 2;
 const LEAD_MS = 2_000;
 
 export class Lab {
-  film = new Film();
+  sceneHistory = new SceneHistory();
   setup: Setup = { seed: 1, hasFaults: false };
   deeds: readonly Deed[] = [];
   /** The worker's latest reply. */
@@ -112,7 +112,7 @@ export class Lab {
     this.deeds = [...this.deeds, deed];
     await this.#ask({ kind: 'do', deed });
     const isTraced = kind === 'write' || kind === 'read';
-    if (isTraced) await this.#runTo(deed.at + ANSWER_MS, isWanted, true);
+    if (isTraced) await this.#runTo(deed.at + REPLY_MS, isWanted, true);
     this.at = this.reached;
     if (isTraced) this.#tell();
     else this.play();
@@ -176,7 +176,7 @@ export class Lab {
 
   async #reopen(at: number, isWanted: () => boolean): Promise<void> {
     this.#run += 1;
-    this.film = new Film();
+    this.sceneHistory = new SceneHistory();
     this.told = undefined;
     this.faults = [];
     await this.#ask({ kind: 'open', setup: this.setup, deeds: this.deeds });
@@ -197,7 +197,7 @@ export class Lab {
 
   #take(told: Told): void {
     this.told = told;
-    for (const moment of told.moments) this.film.take(moment);
+    for (const update of told.moments) this.sceneHistory.take(update);
     this.faults = [...told.faults.toReversed(), ...this.faults];
     const { trail } = told;
     if (trail === undefined) return;
@@ -207,7 +207,7 @@ export class Lab {
     this.trails = [trail, ...others].slice(0, TRAILS_MAX);
   }
 
-  /** Sends a request to the worker, and applies its answer. Requests go one at a time, because answers have no ids. */
+  /** Sends a request to the worker, and applies its reply. Requests go one at a time, because replies have no ids. */
   #ask(question: Question): Promise<void> {
     const run = this.#run;
     this.#last = this.#last.then(

@@ -35,7 +35,7 @@ export function Lanes({ trail, scene, theme }: LanesProps) {
   return (
     <figure>
       <figcaption>
-        <b>{command}</b>, {replication}: {answer === undefined ? 'no answer yet' : answerText(trail)}
+        <b>{command}</b>, {replication}: {answer === undefined ? 'no answer yet' : replyText(trail)}
       </figcaption>
       <svg class="lanes" viewBox={`0 0 ${WIDTH} ${height}`} role="img" aria-label={stepsText(steps)}>
         <defs>
@@ -115,7 +115,7 @@ function Arrow({ step: { at, arrived, from, to, kind }, colour, x, y }: ArrowPro
   );
 }
 
-const answerText = ({ answer, began }: Trail): string =>
+const replyText = ({ answer, began }: Trail): string =>
   `${answer?.text ?? ''} after ${((answer?.at ?? began) - began).toFixed(1)} ms`;
 
 const stepsText = (steps: readonly Step[]): string =>

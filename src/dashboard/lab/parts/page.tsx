@@ -3,7 +3,7 @@ import { useMemo, useState } from 'preact/hooks';
 
 import type { ClusterEvent } from '../../../common/message/admin.ts';
 import { REPLICATIONS } from '../../../common/replication.ts';
-import { useNews } from '../../io/news.ts';
+import { useUpdates } from '../../io/updates.ts';
 import { useTheme } from '../../io/theme.ts';
 import { EventLog, Incidents } from '../../parts/events.tsx';
 import { Header } from '../../parts/header.tsx';
@@ -25,11 +25,11 @@ export interface PageProps {
 }
 
 export function Page({ lab, hasDashboard, remark }: PageProps) {
-  useNews(lab);
+  useUpdates(lab);
   const [theme, onScheme] = useTheme();
   const [chosen, onChoose] = useState<string>();
-  const { film, at, told, trails } = lab;
-  const scene = useMemo(() => film.sceneAt(at), [film, at, told]);
+  const { sceneHistory, at, told, trails } = lab;
+  const scene = useMemo(() => sceneHistory.sceneAt(at), [sceneHistory, at, told]);
   const trail = trails[0];
   return (
     <>
@@ -55,8 +55,8 @@ export function Page({ lab, hasDashboard, remark }: PageProps) {
             <Incidents
               scene={scene}
               clock={clock}
-              events={film.eventsUntil(at)}
-              start={film.start}
+              events={sceneHistory.eventsUntil(at)}
+              start={sceneHistory.start}
               onReplay={(from) => void lab.goTo(from).then(() => lab.play())}
             />
             <EventLog clock={clock} events={eventsOf(lab)} />
@@ -84,11 +84,11 @@ export function Page({ lab, hasDashboard, remark }: PageProps) {
 }
 
 /** The cluster's events and the injected faults, newest first. */
-function eventsOf({ film, faults, at }: Lab): readonly ClusterEvent[] {
+function eventsOf({ sceneHistory, faults, at }: Lab): readonly ClusterEvent[] {
   const done = faults
     .filter((fault) => fault.at <= at)
     .map((fault, index) => ({ ...fault, number: -1 - index, level: 'warn', kind: 'fault' }) as const);
-  return [...film.eventsUntil(at), ...done].sort((a, b) => b.at - a.at);
+  return [...sceneHistory.eventsUntil(at), ...done].sort((a, b) => b.at - a.at);
 }
 
 /** A banner with the simulation's progress, its error, or the outcome of a finished run. */

@@ -7,13 +7,13 @@ import {
   type IndexRow,
   indexRowsOf,
 } from '../../../status/text/indexes-text.ts';
-import { listOf, wordOf } from '../../answers.ts';
-import { useAsked } from '../../io/asking.ts';
+import { listOf, argOf } from '../../replies.ts';
+import { useAsked } from '../../io/requests.ts';
 import { runOne } from '../../io/commands.ts';
 import { compareKeys } from '../../keys.ts';
 import { Table } from '../../parts/report-page.tsx';
-import { Refusal } from '../../parts/widgets.tsx';
-import { amount, grouped } from '../../words.ts';
+import { ErrorMessage } from '../../parts/widgets.tsx';
+import { amount, grouped } from '../../state-text.ts';
 import { QueryForm } from './query-form.tsx';
 
 export function Indexes({ status }: { readonly status: Status | undefined }) {
@@ -25,7 +25,7 @@ export function Indexes({ status }: { readonly status: Status | undefined }) {
   const { value: names, error } = useAsked(
     async () =>
       listOf(await runOne(['FT._LIST']))
-        .map(wordOf)
+        .map(argOf)
         .sort(compareKeys),
     [count, rows.map(({ index }) => index.name).join()],
   );
@@ -34,7 +34,7 @@ export function Indexes({ status }: { readonly status: Status | undefined }) {
       <h2>
         Search <small>{status && amount(count, 'index', 'indexes')}</small>
       </h2>
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
       {names && <QueryForm names={names} />}
       {rows.length > 0 && (
         <Table label="Indexes" headings={INDEX_HEADINGS}>

@@ -1,12 +1,12 @@
 /** A form that runs FT.SEARCH with the logged-in user's permissions, and shows the first results. */
 import { useState } from 'preact/hooks';
 
-import { useAction, useAsked } from '../../io/asking.ts';
+import { useAction, useAsked } from '../../io/requests.ts';
 import { runOne } from '../../io/commands.ts';
 import { bytesOf, shown } from '../../keys.ts';
 import { Table } from '../../parts/report-page.tsx';
-import { Form, Refusal } from '../../parts/widgets.tsx';
-import { amount } from '../../words.ts';
+import { Form, ErrorMessage } from '../../parts/widgets.tsx';
+import { amount } from '../../state-text.ts';
 import { type Hit, type Results, resultsIn, schemaIn } from '../replies.ts';
 
 const VALUE_BYTES_MAX = 4_096;
@@ -60,7 +60,7 @@ export function QueryForm({ names }: { readonly names: readonly string[] }) {
         <button aria-busy={isRunning}>Search</button>
       </Form>
       <Schema key={index} index={index} />
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
       {found?.index === index && <Hits {...found} />}
     </>
   );

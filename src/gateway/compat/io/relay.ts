@@ -10,7 +10,7 @@
  * once: a slave that is disconnected or too slow misses messages, like a disconnected Redis subscriber.
  */
 import type { Message } from '../../../common/pubsub.ts';
-import { messageOf, weightOf, wordsOf } from '../../../redis/frontend/pubsub/relayed.ts';
+import { messageOf, weightOf, argsOf } from '../../../redis/frontend/pubsub/relayed.ts';
 import type { SlaveId } from '../../../common/ids.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import type { Reply } from '../../../common/reply.ts';
@@ -66,7 +66,7 @@ export class Relay {
   /** Sends a message to all slaves except the one that it comes from. */
   publish(message: Message, from?: SlaveId): void {
     if (from === undefined) this.#events.share(message);
-    const bytes = encodeCommand(['PIAZZA', 'DELIVER', ...wordsOf(message)]);
+    const bytes = encodeCommand(['PIAZZA', 'DELIVER', ...argsOf(message)]);
     for (const [slave, waiting] of this.#waiting) {
       if (slave === from) continue;
       if (waiting > WAITING_BYTES_MAX) {
@@ -89,8 +89,8 @@ export class Relay {
       this.#waiting.set(slave, (this.#waiting.get(slave) ?? 0) - reply);
       return;
     }
-    const words: readonly Reply[] = Array.isArray(reply) ? reply : [];
-    const message = messageOf(words);
+    const args: readonly Reply[] = Array.isArray(reply) ? reply : [];
+    const message = messageOf(args);
     if (message === undefined) return this.#slaves.drop(slave, 'it sent an invalid message');
     this.#events.deliver(message);
     if (!this.#events.isSecond()) this.publish(message, slave);

@@ -1,7 +1,7 @@
 /** Sets up the users of a server's ports from its settings. */
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { Accounts, type Directed } from '../accounts.ts';
-import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../../common/io/rate-limited-log.ts';
 import { passwords } from './passwords.ts';
 
 /** `onRefused` is called for wrong passwords, at a limited rate. */
@@ -10,7 +10,7 @@ export function accountsOf(
   secret: ClusterSecret | undefined,
   onRefused: (who: string) => void,
 ): Accounts {
-  const refusals = new SeldomLine({ warn: onRefused });
+  const refusals = new RateLimitedLog({ warn: onRefused });
   return new Accounts({
     passwords,
     isProtected: config.protectedMode === 'yes',

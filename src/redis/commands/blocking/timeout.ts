@@ -11,9 +11,9 @@ const outOfRange = new Failure('ERR timeout is out of range');
 const MS_MAX = 2 ** 63;
 
 /** Parses a timeout given in seconds, and returns milliseconds. 0 means no timeout. */
-export function timeoutOf(word: Buffer = EMPTY): number | Failure {
-  const text = word.toString('latin1');
-  const found = longDoubleOf(word);
+export function timeoutOf(arg: Buffer = EMPTY): number | Failure {
+  const text = arg.toString('latin1');
+  const found = longDoubleOf(arg);
   const seconds = found?.kind === 'infinite' ? Infinity : found && Number(text);
   if (seconds === undefined || Number.isNaN(seconds)) return badTimeout;
   const ms = Math.ceil(seconds * 1_000);

@@ -55,7 +55,7 @@ const notAMaster = new Failure('ERR The specified node is not a master');
 
 /** Answers a command of kind `cluster` that has passed `checkCommand`. */
 export const viewCommand = (spec: CommandSpec, args: readonly Buffer[], facts: ClusterFacts): Reply =>
-  answers[spec.name]?.(args, facts) ?? keyRangeCommand(spec, facts.view);
+  replies[spec.name]?.(args, facts) ?? keyRangeCommand(spec, facts.view);
 
 const OWNERS_TOLD: ReadonlySet<string> = new Set(['slots', 'shards', 'nodes', 'info']);
 
@@ -68,7 +68,7 @@ export const tellsOwners = ({ name }: CommandSpec, [, subcommand = EMPTY]: reado
     ? OWNERS_TOLD.has(subcommand.toString('latin1').toLowerCase())
     : name === 'keyrange' || name === 'keyrange_read';
 
-const answers: Readonly<Record<string, typeof clusterCommand>> = {
+const replies: Readonly<Record<string, typeof clusterCommand>> = {
   cluster: clusterCommand,
   wait: (args, { view }) => wait(args, view),
   waitaof: (args, { view }) => waitaof(args, view),

@@ -24,9 +24,9 @@ function replicasIn(view: View): number {
   return members.length === 0 ? 0 : replicasWith(view.settings.replication, Math.min(...members));
 }
 
-export function wait([, wanted = EMPTY, timeoutWord = EMPTY]: readonly Buffer[], view: View): Reply {
+export function wait([, wanted = EMPTY, timeoutArg = EMPTY]: readonly Buffer[], view: View): Reply {
   const copies = integerOf(wanted);
-  const timeout = integerOf(timeoutWord);
+  const timeout = integerOf(timeoutArg);
   if (copies === undefined) return notAnInteger;
   if (timeout === undefined) return notATimeout;
   return timeout < 0 ? badTimeout : replicasIn(view);

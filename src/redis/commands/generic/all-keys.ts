@@ -13,15 +13,15 @@ import { below } from '../../../common/util/prng.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { matcherOf } from '../../../common/glob/glob.ts';
 import { scatterGatherOf } from '../key-listing.ts';
-import type { ScanPosition } from '../../keyspace/scan-book.ts';
+import type { ScanPosition } from '../../keyspace/cursor-table.ts';
 import type { KeysQuestion, Question } from '../scatter-gather.ts';
 import { placeOfKey } from '../../keyspace/changed-keys.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isGone } from '../../keyspace/field-times.ts';
 import type { AllKeys, Entry } from '../../keyspace/entry.ts';
-import { TOO_MANY_KEYS } from '../../keyspace/refusal.ts';
+import { TOO_MANY_KEYS } from '../../keyspace/command-error.ts';
 import { typeOf } from '../../datatypes/collection.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 
 type Found = readonly [Key, Entry];
 
@@ -99,7 +99,7 @@ const answering =
       hasStringsOnly: false,
       asksOwners: false,
       database: all.database,
-      book: all.committed.book,
+      cursorTable: all.committed.cursorTable,
       random: name === 'scan' ? 0 : below(data.random, RANDOM_STEPS) / RANDOM_STEPS,
       isVisible: (one) => all.isVisible(one as Key), // The argument is the name of a key.
     });
@@ -119,11 +119,11 @@ export const keys: Read = (args, data) => {
   const all = data.allKeys();
   const isShown = filterOf({ match: argument(args, 1).toString('latin1'), type: undefined }, data);
   const names: Buffer[] = [];
-  const gathering = new Gathering();
+  const budget = new ResultBudget();
   const look = (found: Found): void => {
     const [key] = found;
     if (!isShown(found) || !all.isVisible(nameOf(key))) return;
-    gathering.add(key.length, 1);
+    budget.add(key.length, 1);
     names.push(keyBytes(key));
   };
   for (const found of unchanged(all, 0)) look(found);

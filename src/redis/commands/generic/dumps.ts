@@ -5,7 +5,7 @@
  * RESTORE validates its arguments in the same order as Redis, because clients compare the errors.
  */
 import { isPagedString } from '../../keyspace/strings/pieces.ts';
-import { type Family, isLater } from '../../rdb/opening.ts';
+import { type Family, isLater } from '../../rdb/header.ts';
 import { formatOfPayload, isIntact, payloadOf, valueIn } from '../../dumps/payload.ts';
 import { FLAWS } from '../../rdb/values/items.ts';
 import { isLacking } from '../../dumps/value-reader.ts';
@@ -28,7 +28,7 @@ import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { withoutExpired } from '../../keyspace/field-times.ts';
 import { FREQUENCY_MAX } from '../../keyspace/lookups.ts';
 import { HEAD_BYTES } from '../../keyspace/record.ts';
-import { tooEarly, TOO_LITTLE_MEMORY } from '../../keyspace/refusal.ts';
+import { tooEarly, TOO_LITTLE_MEMORY } from '../../keyspace/command-error.ts';
 import { shiftedRecord } from '../../datatypes/collection.ts';
 import { storePieces } from '../../datatypes/string/in-place.ts';
 import { packedPayloadOf } from '../../dumps/packed-payload.ts';
@@ -49,7 +49,7 @@ const notStored = (type: string): Failure =>
 
 /**
  * The maximum number of strings (elements, fields and values) in a restored collection. DUMP never returns more
- * (`keyspace/gathering.ts`), and a slave needs many seconds to write this many to B+ tree pages.
+ * (`keyspace/result-budget.ts`), and a slave needs many seconds to write this many to B+ tree pages.
  */
 const RESTORED_TEXTS_MAX = 16 << 20;
 
@@ -115,7 +115,7 @@ function noteRestored(stored: Key, { idleSeconds, frequency }: Options, writeSet
 const needsPages = ({ value: { length }, isCollection }: Value, payload: Buffer): boolean =>
   !isCollection && length > PART_BYTES_MAX && (length > VALUE_BYTES_MAX || length > 2 * payload.length);
 
-/** @throws Refusal if a server of the cluster does not support this kind of value. */
+/** @throws CommandError if a server of the cluster does not support this kind of value. */
 function store(writeSet: WriteSet, name: Key, found: Value, expiresAt: number): void {
   const type = found.isCollection ? typeOfRecord(found.value) : undefined;
   if (type?.featureOf !== undefined && !writeSet.supports(type.featureOf(found.value)))
@@ -134,8 +134,8 @@ interface Options {
 }
 
 /** `[REPLACE] [ABSTTL] [IDLETIME seconds | FREQ frequency]`, in any order. */
-function optionsOf(words: readonly Buffer[]): Options | Failure {
-  const parser = new ArgumentParser(words);
+function optionsOf(args: readonly Buffer[]): Options | Failure {
+  const parser = new ArgumentParser(args);
   let replaces = false;
   let isAbsolute = false;
   let idleSeconds: number | undefined;

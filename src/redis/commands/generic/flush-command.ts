@@ -24,7 +24,7 @@ import {
 } from '../scatter-gather.ts';
 import { noView } from '../../resp/errors.ts';
 import type { CommandSpec } from '../registry.ts';
-import type { ScanPosition } from '../../keyspace/scan-book.ts';
+import type { ScanPosition } from '../../keyspace/cursor-table.ts';
 import { flushNotAllowed } from './flush.ts';
 
 /**

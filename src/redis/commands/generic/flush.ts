@@ -13,11 +13,11 @@ import type { RangeLimit } from '../../../common/store/ordered-store.ts';
 import { DATABASES_PRESET } from '../../keyspace/database.ts';
 import { syntaxError } from '../../resp/errors.ts';
 import { WRITTEN_BYTES_MAX } from '../../../common/limits.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { DATABASE_MAP_KEY } from '../../keyspace/database-map.ts';
 import type { Entry } from '../../keyspace/entry.ts';
-import { TOO_MANY_KEYS, TOO_MUCH } from '../../keyspace/refusal.ts';
+import { TOO_MANY_KEYS, TOO_MUCH } from '../../keyspace/command-error.ts';
 import { writeMap } from './swap.ts';
 import { flushCatalog } from '../../search/catalog.ts';
 
@@ -27,11 +27,12 @@ export const flushNotAllowed = new Failure(
 
 /** Why `FLUSHALL [ASYNC | SYNC]` or FLUSHDB is refused; undefined if it may run. ASYNC and SYNC make no difference. */
 export function flushRefusal(
-  [, word, ...more]: readonly Buffer[],
+  [, arg, ...more]: readonly Buffer[],
   isAllowed: boolean,
   notAllowed = flushNotAllowed,
 ): Failure | undefined {
-  const isKnown = more.length === 0 && (word === undefined || isWord(word, 'async') || isWord(word, 'sync'));
+  const isKnown =
+    more.length === 0 && (arg === undefined || isKeyword(arg, 'async') || isKeyword(arg, 'sync'));
   if (!isKnown) return syntaxError;
   return isAllowed ? undefined : notAllowed;
 }

@@ -8,7 +8,7 @@ import { isOutgrown } from '../../keyspace/record.ts';
 import { type Key, key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { read, type Row } from '../../datatypes/row.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Entry } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isLargeEntry, largeIn } from '../../keyspace/pages/large.ts';
@@ -56,10 +56,10 @@ const object: Read = (args, data) => {
   const name = key(argument(args, 2));
   const found = data.entry(name);
   if (found === undefined) return undefined;
-  const word = argument(args, 1);
-  if (isWord(word, 'encoding')) return Buffer.from(encodingOf(name, found, data) ?? 'unknown');
-  if (isWord(word, 'refcount')) return 1;
-  return isWord(word, 'freq') ? frequencyOf(name, data) : idleSecondsOf(name, data);
+  const arg = argument(args, 1);
+  if (isKeyword(arg, 'encoding')) return Buffer.from(encodingOf(name, found, data) ?? 'unknown');
+  if (isKeyword(arg, 'refcount')) return 1;
+  return isKeyword(arg, 'freq') ? frequencyOf(name, data) : idleSecondsOf(name, data);
 };
 
 function frequencyOf(name: Key, data: Data): number | Failure {

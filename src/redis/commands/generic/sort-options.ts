@@ -6,7 +6,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Failure } from '../../../common/reply.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 
 export interface SortOptions {
@@ -28,7 +28,7 @@ type Parsed = { -readonly [Name in keyof SortOptions]: SortOptions[Name] };
 
 /** Parses the options. `args` begins with the command's name, because SORT_RO does not accept STORE. */
 export function sortOptionsOf(args: readonly Buffer[]): SortOptions | Failure {
-  const mayStore = !isWord(args[0] ?? EMPTY, 'sort_ro');
+  const mayStore = !isKeyword(args[0] ?? EMPTY, 'sort_ro');
   const gets: Buffer[] = [];
   const options: Parsed = { gets, offset: 0, count: -1 };
   const parser = new ArgumentParser(args, 2);
@@ -55,7 +55,7 @@ export function destinationIn(args: readonly Buffer[]): Buffer | undefined {
   let found: Buffer | undefined;
   const parser = new ArgumentParser(args, 2);
   while (parser.hasMore) {
-    // As in Redis, the word after STORE is not skipped, so it may be read as an option, too.
+    // As in Redis, the argument after STORE is not skipped, so it may be read as an option, too.
     if (parser.take('store', 1)) found = args[args.length - parser.remaining];
     else if (parser.take('limit')) parser.several(2);
     else {

@@ -17,7 +17,7 @@ import { isOfType } from '../../keyspace/entry.ts';
 import { isLarge } from '../../keyspace/pages/large.ts';
 import { stringIn } from '../../keyspace/strings/paged-string.ts';
 
-/** @throws Refusal if the key is in another partition. */
+/** @throws CommandError if the key is in another partition. */
 export type Search = (element: Buffer) => Buffer | undefined;
 
 const ARROW = '->';

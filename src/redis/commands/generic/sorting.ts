@@ -15,21 +15,21 @@ import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { nameOf } from '../../keyspace/elements.ts';
 import { isOfType } from '../../keyspace/entry.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { List } from '../../datatypes/list/list.ts';
 import type { Items } from '../../keyspace/pages/items.ts';
 import { itself, type Search, searchFor } from './sort-patterns.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { MemberSet } from '../../datatypes/set/member-set.ts';
 import { SortedSet } from '../../datatypes/zset/sorted-set.ts';
 
-const NO_NUMBER = new Refusal(new Failure("ERR One or more scores can't be converted into double"));
+const NO_NUMBER = new CommandError(new Failure("ERR One or more scores can't be converted into double"));
 
 interface Sortable extends Pick<Items<Buffer>, 'length' | 'slice'> {
   readonly hasOrder: boolean;
 }
 
-/** @throws Refusal if the key holds a type that cannot be sorted. */
+/** @throws CommandError if the key holds a type that cannot be sorted. */
 function elementsAt(name: Key, data: Data): Sortable {
   const found = data.entry(name);
   if (isOfType(found, SortedSet.type)) {
@@ -61,7 +61,7 @@ type Ordering = Pick<SortOptions, 'by' | 'isByText' | 'isDescending'>;
 
 function inOrder(elements: readonly Buffer[], ordering: Ordering, data: Data): readonly Buffer[] {
   const { by, isByText = false, isDescending = false } = ordering;
-  const search = by === undefined ? itself : bounded(new Gathering(), searchFor(by, data));
+  const search = by === undefined ? itself : bounded(new ResultBudget(), searchFor(by, data));
   const weigh = isByText ? weighedByText : weighedByNumber;
   const weighed = elements.map((element) => {
     noteWork();
@@ -85,7 +85,7 @@ type Weigh = (element: Buffer, weight: Buffer | undefined) => Weighed;
 const weighedByText: Weigh = (element, weight) =>
   weight === undefined ? { element, number: -1, text: '' } : { element, number: 0, text: nameOf(weight) };
 
-/** @throws Refusal if the weight is not a number. */
+/** @throws CommandError if the weight is not a number. */
 const weighedByNumber: Weigh = (element, weight = EMPTY) => {
   const number = integerOf(weight) ?? weightOf(weight);
   if (number === undefined) throw NO_NUMBER;
@@ -106,38 +106,34 @@ function found(
   data: Data,
 ): readonly (Buffer | undefined)[] {
   if (gets.length === 0) return elements;
-  const gathering = new Gathering(elements.length * gets.length);
-  const searches = gets.map((pattern) => bounded(gathering, searchFor(pattern, data)));
+  const budget = new ResultBudget(elements.length * gets.length);
+  const searches = gets.map((pattern) => bounded(budget, searchFor(pattern, data)));
   return elements.flatMap((element) => searches.map((search) => search(element)));
 }
 
 /** Wraps a pattern lookup so that its results count towards the memory limit: every result may be a large value. */
 const bounded =
-  (gathering: Gathering, search: Search): Search =>
+  (budget: ResultBudget, search: Search): Search =>
   (element) => {
     const text = search(element);
-    gathering.add(text?.length ?? 0);
+    budget.add(text?.length ?? 0);
     return text;
   };
 
-function answerTo(
-  args: readonly Buffer[],
-  options: SortOptions,
-  data: Data,
-): readonly (Buffer | undefined)[] {
+function replyTo(args: readonly Buffer[], options: SortOptions, data: Data): readonly (Buffer | undefined)[] {
   const elements = elementsAt(key(argument(args, 1)), data);
   return found(sorted(elements, options, data), options, data);
 }
 
 const sortReading: Read = (args, data) => {
   const options = sortOptionsOf(args);
-  return options instanceof Failure ? options : answerTo(args, options, data);
+  return options instanceof Failure ? options : replyTo(args, options, data);
 };
 
 const sort: Write = (args, writeSet) => {
   const options = sortOptionsOf(args);
   if (options instanceof Failure) return options;
-  const texts = answerTo(args, options, writeSet);
+  const texts = replyTo(args, options, writeSet);
   if (options.destination === undefined) return texts;
   const stored = texts.map((text) => text ?? EMPTY);
   storeWhole(writeSet, key(options.destination), {

@@ -5,7 +5,7 @@ import { integerOf } from '../../resp/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
 import { DATABASE_MAP_KEY, type DatabaseMap } from '../../keyspace/database-map.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { tooEarly } from '../../keyspace/refusal.ts';
+import { tooEarly } from '../../keyspace/command-error.ts';
 
 const spread = new Failure(
   'ERR SWAPDB is not allowed in cluster mode: it needs a single partition (--partitions 1)',
@@ -15,8 +15,8 @@ const badSecond = new Failure('ERR invalid second DB index');
 
 export const isSwapdb = ({ name }: { readonly name: string }): boolean => name === 'swapdb';
 
-function isIndex(word: Buffer): boolean {
-  const index = integerOf(word);
+function isIndex(arg: Buffer): boolean {
+  const index = integerOf(arg);
   return index !== undefined && index >= -(2 ** 31) && index < 2 ** 31;
 }
 

@@ -4,7 +4,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { notAnInteger } from '../../resp/errors.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { argument } from '../../keyspace/data.ts';
 
 type Args = readonly Buffer[];
@@ -61,10 +61,10 @@ export function migrateOptionsOf(args: Args): MigrateOptions | Failure {
   });
 }
 
-/** How many secret words follow this option. */
+/** How many secret arguments follow this option. */
 function secretsBehind(option: Buffer): number {
-  if (isWord(option, 'auth')) return 1;
-  return isWord(option, 'auth2') ? 2 : 0;
+  if (isKeyword(option, 'auth')) return 1;
+  return isKeyword(option, 'auth2') ? 2 : 0;
 }
 
 /**
@@ -73,6 +73,6 @@ function secretsBehind(option: Buffer): number {
  */
 export function firstMigratedIn(args: Args): number {
   for (let at = OPTIONS_FROM; at < args.length; at += 1 + secretsBehind(args[at] ?? EMPTY))
-    if (isWord(args[at] ?? EMPTY, 'keys')) return at + 1;
+    if (isKeyword(args[at] ?? EMPTY, 'keys')) return at + 1;
   return 0;
 }

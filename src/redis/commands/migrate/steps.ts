@@ -14,16 +14,16 @@ import { type Key, key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { syntaxError } from '../../resp/errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { type Row, write } from '../../datatypes/row.ts';
 import { argument } from '../../keyspace/data.ts';
 import { hasTimes } from '../../keyspace/record.ts';
-import { tooEarly } from '../../keyspace/refusal.ts';
+import { tooEarly } from '../../keyspace/command-error.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
-import type { Family } from '../../rdb/opening.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import type { Family } from '../../rdb/header.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { dumpOf } from '../generic/dumps.ts';
 import type { DumpedKeys } from '../../keyspace/dumped-keys.ts';
 import { firstMigratedIn } from './options.ts';
@@ -51,7 +51,7 @@ const notAlone = new Failure(
 
 const stepOf = (step: string, family: Family, fingerprints: Buffer, keys: Args): Args =>
   ['MIGRATE', '', step, '', family]
-    .map((word): Buffer => Buffer.from(word))
+    .map((arg): Buffer => Buffer.from(arg))
     .concat(fingerprints, Buffer.from('KEYS'), keys);
 
 export const dumpStepOf = (family: Family, keys: Args, copies = false): Args =>
@@ -99,11 +99,11 @@ function fingerprintOf({ digest, hasFieldTimes }: Dump, version = 0): Buffer {
 
 function dumpAll(step: Step): Reply {
   const { names, writeSet, dumpedKeys } = step;
-  const gathering = new Gathering(names.length);
+  const budget = new ResultBudget(names.length);
   dumpedKeys?.trim();
   return names.map((name) => {
     const dump = dumpAt(name, step);
-    gathering.add(dump?.payload.length ?? 0);
+    budget.add(dump?.payload.length ?? 0);
     if (dump === undefined) return undefined;
     return [dump.ttlMs, dump.payload, fingerprintOf(dump, dumpedKeys?.note(writeSet.keyOf(name)))];
   });
@@ -134,11 +134,11 @@ const migrate: Write = (args, writeSet) => {
   if (argument(args, 1).length > 0 || from === 0) return notAlone;
   if (!writeSet.supports('migrate')) throw tooEarly('MIGRATE');
   const names = args.slice(from).map(key);
-  const family = isWord(argument(args, 4), 'valkey') ? 'valkey' : 'redis';
-  const word = argument(args, 2);
-  const dumpedKeys = isWord(word, 'copy') ? undefined : writeSet.dumpedKeys(true);
+  const family = isKeyword(argument(args, 4), 'valkey') ? 'valkey' : 'redis';
+  const arg = argument(args, 2);
+  const dumpedKeys = isKeyword(arg, 'copy') ? undefined : writeSet.dumpedKeys(true);
   const step: Step = { names, family, writeSet, dumpedKeys };
-  return isWord(word, 'del') ? deleteUnchanged(argument(args, 5), step) : dumpAll(step);
+  return isKeyword(arg, 'del') ? deleteUnchanged(argument(args, 5), step) : dumpAll(step);
 };
 
 export const migrateRow: Row = write('migrate', migrate, 'Move or copy keys to another server', {

@@ -6,7 +6,7 @@
 import type { Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { wrongArity } from '../../resp/errors.ts';
-import { partitionIn } from '../../resp/parse/place-words.ts';
+import { partitionIn } from '../../resp/parse/partition-args.ts';
 
 export interface Batch {
   /** The id of the move. */
@@ -25,8 +25,8 @@ const tooLong = new Failure(`ERR an id or a source has at most ${NAME_BYTES_MAX}
 const badOffset = new Failure('ERR an offset (mark) must be an integer from 0 to 2^53 - 1');
 
 /** Parses the arguments after APPLY. */
-export function batchIn(words: readonly Buffer[], partitions: number | undefined): Batch | Failure {
-  const [id, source, index, before, after, ...pieces] = words;
+export function batchIn(args: readonly Buffer[], partitions: number | undefined): Batch | Failure {
+  const [id, source, index, before, after, ...pieces] = args;
   if (!id || !source || !before || !after) return wrongArity('piazza|apply');
   if (Math.max(id.length, source.length) > NAME_BYTES_MAX) return tooLong;
   const partition = partitionIn(index, partitions);
@@ -40,18 +40,18 @@ export function batchIn(words: readonly Buffer[], partitions: number | undefined
   return { id: id.toString('latin1'), source, partition, from, to, pieces };
 }
 
-function markIn(word: Buffer): number | undefined {
-  const text = word.toString('latin1', 0, NAME_BYTES_MAX);
+function markIn(arg: Buffer): number | undefined {
+  const text = arg.toString('latin1', 0, NAME_BYTES_MAX);
   return /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 }
 
 /** Parses `CLEAR id partition`, the arguments after `PIAZZA MOVE`. */
 export function clearingIn(
-  words: readonly Buffer[],
+  args: readonly Buffer[],
   partitions: number | undefined,
 ): Pick<Batch, 'id' | 'partition'> | Failure {
-  const [, id, index] = words;
-  if (id === undefined || words.length !== 3) return wrongArity('piazza|move');
+  const [, id, index] = args;
+  if (id === undefined || args.length !== 3) return wrongArity('piazza|move');
   if (id.length > NAME_BYTES_MAX) return tooLong;
   const partition = partitionIn(index, partitions);
   return partition instanceof Failure ? partition : { id: id.toString('latin1'), partition };

@@ -7,13 +7,13 @@ import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { read, type Row, write } from '../row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { setOf, store } from '../zset/answers.ts';
+import { setOf, store } from '../zset/replies.ts';
 import { type Scored, SortedSet } from '../zset/sorted-set.ts';
 import { geohashText, type Point, pointOf, scoreOf } from './geohash.ts';
 import { type Query, radiusQueryOf, searchQueryOf } from './query.ts';
 import { type Match, matchesIn } from './search.ts';
 import { distanceOf } from './shapes.ts';
-import { distanceReply, nextPoint, nextUnit, pointReply } from './words.ts';
+import { distanceReply, nextPoint, nextUnit, pointReply } from './notation.ts';
 
 const ADD_OPTIONS = ['nx', 'xx', 'ch'] as const;
 
@@ -21,8 +21,8 @@ const ADD_OPTIONS = ['nx', 'xx', 'ch'] as const;
 const geoadd: Write = (args, writeSet) => {
   const parser = new ArgumentParser(args, 2);
   const options = new Set<string>();
-  for (let word = parser.takeOneOf(ADD_OPTIONS); word !== undefined; word = parser.takeOneOf(ADD_OPTIONS))
-    options.add(word);
+  for (let arg = parser.takeOneOf(ADD_OPTIONS); arg !== undefined; arg = parser.takeOneOf(ADD_OPTIONS))
+    options.add(arg);
   const places = options.has('nx') && options.has('xx') ? syntaxError : placesIn(parser);
   if (places instanceof Failure) return places;
   const set = setOf(args, writeSet);

@@ -6,7 +6,7 @@ import { argument } from '../../keyspace/data.ts';
 import type { SortedSet } from '../zset/sorted-set.ts';
 import { type Point, pointOf } from './geohash.ts';
 import { box, circle, polygon, type Shape } from './shapes.ts';
-import { nextDouble, nextPoint, nextUnit } from './words.ts';
+import { nextDouble, nextPoint, nextUnit } from './notation.ts';
 
 const badRadius = new Failure('ERR need numeric radius');
 const badWidth = new Failure('ERR need numeric width');

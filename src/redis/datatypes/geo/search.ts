@@ -5,7 +5,7 @@
  * and order as in Redis, because unsorted replies and replies to `COUNT … ANY` depend on both.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 import type { Scored, SortedSet } from '../zset/sorted-set.ts';
 import { boundsOf, type Cell, cellOf, DEPTH_MAX, pointOf, scoresIn } from './geohash.ts';
 import { distanceOf, type Shape } from './shapes.ts';
@@ -15,15 +15,15 @@ export interface Match extends Scored {
   readonly distance: number;
 }
 
-/** @throws Refusal if the matches are too large for a reply. */
+/** @throws CommandError if the matches are too large for a reply. */
 export function matchesIn(set: SortedSet, shape: Shape, countMax: number): Match[] {
   const matches: Match[] = [];
-  const gathering = new Gathering();
+  const budget = new ResultBudget();
   for (const { member, score } of candidatesIn(set, cellsCovering(shape))) {
     noteWork();
     const point = pointOf(score);
     if (!shape.contains(point)) continue;
-    gathering.add(member.length, 1);
+    budget.add(member.length, 1);
     matches.push({ member, score, distance: distanceOf(shape.centre, point) });
     if (matches.length >= countMax) break;
   }

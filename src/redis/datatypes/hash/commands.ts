@@ -11,7 +11,7 @@ import {
 } from '../../resp/errors.ts';
 import { repliesTo } from '../../keyspace/reply-size.ts';
 import { read, type Row, write } from '../row.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { listing, namesBy, type Shape, writeArrayHeader, writeName, writeValue } from '../listing.ts';
@@ -61,7 +61,7 @@ const hlen: Read = (args, data) => hashOf(args, data).size;
 const fieldsAs =
   (shape: Shape<Field>): Read =>
   (args, data) =>
-    listing(hashOf(args, data).fields, data.answerPart, shape);
+    listing(hashOf(args, data).fields, data.replyPart, shape);
 
 const hgetall = fieldsAs({
   replyOf: (fields) => new Pairs(fields),
@@ -90,17 +90,17 @@ const hscan: Read = (args, data) =>
 
 /** `HRANDFIELD key [count [WITHVALUES]]` */
 const hrandfield: Read = (args, data) => {
-  const [, , count, word, ...more] = args;
+  const [, , count, arg, ...more] = args;
   if (count === undefined) {
     const { fields } = hashOf(args, data);
     return fields.length === 0 ? undefined : oneOf(fields, data.random)[0];
   }
   const wanted = wantedOf(count);
   if (wanted instanceof Failure) return wanted;
-  if (more.length > 0 || (word !== undefined && !isWord(word, 'withvalues'))) return syntaxError;
-  if (word !== undefined && !fitsTwice(wanted)) return outOfRange;
+  if (more.length > 0 || (arg !== undefined && !isKeyword(arg, 'withvalues'))) return syntaxError;
+  if (arg !== undefined && !fitsTwice(wanted)) return outOfRange;
   const chosen = chosenFrom(hashOf(args, data).fields, wanted, data.random);
-  return word === undefined ? chosen.map(([field]) => field) : new Rows(chosen);
+  return arg === undefined ? chosen.map(([field]) => field) : new Rows(chosen);
 };
 
 /** Returns how many fields are new. */

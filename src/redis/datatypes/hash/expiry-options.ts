@@ -6,7 +6,7 @@ import { Failure } from '../../../common/reply.ts';
 import { invalidExpire, notAnInteger, syntaxError } from '../../resp/errors.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { argument } from '../../keyspace/data.ts';
 import { anyInstantOf, type TimeContext } from '../expiry-time.ts';
 import { type Expiry, nextExpiry } from '../string/set-options.ts';
@@ -17,7 +17,7 @@ export const wrongCount = new Failure(
 
 /** The fields of `key FIELDS count field …`. */
 export function fieldsOf(args: readonly Buffer[], miscounted = wrongCount): readonly Buffer[] | Failure {
-  return isWord(argument(args, 2), 'fields') ? countedAt(args, 3, 1, miscounted) : syntaxError;
+  return isKeyword(argument(args, 2), 'fields') ? countedAt(args, 3, 1, miscounted) : syntaxError;
 }
 
 interface Syntax<Options> {
@@ -33,13 +33,13 @@ interface Syntax<Options> {
 export function optionsAndFieldsOf<Options>(
   args: readonly Buffer[],
   { from, width, optionsOf }: Syntax<Options>,
-): { readonly options: Options; readonly words: readonly Buffer[] } | Failure {
-  const at = args.findIndex((word, index) => index >= from && isWord(word, 'fields'));
+): { readonly options: Options; readonly args: readonly Buffer[] } | Failure {
+  const at = args.findIndex((arg, index) => index >= from && isKeyword(arg, 'fields'));
   if (at < 0 || at === args.length - 1) return wrongCount;
   const options = optionsOf(args.slice(0, at));
   if (options instanceof Failure) return options;
-  const words = countedAt(args, at + 1, width, wrongCount);
-  return words instanceof Failure ? words : { options, words };
+  const fieldArgs = countedAt(args, at + 1, width, wrongCount);
+  return fieldArgs instanceof Failure ? fieldArgs : { options, args: fieldArgs };
 }
 
 function countedAt(
@@ -50,8 +50,8 @@ function countedAt(
 ): readonly Buffer[] | Failure {
   const count = integerOf(argument(args, at));
   if (count === undefined) return notAnInteger;
-  const words = args.slice(at + 1);
-  return count !== 0 && Number(count) * width === words.length ? words : miscounted;
+  const fieldArgs = args.slice(at + 1);
+  return count !== 0 && Number(count) * width === fieldArgs.length ? fieldArgs : miscounted;
 }
 
 export interface SetOptions {

@@ -7,12 +7,12 @@ import { type Key, key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { syntaxError } from '../../resp/errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { repliesTo } from '../../keyspace/reply-size.ts';
 import { read, type Row, write } from '../row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { tooEarly } from '../../keyspace/refusal.ts';
+import { tooEarly } from '../../keyspace/command-error.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { FORMS, type TimeForm, toldInstant } from '../expiry-time.ts';
 import { ABSENT, allHold, conditionsOf, FOR_EVER, left, seconds } from '../expiry.ts';
@@ -74,7 +74,7 @@ const expiring =
     if (instant instanceof Failure) return instant;
     const hash = hashOf(args, writeSet);
     checkFeatureVersion(writeSet);
-    const replies = parsed.words.map((field) => {
+    const replies = parsed.args.map((field) => {
       const time = hash.timeOf(field);
       if (time === undefined) return ABSENT;
       if (!allHold(parsed.options, time, instant)) return NOT_MET;
@@ -135,7 +135,7 @@ function valuesOf(hash: TimedHash, fields: readonly Buffer[], isTaken: boolean):
 const hgetex: Write = (args, writeSet) => {
   const parsed = optionsAndFieldsOf(args, { from: 2, width: 1, optionsOf: getexOptionsOf });
   if (parsed instanceof Failure) return parsed;
-  const { options, words: fields } = parsed;
+  const { options, args: fields } = parsed;
   const hash = hashOf(args, writeSet);
   const instant = instantIn(options.expiry, writeSet, 'hgetex');
   if (instant instanceof Failure) return instant;
@@ -150,9 +150,9 @@ const hgetex: Write = (args, writeSet) => {
   return values;
 };
 
-/** The keyspace event of HGETEX. If PERSIST is given, it is always the word after the key. */
+/** The keyspace event of HGETEX. If PERSIST is given, it is always the argument after the key. */
 const hgetexEvent = (args: readonly Buffer[]): string =>
-  isWord(argument(args, 2), 'persist') ? 'hpersist' : 'hexpire';
+  isKeyword(argument(args, 2), 'persist') ? 'hpersist' : 'hexpire';
 
 const hgetdel: Write = (args, writeSet) => {
   const fields = fieldsOf(args);
@@ -166,16 +166,16 @@ const hgetdel: Write = (args, writeSet) => {
 const hsetex: Write = (args, writeSet) => {
   const parsed = optionsAndFieldsOf(args, { from: 2, width: 2, optionsOf: hsetexOptionsOf });
   if (parsed instanceof Failure) return parsed;
-  const { options, words } = parsed;
+  const { options, args: fieldArgs } = parsed;
   const hash = hashOf(args, writeSet);
   if (options.onKey === (hash.size > 0 ? 'nx' : 'xx')) return 0;
   const instant = instantIn(options.expiry, writeSet, 'hsetex');
   if (instant instanceof Failure) return instant;
-  const fields = words.filter((_, index) => index % 2 === 0);
+  const fields = fieldArgs.filter((_, index) => index % 2 === 0);
   if (!fields.every((field) => maySet(hash, field, options))) return 0;
   const isOver = instant !== undefined && instant <= writeSet.expiredUpTo;
   for (const [index, field] of fields.entries()) {
-    const value = argument(words, 2 * index + 1);
+    const value = argument(fieldArgs, 2 * index + 1);
     if (isOver) hash.delete(field);
     else if (options.expiry === 'keepttl') hash.update(field, value);
     else hash.set(field, value, instant);

@@ -4,15 +4,15 @@
  * This class ignores expiry times, so commands use it through `withTimes`.
  */
 import type { Elements } from '../../keyspace/elements.ts';
-import type { Held } from '../../keyspace/held.ts';
+import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
 import { exceeds } from '../../keyspace/encoding-limits.ts';
-import { Packed } from '../../keyspace/packed.ts';
-import { deleteNamed } from '../../keyspace/pages/arrivals.ts';
+import { PackedElements } from '../../keyspace/packed.ts';
+import { deleteNamed } from '../../keyspace/pages/insertion-order.ts';
 import {
   asOnePage,
   type ItemAt,
   type Items,
-  ItemsOn,
+  PagedItems,
   type Part,
   partIn,
   partOn,
@@ -30,28 +30,30 @@ const onPage: ItemAt<Field> = (page, place) => [nameIn(page.textAt(place)), page
 
 export class Hash implements Elements {
   static readonly type = hashType;
-  readonly held: Held;
+  readonly storage: CollectionStorage;
 
-  constructor(held: Held) {
-    this.held = held;
+  constructor(storage: CollectionStorage) {
+    this.storage = storage;
   }
 
   get size(): number {
-    return this.held.size;
+    return this.storage.size;
   }
 
   get fields(): Items<Field> {
-    const { form } = this.held;
-    return form instanceof Packed
-      ? new ItemsOn(asOnePage(form), inRecord)
-      : new ItemsOn(listedOf(form), onPage, CHECKSUM_BYTES);
+    const { form } = this.storage;
+    return form instanceof PackedElements
+      ? new PagedItems(asOnePage(form), inRecord)
+      : new PagedItems(listedOf(form), onPage, CHECKSUM_BYTES);
   }
 
   /** One step of a scan over the fields and their values. */
   part(scan: Scan): Part<Field> {
-    const { form } = this.held;
-    if (!this.held.isOutgrown) return { next: 0, items: this.fields.slice() };
-    return form instanceof Packed ? partIn(form, scan, inRecord) : partOn(form.elements, scan, onPage);
+    const { form } = this.storage;
+    if (!this.storage.isOutgrown) return { next: 0, items: this.fields.slice() };
+    return form instanceof PackedElements
+      ? partIn(form, scan, inRecord)
+      : partOn(form.elements, scan, onPage);
   }
 
   /**
@@ -59,33 +61,34 @@ export class Hash implements Elements {
    * repeated.
    */
   expect(count: number): void {
-    if (count > this.held.limits.hash.entries) this.held.outgrow();
+    if (count > this.storage.limits.hash.entries) this.storage.outgrow();
   }
 
   get(field: Buffer): Buffer | undefined {
-    const form = this.held.use();
-    if (!(form instanceof Packed)) return form.elements.get(namedKey(field));
+    const form = this.storage.use();
+    if (!(form instanceof PackedElements)) return form.elements.get(namedKey(field));
     const place = form.placeOf(field);
     return place < 0 ? undefined : form.valueAt(place);
   }
 
   set(field: Buffer, value: Buffer): void {
-    const { held } = this;
-    const form = held.use();
-    if (form instanceof Packed) {
+    const { storage } = this;
+    const form = storage.use();
+    if (form instanceof PackedElements) {
       const place = form.placeOf(field);
       if (place < 0) form.put(form.size, form.size, [field, value]);
       else form.put(place, place + 1, [field, value]);
     } else this.#setOnPages(form, namedKey(field), value);
-    if (exceeds(held.limits.hash, this.size, field.length > value.length ? field : value)) held.outgrow();
-    held.noteChange(field.length + value.length);
+    if (exceeds(storage.limits.hash, this.size, field.length > value.length ? field : value))
+      storage.outgrow();
+    storage.noteChange(field.length + value.length);
   }
 
   #setOnPages(large: Large, key: Buffer, value: Buffer): void {
     const { elements } = large;
     const { size } = elements;
     elements.put([key, value]);
-    if (!large.isOutgrown && elements.size > size) this.held.noteArrival(key);
+    if (!large.isOutgrown && elements.size > size) this.storage.noteArrival(key);
   }
 
   /** Sets a field like `set`. It exists to match `TimedHash.update`, which also keeps the field's expiry time. */
@@ -95,10 +98,12 @@ export class Hash implements Elements {
 
   /** Returns whether the field was there. */
   delete(field: Buffer): boolean {
-    const form = this.held.use();
+    const form = this.storage.use();
     const wasThere =
-      form instanceof Packed ? form.delete(field) : deleteNamed(form, arrivalsOf(form), namedKey(field));
-    if (wasThere) this.held.noteChange();
+      form instanceof PackedElements
+        ? form.delete(field)
+        : deleteNamed(form, arrivalsOf(form), namedKey(field));
+    if (wasThere) this.storage.noteChange();
     return wasThere;
   }
 }

@@ -2,8 +2,8 @@
 import { addAll } from '../../../common/util/add-to.ts';
 import { countWhile } from '../../keyspace/packed.ts';
 import { boundsOf, type Items } from '../../keyspace/pages/items.ts';
-import { bytesOfItem, type Listable } from '../../keyspace/answer-part.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { bytesOfItem, type Listable } from '../../keyspace/reply-part.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 
 export class ItemsWithout<Item extends Listable> implements Items<Item> {
   readonly length: number;
@@ -25,14 +25,14 @@ export class ItemsWithout<Item extends Listable> implements Items<Item> {
   slice(first?: number, last?: number): readonly Item[] {
     const [from, to] = boundsOf(this.length, first, last);
     const found: Item[] = [];
-    const gathering = new Gathering(Math.max(0, to - from));
+    const budget = new ResultBudget(Math.max(0, to - from));
     for (let place = from; place < to; place = from + found.length) {
       const skipped = this.#skippedBefore(place);
       const run = this.#all.slice(
         place + skipped,
         Math.min(to + skipped, this.#skipped[skipped] ?? Infinity),
       );
-      for (const item of run) gathering.add(bytesOfItem(item));
+      for (const item of run) budget.add(bytesOfItem(item));
       addAll(found, run);
     }
     return found;

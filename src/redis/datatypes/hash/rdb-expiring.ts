@@ -12,8 +12,8 @@ import { roomFor } from '../../../common/util/short-copy.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { hasTimes, HEAD_BYTES, PAIRS } from '../../keyspace/record.ts';
 import { NEVER, TIME_BYTES } from '../../keyspace/time.ts';
-import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
-import { VERSIONS } from '../../rdb/opening.ts';
+import type { DumpInput, Reading } from '../../rdb/dump-input.ts';
+import { VERSIONS } from '../../rdb/header.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';
 import type { Unpack } from '../../rdb/packed/unpack.ts';
 import {
@@ -28,7 +28,7 @@ import {
 } from '../../rdb/plain.ts';
 import { readLength } from '../../rdb/strings.ts';
 import { fixed, many, packed, type Read, row, text } from '../../rdb/values/encoding.ts';
-import type { Items } from '../../rdb/values/items.ts';
+import type { ItemCollector } from '../../rdb/values/items.ts';
 import type { RdbForm } from '../descriptor.ts';
 
 const NONE_IN_VALKEY = -1n;
@@ -39,17 +39,17 @@ const REDIS_TIME_MAX = 2 ** 48 - 1;
 /** Clamps a field's expiry time from a dump. A negative time becomes NaN, which is refused when the record is built. */
 const timeOf = (ms: number): number => (ms < 0 ? NaN : Math.min(Math.max(1, ms), Number.MAX_SAFE_INTEGER));
 
-function* readTime(bytes: Arrivals): Reading<bigint> {
+function* readTime(bytes: DumpInput): Reading<bigint> {
   return (yield* bytes.take(TIME_BYTES)).readBigInt64LE();
 }
 
 const pair = row(text, text);
 
-function* largeOfRedis(bytes: Arrivals, items: Items): Reading<void> {
+function* largeOfRedis(bytes: DumpInput, items: ItemCollector): Reading<void> {
   yield* fieldsOfRedis(bytes, items, Number(yield* readTime(bytes)));
 }
 
-function* fieldsOfRedis(bytes: Arrivals, items: Items, earliest: number): Reading<void> {
+function* fieldsOfRedis(bytes: DumpInput, items: ItemCollector, earliest: number): Reading<void> {
   for (let left = yield* readLength(bytes); left > 0; left -= 1) {
     const later = yield* readLength(bytes);
     yield* pair(bytes, items);
@@ -57,7 +57,7 @@ function* fieldsOfRedis(bytes: Arrivals, items: Items, earliest: number): Readin
   }
 }
 
-const ofValkey: Read = many(function* readField(bytes, items: Items) {
+const ofValkey: Read = many(function* readField(bytes, items: ItemCollector) {
   yield* pair(bytes, items);
   const time = yield* readTime(bytes);
   items.addScore(time === NONE_IN_VALKEY ? NEVER : timeOf(Number(time)));
@@ -73,7 +73,7 @@ const triples: Unpack = (bytes, add) => {
   return isWhole && count % 3 === 0;
 };
 
-function addTriples(items: Items): (item: Buffer) => void {
+function addTriples(items: ItemCollector): (item: Buffer) => void {
   let count = 0;
   return (item) => {
     count += 1;
@@ -225,7 +225,7 @@ export const timedHashRdb: RdbForm = {
       [22, (bytes, items) => fieldsOfRedis(bytes, items, 1)],
       [23, smallOfRedis],
       [24, largeOfRedis],
-      [25, row<[Items]>(fixed(TIME_BYTES), smallOfRedis)],
+      [25, row<[ItemCollector]>(fixed(TIME_BYTES), smallOfRedis)],
     ],
     valkey: [[22, ofValkey]],
   },

@@ -2,18 +2,18 @@
  * Reads hashes of Redis 8.10 whose field names are stored apart from the values: in a template of the dump file, or
  * before the values in a DUMP payload.
  */
-import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
+import type { DumpInput, Reading } from '../../rdb/dump-input.ts';
 import { damaged } from '../../rdb/dump-error.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';
 import { nonsense, readLength, readString } from '../../rdb/strings.ts';
 import { checkFields, NAMES_BYTES_MAX, Templates } from '../../rdb/templates.ts';
 import { type Encodings, packed, text } from '../../rdb/values/encoding.ts';
-import type { Items } from '../../rdb/values/items.ts';
+import type { ItemCollector } from '../../rdb/values/items.ts';
 
 const NAMES_IN_LISTPACK = 0;
 const NAMES_COUNTED = 1;
 
-function* ownNames(bytes: Arrivals): Reading<readonly Buffer[]> {
+function* ownNames(bytes: DumpInput): Reading<readonly Buffer[]> {
   const form = yield* readLength(bytes);
   if (form === NAMES_COUNTED) return yield* new Templates().names(bytes);
   const string = form === NAMES_IN_LISTPACK ? yield* readString(bytes, NAMES_BYTES_MAX) : undefined;
@@ -23,7 +23,7 @@ function* ownNames(bytes: Arrivals): Reading<readonly Buffer[]> {
   throw nonsense(bytes);
 }
 
-function* plainValues(bytes: Arrivals, items: Items, names: readonly Buffer[]): Reading<void> {
+function* plainValues(bytes: DumpInput, items: ItemCollector, names: readonly Buffer[]): Reading<void> {
   for (const name of names) {
     items.add(name);
     yield* text(bytes, items);
@@ -32,8 +32,8 @@ function* plainValues(bytes: Arrivals, items: Items, names: readonly Buffer[]): 
 
 /** Reads the values from a listpack whose first element is the id of the template. */
 function* packedValues(
-  bytes: Arrivals,
-  items: Items,
+  bytes: DumpInput,
+  items: ItemCollector,
   namesOf: (id: number) => readonly Buffer[],
 ): Reading<void> {
   const found: Buffer[] = [];

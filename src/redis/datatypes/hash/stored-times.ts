@@ -3,8 +3,8 @@
  * A large hash is stored in B+ tree pages, with the times in a separate index.
  */
 import type { Stamp } from '../../../common/time.ts';
-import type { Held } from '../../keyspace/held.ts';
-import { Packed } from '../../keyspace/packed.ts';
+import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
+import { PackedElements } from '../../keyspace/packed.ts';
 import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { timesOf } from '../../keyspace/pages/large.ts';
 import type { TimeIndex } from '../../keyspace/pages/time-index.ts';
@@ -30,8 +30,8 @@ export interface StoredTimes {
   fieldsDueAt(now: Stamp, countMax: number): Due;
 }
 
-export function storedTimesOf({ form, type }: Held): StoredTimes {
-  if (form instanceof Packed) return type.hasTimes === true ? new InRecord(form) : NO_TIMES;
+export function storedTimesOf({ form, type }: CollectionStorage): StoredTimes {
+  if (form instanceof PackedElements) return type.hasTimes === true ? new InRecord(form) : NO_TIMES;
   const index = timesOf(form);
   return index === undefined ? NO_TIMES : new OnPages(form.elements, index);
 }
@@ -45,9 +45,9 @@ const NO_TIMES: StoredTimes = {
 };
 
 class InRecord implements StoredTimes {
-  readonly #record: Packed;
+  readonly #record: PackedElements;
 
-  constructor(record: Packed) {
+  constructor(record: PackedElements) {
     this.#record = record;
   }
 

@@ -8,8 +8,8 @@
  *   3. Deleting the last live field also removes all expired fields, so that the hash becomes empty.
  */
 import type { Data } from '../../keyspace/data.ts';
-import type { Held } from '../../keyspace/held.ts';
-import { Packed } from '../../keyspace/packed.ts';
+import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
+import { PackedElements } from '../../keyspace/packed.ts';
 import type { Items, Part, Scan } from '../../keyspace/pages/items.ts';
 import { treesOf } from '../../keyspace/pages/large.ts';
 import { isPast, NEVER } from '../../keyspace/time.ts';
@@ -30,19 +30,19 @@ const COST_BYTES = 512;
 
 /** Wraps a hash in a `TimedHash`, but only if it has expiry times. */
 export const withTimes = (hash: Hash, data: Data): Hash | TimedHash =>
-  hash.held.type === timedHashType ? new TimedHash(hash, data) : hash;
+  hash.storage.type === timedHashType ? new TimedHash(hash, data) : hash;
 
 export class TimedHash {
   /** The number of expired fields that were removed or replaced through this object. */
   expired = 0;
   readonly #stored: Hash;
-  readonly #held: Held;
-  readonly #data: Pick<Data, 'expiredUpTo' | 'answerPart' | 'noteLapse'>;
+  readonly #storage: CollectionStorage;
+  readonly #data: Pick<Data, 'expiredUpTo' | 'replyPart' | 'noteLapse'>;
 
   /** `stored` may be a hash that has no expiry times yet. */
   constructor(stored: Hash, data: Data) {
     this.#stored = stored;
-    this.#held = stored.held;
+    this.#storage = stored.storage;
     this.#data = data;
   }
 
@@ -55,9 +55,9 @@ export class TimedHash {
   get fields(): Items<Field> {
     const { fields } = this.#stored;
     if (this.size === fields.length) return fields;
-    const { expiredUpTo, answerPart } = this.#data;
-    const skipped = answerPart?.skipped ?? this.#times.placesDueAt(expiredUpTo);
-    if (answerPart !== undefined) answerPart.skipped = skipped;
+    const { expiredUpTo, replyPart } = this.#data;
+    const skipped = replyPart?.skipped ?? this.#times.placesDueAt(expiredUpTo);
+    if (replyPart !== undefined) replyPart.skipped = skipped;
     return new ItemsWithout(fields, skipped);
   }
 
@@ -94,9 +94,9 @@ export class TimedHash {
 
   /** Sets the expiry time of an existing field. */
   setTime(field: Buffer, time: number): void {
-    if (time !== NEVER) this.#held.addTimes(timedHashType);
+    if (time !== NEVER) this.#storage.addTimes(timedHashType);
     this.#times.put(field, time);
-    this.#held.noteChange(field.length);
+    this.#storage.noteChange(field.length);
   }
 
   /** Returns whether the field was there. */
@@ -131,7 +131,7 @@ export class TimedHash {
 
   /** The result is not cached, because any access may convert the hash from a single record to B+ tree pages. */
   get #times(): StoredTimes {
-    return storedTimesOf(this.#held);
+    return storedTimesOf(this.#storage);
   }
 
   #isPast(time: number): boolean {
@@ -146,9 +146,9 @@ export class TimedHash {
   }
 
   #clear(): void {
-    const { form, size } = this.#held;
+    const { form, size } = this.#storage;
     this.expired += size;
-    if (form instanceof Packed) form.cut(0, size);
+    if (form instanceof PackedElements) form.cut(0, size);
     else for (const tree of treesOf(form)) tree.cut(0, tree.size);
   }
 }

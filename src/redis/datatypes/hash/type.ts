@@ -10,7 +10,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { exceeds } from '../../keyspace/encoding-limits.ts';
-import { ARRIVALS, byArrival } from '../../keyspace/pages/arrivals.ts';
+import { ARRIVALS, byArrival } from '../../keyspace/pages/insertion-order.ts';
 import { byName, nameIn } from '../../keyspace/pages/names.ts';
 import { forEachTime, isOutgrown, PAIRS, TIMED_PAIRS, HASH_CODE } from '../../keyspace/record.ts';
 import { timeRowsOf } from '../../keyspace/pages/time-index.ts';
@@ -73,8 +73,8 @@ export const timedHashType: TypeDescriptor<'hash'> = {
         texts[2 * index + 1] ?? EMPTY,
         `${scores[index]}`,
       ]);
-      for (const { words, added } of batchesOf('EVAL', key, elements))
-        yield { words: ['EVAL', RESTORING, '1', ...words.slice(1)], added };
+      for (const { args, added } of batchesOf('EVAL', key, elements))
+        yield { args: ['EVAL', RESTORING, '1', ...args.slice(1)], added };
     },
   },
   featureOf: () => 'expiring-fields',

@@ -24,7 +24,7 @@ import {
 } from './encoding.ts';
 import { estimateOf, observationOf, REGISTERS } from './registers.ts';
 
-/** @throws Refusal if the key holds something other than a HyperLogLog. */
+/** @throws CommandError if the key holds something other than a HyperLogLog. */
 function hyperLogLogAt(name: Buffer, data: Data): Entry | undefined {
   const found = data.get(key(name));
   if (found !== undefined) checkHead(found.value);

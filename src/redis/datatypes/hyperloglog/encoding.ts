@@ -8,11 +8,11 @@
  *                00nnnnnn  n zeros      01nnnnnn nnnnnnnn  n zeros      1rrrrrnn  n times the rank r
  */
 import { Failure } from '../../../common/reply.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { REGISTERS } from './registers.ts';
 
-const INVALID = new Refusal(new Failure('WRONGTYPE Key is not a valid HyperLogLog string value.'));
-const CORRUPTED = new Refusal(new Failure('INVALIDOBJ Corrupted HLL object detected'));
+const INVALID = new CommandError(new Failure('WRONGTYPE Key is not a valid HyperLogLog string value.'));
+const CORRUPTED = new CommandError(new Failure('INVALIDOBJ Corrupted HLL object detected'));
 
 const MAGIC = 'HYLL';
 const ENCODING_AT = 4;
@@ -35,7 +35,7 @@ export const EMPTY_HYPERLOGLOG = Buffer.from(`${MAGIC}\x01`.padEnd(HEAD_BYTES, '
 
 export const isDense = (value: Buffer): boolean => value[ENCODING_AT] === DENSE;
 
-/** @throws Refusal if this string is not a HyperLogLog. Sparse runs are checked later, when they are read. */
+/** @throws CommandError if this string is not a HyperLogLog. Sparse runs are checked later, when they are read. */
 export function checkHead(value: Buffer): void {
   const isSparse = value[ENCODING_AT] === SPARSE && value.length >= HEAD_BYTES;
   const fits = isSparse || (isDense(value) && value.length === DENSE_BYTES);
@@ -72,7 +72,7 @@ export function staleCopyOf(value: Buffer, length = value.length): Buffer {
 
 /**
  * Merges the HyperLogLog `value` into `registers`, keeping the higher rank of each register. Returns `registers`.
- * @throws Refusal if `value` is sparse and its runs do not add up to the number of registers.
+ * @throws CommandError if `value` is sparse and its runs do not add up to the number of registers.
  */
 export function mergeInto(registers: Uint8Array, value: Buffer): Uint8Array {
   if (!isDense(value)) return mergeSparse(registers, value);

@@ -3,10 +3,10 @@ import { stepsFor } from './costs.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 import * as changes from './changes.ts';
 import type { Change } from './changes.ts';
 import { childAt, countOf, isArray, isEmpty, type Node, textOf } from './document/node.ts';
@@ -23,8 +23,8 @@ const OUT_OF_BOUNDS = refusal('ERR index out of bounds');
 const LEGACY_FORMAT = refusal('Legacy paths are supported only with FORMAT STRINGS');
 
 /** Parses JSON values, and joins them with commas for insertion into an array. */
-function elementsIn(words: readonly Buffer[]): Compact {
-  const values = words.map(valueIn);
+function elementsIn(args: readonly Buffer[]): Compact {
+  const values = args.map(valueIn);
   return {
     text: listed(values.map(({ text }) => text)),
     nesting: 1 + values.reduce((deepest, { nesting }) => Math.max(deepest, nesting), 0),
@@ -34,7 +34,7 @@ function elementsIn(words: readonly Buffer[]): Compact {
 /**
  * Changes each match that is an array. With a legacy path, returns only the result for the array that RedisJSON changes
  * last.
- * @throws Refusal if a legacy path matches no array.
+ * @throws CommandError if a legacy path matches no array.
  */
 function changeArrays(
   target: Target,
@@ -117,19 +117,19 @@ export const nearest = (index: number, count: number): number =>
 
 /** `key [FORMAT format] [path [index]]` */
 export const arrPop: Write = (args, writeSet) => {
-  const hasFormat = args.length > 3 && isWord(argument(args, 2), 'format');
+  const hasFormat = args.length > 3 && isKeyword(argument(args, 2), 'format');
   const expansion = hasFormat ? expansionIn(argument(args, 3), 'STRINGS') : undefined;
-  const words = hasFormat ? args.toSpliced(2, 2) : args;
-  const index = Number(integerOf(argument(words, 3)) ?? -1);
-  const target = existing(targetOf(words, writeSet));
+  const argv = hasFormat ? args.toSpliced(2, 2) : args;
+  const index = Number(integerOf(argument(argv, 3)) ?? -1);
+  const target = existing(targetOf(argv, writeSet));
   if (expansion !== undefined && target.path.isLegacy) throw LEGACY_FORMAT;
-  const gathering = new Gathering();
+  const budget = new ResultBudget();
   return changeArrays(target, writeSet, (array) => {
     const element = childAt(array, nearest(index, countOf(array)));
     if (element === undefined) return { splices: [], result: undefined };
-    gathering.add(element.end - element.at, 1);
+    budget.add(element.end - element.at, 1);
     const result =
-      expansion === undefined ? detached(textOf(element)) : expanded(element, { expansion, gathering });
+      expansion === undefined ? detached(textOf(element)) : expanded(element, { expansion, budget });
     return { splices: [changes.removalOfRun(element, element)], result };
   });
 };

@@ -5,7 +5,7 @@
 import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
 import { Meter } from '../../../common/memory/meter.ts';
 import type { Data } from '../../keyspace/data.ts';
-import type { Refusal } from '../../keyspace/refusal.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
 import type { Node } from './document/node.ts';
 import { limit } from './errors.ts';
 
@@ -33,10 +33,10 @@ export interface JsonLimits {
   readonly steps: number;
   readonly bytes: number;
   /** The error for more than `bytes`. */
-  readonly tooMuch: Refusal;
+  readonly tooMuch: CommandError;
 }
 
-/** The meter throws a `Refusal` at a limit. Without `limits`, it has those of a command. */
+/** The meter throws a `CommandError` at a limit. Without `limits`, it has those of a command. */
 export function jsonMeterOf(data: Pick<Data, 'timer'>, limits?: JsonLimits): Meter {
   const { steps = Infinity, bytes = scaledToMemory(BYTES_MAX), tooMuch = TOO_MUCH } = limits ?? {};
   return new Meter({
@@ -52,7 +52,7 @@ export function jsonMeterOf(data: Pick<Data, 'timer'>, limits?: JsonLimits): Met
   });
 }
 
-/** @throws Refusal if `count` values are more than one command may hold. */
+/** @throws CommandError if `count` values are more than one command may hold. */
 export function checkMatches(count: number): void {
   if (count > scaledToMemory(MATCHES_MAX)) throw TOO_MANY;
 }

@@ -1,6 +1,6 @@
 /** Converts a JSON value to native RESP types, for `JSON.RESP` and for `FORMAT EXPAND` in RESP3. */
 import { Encoded, Pairs, type Reply, Simple } from '../../../common/reply.ts';
-import type { Gathering } from '../../keyspace/gathering.ts';
+import type { ResultBudget } from '../../keyspace/result-budget.ts';
 import * as nodes from './document/node.ts';
 import type { Node } from './document/node.ts';
 import { detached } from './document/text.ts';
@@ -16,7 +16,7 @@ export type Expansion = 'EXPAND' | 'EXPAND1';
 
 /**
  * Parses the argument of FORMAT. Returns undefined for `plain`, the command's name for plain JSON text.
- * @throws Refusal if the format is unknown.
+ * @throws CommandError if the format is unknown.
  */
 export function expansionIn(word: Buffer, plain: 'STRING' | 'STRINGS'): Expansion | undefined {
   const format = word.toString('latin1');
@@ -27,30 +27,27 @@ export function expansionIn(word: Buffer, plain: 'STRING' | 'STRINGS'): Expansio
 
 export interface Expanding {
   readonly expansion: Expansion;
-  readonly gathering: Gathering;
+  readonly budget: ResultBudget;
   readonly indentation?: Indentation;
 }
 
 const TRUE = new Encoded(Buffer.from('#t\r\n'), 3, () => 1);
 const FALSE = new Encoded(Buffer.from('#f\r\n'), 3, () => 0);
 
-/** @throws Refusal if the value is too large for a reply. */
+/** @throws CommandError if the value is too large for a reply. */
 export function expanded(node: Node, how: Expanding): Reply {
-  const { expansion, gathering, indentation } = how;
-  if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? TRUE : FALSE, gathering);
+  const { expansion, budget, indentation } = how;
+  if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? TRUE : FALSE, budget);
   if (expansion === 'EXPAND1' && (nodes.isContainer(node) || nodes.isString(node)))
-    return countedText(
-      indentation ? indented(nodes.textOf(node), indentation) : nodes.textOf(node),
-      gathering,
-    );
-  if (!nodes.isContainer(node)) return scalarReply(node, gathering);
+    return countedText(indentation ? indented(nodes.textOf(node), indentation) : nodes.textOf(node), budget);
+  if (!nodes.isContainer(node)) return scalarReply(node, budget);
   const children: (readonly [Buffer, Reply])[] = [];
   const elements: Reply[] = [];
   nodes.forEachChild(node, (child) => {
     if (nodes.isArray(node)) elements.push(expanded(child, how));
-    else children.push([nameReply(child, gathering), expanded(child, how)]);
+    else children.push([nameReply(child, budget), expanded(child, how)]);
   });
-  return counted(nodes.isArray(node) ? elements : new Pairs(children), gathering);
+  return counted(nodes.isArray(node) ? elements : new Pairs(children), budget);
 }
 
 const SIGNS = {
@@ -62,30 +59,30 @@ const SIGNS = {
 
 /**
  * A value in the form of `JSON.RESP`, in which a container is a list that begins with its bracket.
- * @throws Refusal if the value is too large for a reply.
+ * @throws CommandError if the value is too large for a reply.
  */
-export function respOf(node: Node, gathering: Gathering): Reply {
-  if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? SIGNS.true : SIGNS.false, gathering);
-  if (!nodes.isContainer(node)) return scalarReply(node, gathering);
+export function respOf(node: Node, budget: ResultBudget): Reply {
+  if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? SIGNS.true : SIGNS.false, budget);
+  if (!nodes.isContainer(node)) return scalarReply(node, budget);
   const list: Reply[] = [nodes.isArray(node) ? SIGNS.array : SIGNS.object];
   nodes.forEachChild(node, (child) => {
-    if (nodes.isObject(node)) list.push(nameReply(child, gathering));
-    list.push(respOf(child, gathering));
+    if (nodes.isObject(node)) list.push(nameReply(child, budget));
+    list.push(respOf(child, budget));
   });
-  return counted(list, gathering);
+  return counted(list, budget);
 }
 
-export const nameReply = (member: Node, gathering: Gathering): Buffer =>
-  countedText(unquoted(nodes.nameOf(member)), gathering);
+export const nameReply = (member: Node, budget: ResultBudget): Buffer =>
+  countedText(unquoted(nodes.nameOf(member)), budget);
 
-function scalarReply(node: Node, gathering: Gathering): Reply {
-  if (nodes.isString(node)) return countedText(unquoted(nodes.textOf(node)), gathering);
-  return counted(nodes.isNull(node) ? undefined : numberReply(nodes.digitsOf(node)), gathering);
+function scalarReply(node: Node, budget: ResultBudget): Reply {
+  if (nodes.isString(node)) return countedText(unquoted(nodes.textOf(node)), budget);
+  return counted(nodes.isNull(node) ? undefined : numberReply(nodes.digitsOf(node)), budget);
 }
 
-const countedText = (text: Buffer, gathering: Gathering): Buffer => detached(counted(text, gathering));
+const countedText = (text: Buffer, budget: ResultBudget): Buffer => detached(counted(text, budget));
 
-function counted<Counted extends Reply>(reply: Counted, gathering: Gathering): Counted {
-  gathering.add(Buffer.isBuffer(reply) ? reply.length : 0, 1);
+function counted<Counted extends Reply>(reply: Counted, budget: ResultBudget): Counted {
+  budget.add(Buffer.isBuffer(reply) ? reply.length : 0, 1);
   return reply;
 }

@@ -7,7 +7,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { wrongArity } from '../../resp/errors.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { Document, documentAt, isDocument } from './document/document.ts';
 import { textOf } from './document/node.ts';
 import { detached } from './document/text.ts';
@@ -58,29 +58,29 @@ export const get: Read = (args, data) => {
   if (options === undefined) return wrongArity('json.get');
   const { paths, indentation, expansion, needsResp3 } = options;
   const document = documentAt(key(argument(args, 1)), data);
-  const answer = new Answer(jsonMeterOf(data));
-  const asText = (): Reply => document && indented(answer.textOfAll(document, paths), indentation);
+  const builder = new ReplyBuilder(jsonMeterOf(data));
+  const asText = (): Reply => document && indented(builder.textOfAll(document, paths), indentation);
   if (expansion === undefined) return needsResp3 ? new PerProtocol(noFormatInResp2, asText()) : asText();
-  const inResp3 = document && answer.expanded(document, paths, expansion, indentation);
+  const inResp3 = document && builder.expanded(document, paths, expansion, indentation);
   return new PerProtocol(needsResp3 ? noFormatInResp2 : asText(), inResp3);
 };
 
 /** `key … path`. As in RedisJSON, a key of another type, a missing path and an invalid path all give nil. */
 export const mget: Read = (args, data) => {
   const path = parsePath(argument(args, args.length - 1));
-  const answer = new Answer(jsonMeterOf(data));
-  return args.slice(1, -1).map((word) => {
-    const name = key(word);
+  const builder = new ReplyBuilder(jsonMeterOf(data));
+  return args.slice(1, -1).map((arg) => {
+    const name = key(arg);
     const found = data.entry(name);
     if (!isDocument(found) || path instanceof Failure) return undefined;
-    return answer.textAt(new Document(name, found, data), path, path.isLegacy);
+    return builder.textAt(new Document(name, found, data), path, path.isLegacy);
   });
 };
 
-/** Builds a reply, and throws a `Refusal` when that takes too long or the reply becomes too large. */
-class Answer {
+/** Builds a reply, and throws a `CommandError` when that takes too long or the reply becomes too large. */
+class ReplyBuilder {
   readonly #meter: Meter;
-  readonly #gathering = new Gathering();
+  readonly #budget = new ResultBudget();
 
   constructor(meter: Meter) {
     this.#meter = meter;
@@ -90,14 +90,14 @@ class Answer {
    * The reply text of `JSON.GET`. Several paths give an object with a member for each; as in RedisJSON, invalid paths
    * are left out of it.
    */
-  textOfAll(document: Document, words: readonly Buffer[]): Buffer {
-    if (words.length < 2) return this.#demandedAt(document, orRefuse(pathIn(words[0])));
-    const areLegacy = words.every(isLegacy);
+  textOfAll(document: Document, args: readonly Buffer[]): Buffer {
+    if (args.length < 2) return this.#demandedAt(document, orRefuse(pathIn(args[0])));
+    const areLegacy = args.every(isLegacy);
     const members = new Map<string, Buffer>();
-    for (const word of words) {
-      const path = parsePath(word);
+    for (const arg of args) {
+      const path = parsePath(arg);
       if (path instanceof Failure) continue;
-      const name = word.toString();
+      const name = arg.toString();
       members.set(name, member(quoted(name), this.#demandedAt(document, path, areLegacy)));
     }
     return listed([...members.values()], '{}');
@@ -113,13 +113,13 @@ class Answer {
 
   expanded(
     document: Document,
-    words: readonly Buffer[],
+    args: readonly Buffer[],
     expansion: Expansion,
     indentation: Indentation,
   ): Reply {
-    const how = { expansion, indentation, gathering: this.#gathering };
-    return (words.length === 0 ? [undefined] : words).map((word) => {
-      const path = pathIn(word);
+    const how = { expansion, indentation, budget: this.#budget };
+    return (args.length === 0 ? [undefined] : args).map((arg) => {
+      const path = pathIn(arg);
       if (path instanceof Failure) return [];
       return targetIn(document, path, this.#meter).matches.map((match) => expanded(match, how));
     });
@@ -138,7 +138,7 @@ class Answer {
   }
 
   #counted(text: Buffer): Buffer {
-    this.#gathering.add(text.length, 1);
+    this.#budget.add(text.length, 1);
     return text;
   }
 }

@@ -7,7 +7,7 @@ import { key } from '../../../common/ids.ts';
 import { Failure, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../../resp/errors.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { nearest } from './arrays.ts';
 import { areEqual } from './comparison.ts';
 import { documentAt } from './document/document.ts';
@@ -18,7 +18,7 @@ import { nameReply, respOf } from './expansion.ts';
 import { lengthOfString } from './scalars.ts';
 import {
   indexIn,
-  isLegacyWord,
+  isLegacyArg,
   pathIn,
   repliesFor,
   type Target,
@@ -49,7 +49,7 @@ interface Absences {
 type Inspect = (match: Node, target: Target) => Reply;
 
 function inspect(args: readonly Buffer[], data: Data, absences: Absences, replyFor: Inspect): Reply {
-  const isLegacy = isLegacyWord(args[2]);
+  const isLegacy = isLegacyArg(args[2]);
   const document = documentAt(key(argument(args, 1)), data);
   if (document === undefined) return isLegacy ? absences.legacyKey : absences.key;
   const path = pathIn(args[2]);
@@ -80,18 +80,18 @@ export const objLen: Read = (args, data) =>
   );
 
 export const objKeys: Read = (args, data) => {
-  const gathering = new Gathering();
+  const budget = new ResultBudget();
   return inspect(args, data, { key: noKey, legacyKind: noObject }, (match) => {
     if (!nodes.isObject(match)) return undefined;
     const names: Buffer[] = [];
-    nodes.forEachChild(match, (member) => names.push(nameReply(member, gathering)));
+    nodes.forEachChild(match, (member) => names.push(nameReply(member, budget)));
     return names;
   });
 };
 
 export const resp: Read = (args, data) => {
-  const gathering = new Gathering();
-  return inspect(args, data, { legacyPath: noPath }, (match) => respOf(match, gathering));
+  const budget = new ResultBudget();
+  return inspect(args, data, { legacyPath: noPath }, (match) => respOf(match, budget));
 };
 
 /** `key path value [start [stop]]`. The stop is not included, and 0 means the end. */
@@ -114,6 +114,6 @@ export const arrIndex: Read = (args, data) => {
 /** `MEMORY key [path]`: the length of the value's text in bytes. */
 export const debug: Read = (args, data) => {
   const target = targetOf(args.slice(1), data);
-  if (target === undefined) return isLegacyWord(args[3]) ? 0 : [];
+  if (target === undefined) return isLegacyArg(args[3]) ? 0 : [];
   return repliesFor(target, ({ at, end }) => end - at, noPath);
 };

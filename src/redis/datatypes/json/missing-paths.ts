@@ -3,7 +3,7 @@
  * logs the command as it was sent. Piazza would change nothing and give no error, so the write would be lost in silence.
  */
 import { Failure } from '../../../common/reply.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Data } from '../../keyspace/data.ts';
 import { orRefuse } from './errors.ts';
 import { pathIn, targetIn, targetOf } from './target.ts';
@@ -12,7 +12,10 @@ const missingPath = new Failure(
   'ERR its path does not exist, and the source may have created it (json-auto-create-deep-paths)',
 );
 
-/** The refusal of a command from a source's log, to be asked for before it runs. @throws Refusal as the command would. */
+/**
+ * The refusal of a command from a source's log, to be asked for before it runs. @throws CommandError as the command
+ * would.
+ */
 export function refusalOfMissingPath(
   name: string,
   args: readonly Buffer[],
@@ -24,7 +27,7 @@ export function refusalOfMissingPath(
 function hasMissingPath(name: string, args: readonly Buffer[], data: Data): boolean {
   switch (name) {
     case 'json.set':
-      return !args.slice(4).some((word) => isWord(word, 'xx')) && lacksParent(args, data);
+      return !args.slice(4).some((arg) => isKeyword(arg, 'xx')) && lacksParent(args, data);
     case 'json.merge':
       return lacksParent(args, data);
     case 'json.mset':

@@ -51,8 +51,8 @@ function resultOf({ onIntegers, onDoubles }: Operation, one: string, other: stri
 export const numberReply = (text: string): Reply =>
   signedOf(text) === undefined ? new Double(Number(text)) : numberOf(text);
 
-function operandIn(word: Buffer): string {
-  const operand = nodes.nodeOf(valueIn(word).text);
+function operandIn(arg: Buffer): string {
+  const operand = nodes.nodeOf(valueIn(arg).text);
   if (!nodes.isNumber(operand)) throw BAD_NUMBER;
   return nodes.digitsOf(operand);
 }
@@ -118,8 +118,8 @@ export const toggle: Write = (args, writeSet) => {
 /** The length of a string in UTF-8 bytes. */
 export const lengthOfString = (string: nodes.Node): number => unquoted(nodes.textOf(string)).length;
 
-function suffixIn(word: Buffer): { readonly inner: Buffer; readonly length: number } {
-  const { text } = valueIn(word);
+function suffixIn(arg: Buffer): { readonly inner: Buffer; readonly length: number } {
+  const { text } = valueIn(arg);
   if (!nodes.isString(nodes.nodeOf(text))) throw NOT_A_STRING;
   return { inner: text.subarray(1, -1), length: unquoted(text).length };
 }

@@ -21,12 +21,12 @@ export interface Target {
 }
 
 /** Parses an optional path argument. The default is the root in legacy syntax (`.`). */
-export const pathIn = (word: Buffer | undefined): Path | Failure =>
-  word === undefined ? LEGACY_ROOT : parsePath(word);
+export const pathIn = (arg: Buffer | undefined): Path | Failure =>
+  arg === undefined ? LEGACY_ROOT : parsePath(arg);
 
-export const isLegacyWord = (word: Buffer | undefined): boolean => word === undefined || isLegacy(word);
+export const isLegacyArg = (arg: Buffer | undefined): boolean => arg === undefined || isLegacy(arg);
 
-/** @throws Refusal if the path takes too long. */
+/** @throws CommandError if the path takes too long. */
 export const targetIn = (document: Document, path: Path, meter: Meter): Target => ({
   document,
   path,
@@ -36,14 +36,14 @@ export const targetIn = (document: Document, path: Path, meter: Meter): Target =
 
 /**
  * The target of a command whose first argument is the key. Returns undefined if the key does not exist.
- * @throws Refusal if the key holds another type, or if the path is invalid.
+ * @throws CommandError if the key holds another type, or if the path is invalid.
  */
 export function targetOf(args: readonly Buffer[], data: Data, path = args[2]): Target | undefined {
   const document = documentAt(key(argument(args, 1)), data);
   return document && targetIn(document, orRefuse(pathIn(path)), jsonMeterOf(data));
 }
 
-/** @throws Refusal if the key does not exist. */
+/** @throws CommandError if the key does not exist. */
 export function existing(target: Target | undefined): Target {
   if (target === undefined) throw NO_KEY;
   return target;
@@ -64,17 +64,17 @@ export function repliesFor(
   });
 }
 
-/** @throws Refusal if the argument is not valid JSON. */
-export const valueIn = (word: Buffer): Compact => orRefuse(compact(word));
+/** @throws CommandError if the argument is not valid JSON. */
+export const valueIn = (arg: Buffer): Compact => orRefuse(compact(arg));
 
-/** @throws Refusal if a value with `nesting` levels would exceed the nesting limit at `place`. */
+/** @throws CommandError if a value with `nesting` levels would exceed the nesting limit at `place`. */
 export function checkNesting(place: Node, nesting: number): void {
   if (nesting > 0 && depthOf(place) + nesting > NESTING_MAX) throw TOO_DEEP;
 }
 
-/** @throws Refusal if the argument is not an integer. */
-export function indexIn(word: Buffer): number {
-  const index = integerOf(word);
+/** @throws CommandError if the argument is not an integer. */
+export function indexIn(arg: Buffer): number {
+  const index = integerOf(arg);
   if (index === undefined) throw NOT_AN_INTEGER;
   return Number(index);
 }

@@ -43,7 +43,7 @@ export const jsonType: TypeDescriptor<'ReJSON-RL'> = {
   rdb: { readers: { redis: [], valkey: [] }, moduleReaders: documentReaders, writer: documentWriter },
   restore: {
     count: 'EXISTS',
-    commands: (key, { texts }) => [{ words: ['JSON.SET', key, '$', textOf(texts)], added: 1 }],
+    commands: (key, { texts }) => [{ args: ['JSON.SET', key, '$', textOf(texts)], added: 1 }],
   },
   featureOf: () => 'json',
   // A document whose text is a single piece (after the version) would gain nothing from B+ tree pages.

@@ -1,4 +1,4 @@
-/** The commands on lists. Those that pop or move elements are in `taking.ts`. */
+/** The commands on lists. Those that pop or move elements are in `pops.ts`. */
 import { wantedOf } from '../random-choice.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, OK } from '../../../common/reply.ts';
@@ -12,8 +12,8 @@ import { listing, namesBy } from '../listing.ts';
 import { type End, List } from './list.ts';
 import { placesOf, type Search } from './search.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
-import { isWord } from '../../resp/parse/word.ts';
-import { listTaking } from './taking.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
+import { listTaking } from './pops.ts';
 
 const noSuchKey = new Failure('ERR no such key');
 const outOfRange = new Failure('ERR index out of range');
@@ -52,7 +52,7 @@ const lrange: Read = (args, data) => {
   if (ends instanceof Failure) return ends;
   const { texts } = listOf(args, data);
   const [from, to] = boundsOf(texts.length, ...ends);
-  return listing(texts, data.answerPart, asTexts, { from, to });
+  return listing(texts, data.replyPart, asTexts, { from, to });
 };
 
 /** `LPOS key element [RANK rank] [COUNT count] [MAXLEN length]` */
@@ -67,11 +67,11 @@ const lpos: Read = (args, data) => {
 /** The options of LPOS. Without COUNT, the reply is a single index instead of a list. */
 type PositionOptions = Omit<Search, 'count'> & { readonly count: number | undefined };
 
-function searchOf(words: readonly Buffer[]): PositionOptions | Failure {
+function searchOf(args: readonly Buffer[]): PositionOptions | Failure {
   let rank: number = 1;
   let count: number | undefined = undefined;
   let lengthMax: number = 0;
-  const parser = new ArgumentParser(words);
+  const parser = new ArgumentParser(args);
   while (parser.hasMore) {
     if (parser.take('rank', 1)) rank = parser.check(wantedOf(parser.bytes())) ?? 1;
     else if (parser.take('count', 1)) count = parser.atLeast(0, negativeCount);
@@ -109,8 +109,8 @@ const lset: Write = (args, writeSet) => {
 
 /** `LINSERT key BEFORE|AFTER pivot element` */
 const linsert: Write = (args, writeSet) => {
-  const isAfter = isWord(argument(args, 2), 'after');
-  if (!isAfter && !isWord(argument(args, 2), 'before')) return syntaxError;
+  const isAfter = isKeyword(argument(args, 2), 'after');
+  if (!isAfter && !isKeyword(argument(args, 2), 'before')) return syntaxError;
   const list = listOf(args, writeSet);
   if (list.size === 0) return 0;
   const [place] = placesOf(argument(args, 3), list.pages, { rank: 1, count: 1 });

@@ -1,13 +1,13 @@
 /** A list as commands see it. A `place` is a zero-based index from the left. */
 import type { Elements } from '../../keyspace/elements.ts';
-import type { Held } from '../../keyspace/held.ts';
-import { Packed } from '../../keyspace/packed.ts';
+import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
+import { PackedElements } from '../../keyspace/packed.ts';
 import {
   asOnePage,
   boundsOf,
   type ItemAt,
   type Items,
-  ItemsOn,
+  PagedItems,
   type Visited,
 } from '../../keyspace/pages/items.ts';
 import { listType } from './type.ts';
@@ -18,25 +18,25 @@ const textAt: ItemAt<Buffer> = (elements, place) => elements.textAt(place);
 
 export class List implements Elements {
   static readonly type = listType;
-  readonly #held: Held;
+  readonly #storage: CollectionStorage;
 
-  constructor(held: Held) {
-    this.#held = held;
+  constructor(storage: CollectionStorage) {
+    this.#storage = storage;
   }
 
   get size(): number {
-    return this.#held.size;
+    return this.#storage.size;
   }
 
   /** The raw pages of the list, so that they can be searched without decoding. */
   get pages(): Visited {
-    const { form } = this.#held;
-    return form instanceof Packed ? asOnePage(form) : form.elements;
+    const { form } = this.#storage;
+    return form instanceof PackedElements ? asOnePage(form) : form.elements;
   }
 
   /** The elements, from left to right. */
   get texts(): Items<Buffer> {
-    return new ItemsOn(this.pages, textAt);
+    return new PagedItems(this.pages, textAt);
   }
 
   /** Pushes the elements one by one, so the last of `texts` becomes the new head or tail. */
@@ -54,18 +54,18 @@ export class List implements Elements {
   }
 
   replace(place: number, text: Buffer): void {
-    const form = this.#held.use();
-    if (form instanceof Packed) form.put(place, place + 1, [text]);
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) form.put(place, place + 1, [text]);
     else form.elements.replace(place, [text]);
-    this.#held.noteChange(text.length);
+    this.#storage.noteChange(text.length);
   }
 
   /** Inserts before the element that is now at `place`. */
   insert(place: number, text: Buffer): void {
-    const form = this.#held.use();
-    if (form instanceof Packed) form.put(place, place, [text]);
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) form.put(place, place, [text]);
     else form.elements.insert(place, [text]);
-    this.#held.noteChange(text.length);
+    this.#storage.noteChange(text.length);
   }
 
   /** `places` must be in descending order. Adjacent elements are removed in one cut. */
@@ -88,8 +88,8 @@ export class List implements Elements {
   }
 
   #cut(from: number, to: number): void {
-    const form = this.#held.use();
-    (form instanceof Packed ? form : form.elements).cut(from, to);
-    this.#held.noteChange();
+    const form = this.#storage.use();
+    (form instanceof PackedElements ? form : form.elements).cut(from, to);
+    this.#storage.noteChange();
   }
 }

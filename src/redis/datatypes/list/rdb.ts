@@ -1,10 +1,10 @@
 /** The RDB encodings of lists. */
-import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
+import type { DumpInput, Reading } from '../../rdb/dump-input.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';
 import { ziplist } from '../../rdb/packed/ziplist.ts';
 import { nonsense, readLength } from '../../rdb/strings.ts';
 import { type Encodings, many, packed, text, texts } from '../../rdb/values/encoding.ts';
-import type { Items } from '../../rdb/values/items.ts';
+import type { ItemCollector } from '../../rdb/values/items.ts';
 import { TEXTS } from '../../keyspace/record.ts';
 import { plainWriter } from '../../rdb/plain.ts';
 import type { RdbForm } from '../descriptor.ts';
@@ -15,7 +15,7 @@ const nodes = new Map([
   [2, packed(listpack)],
 ]);
 
-function* readNode(bytes: Arrivals, items: Items): Reading<void> {
+function* readNode(bytes: DumpInput, items: ItemCollector): Reading<void> {
   const read = nodes.get(yield* readLength(bytes));
   if (read === undefined) throw nonsense(bytes);
   yield* read(bytes, items);

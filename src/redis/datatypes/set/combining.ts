@@ -8,7 +8,7 @@ import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import { Distinct } from '../distinct.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { addedInTurn, type Arranged, mostCompact } from './encoding.ts';
 import { MemberSet } from './member-set.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
@@ -44,7 +44,7 @@ const gathering =
   (search: Search): Combination =>
   (sets) => {
     const found: Buffer[] = [];
-    const gathered = new Gathering();
+    const gathered = new ResultBudget();
     search(sets, (member) => {
       gathered.add(member.length, 1);
       found.push(member);
@@ -125,8 +125,8 @@ const sintercard: Read = (args, data) => {
 };
 
 /** Parses LIMIT. As in Redis, the option may be repeated. */
-function limitOf(words: readonly Buffer[]): number | Failure {
-  const parser = new ArgumentParser(words);
+function limitOf(args: readonly Buffer[]): number | Failure {
+  const parser = new ArgumentParser(args);
   let limit = 0;
   while (parser.take('limit', 1)) limit = parser.atLeast(0, negativeLimit);
   return parser.finish(limit === 0 ? Infinity : limit);

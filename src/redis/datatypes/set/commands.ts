@@ -21,7 +21,7 @@ const asSet: Shape<Buffer> = {
   writeElement: writeName,
 };
 
-const smembers: Read = (args, data) => listing(setOf(args, data).listed, data.answerPart, asSet);
+const smembers: Read = (args, data) => listing(setOf(args, data).listed, data.replyPart, asSet);
 
 const scard: Read = (args, data) => setOf(args, data).size;
 
@@ -79,15 +79,15 @@ const smove: Write = (args, writeSet) => {
 
 /** `SPOP key [count]` */
 const spop: Write = (args, writeSet) => {
-  const [, , word, ...more] = args;
+  const [, , arg, ...more] = args;
   if (more.length > 0) return syntaxError;
-  const count = word === undefined ? 1 : countOf(word, 0);
+  const count = arg === undefined ? 1 : countOf(arg, 0);
   if (count === undefined) return notPositive;
   const set = setOf(args, writeSet);
   const taken = chosenFrom(count === 1 ? set.members : set.listed, count, writeSet.random);
   if (taken.length === set.size) set.clear();
   else for (const member of taken) set.delete(member);
-  return word === undefined ? taken[0] : new Members(taken);
+  return arg === undefined ? taken[0] : new Members(taken);
 };
 
 const smoveEvent = (args: readonly Buffer[], name: string): string =>

@@ -11,7 +11,7 @@
  */
 import { integerOf } from '../../resp/parse/integer.ts';
 import { type EncodingLimits, exceeds } from '../../keyspace/encoding-limits.ts';
-import type { Packed } from '../../keyspace/packed.ts';
+import type { PackedElements } from '../../keyspace/packed.ts';
 import type { Items } from '../../keyspace/pages/items.ts';
 import { compareIntegers } from './integer-order.ts';
 
@@ -41,7 +41,7 @@ export const fitListpack = (members: Items<Buffer>, { set }: EncodingLimits): bo
   members.length <= set.entries && members.every((member) => member.length <= set.valueBytes);
 
 /** Like `fitListpack`, for the members of a record, without copying them. */
-export function isListpackRecord(record: Packed, { set }: EncodingLimits): boolean {
+export function isListpackRecord(record: PackedElements, { set }: EncodingLimits): boolean {
   if (record.size > set.entries) return false;
   for (let place = 0; place < record.size; place += 1)
     if (record.startOf(place + 1) - record.textStartAt(place) > set.valueBytes) return false;

@@ -6,8 +6,8 @@
  * versions or from dumps, are sorted when they are read.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { countWhile, type Packed } from '../../keyspace/packed.ts';
-import { asOnePage, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
+import { countWhile, type PackedElements } from '../../keyspace/packed.ts';
+import { asOnePage, PagedItems, type Visited } from '../../keyspace/pages/items.ts';
 import { nameIn } from '../../keyspace/pages/names.ts';
 import { placesBy, reordered } from '../../keyspace/pages/reordered.ts';
 
@@ -31,7 +31,7 @@ function compareDigits(one: Digits, other: Digits): number {
 
 const digitsOf = (bytes: Buffer): Digits => ({ bytes, from: 0, length: bytes.length });
 
-function digitsAt(record: Packed, place: number): Digits {
+function digitsAt(record: PackedElements, place: number): Digits {
   const from = record.textStartAt(place);
   return { bytes: record.bytes, from, length: record.startOf(place + 1) - from };
 }
@@ -42,17 +42,20 @@ export function compareIntegers(one: Buffer, other: Buffer): number {
 }
 
 /** The index at which to insert a new member into a sorted record. */
-export const placeFor = (record: Packed, member: Buffer): number =>
+export const placeFor = (record: PackedElements, member: Buffer): number =>
   countWhile(record.size, (place) => compareDigits(digitsAt(record, place), digitsOf(member)) < 0);
 
-export function recordByValue(record: Packed): Visited {
+export function recordByValue(record: PackedElements): Visited {
   const stored = asOnePage(record);
   for (let place = 1; place < record.size; place += 1)
     if (compareDigits(digitsAt(record, place - 1), digitsAt(record, place)) > 0)
-      return reordered(stored, () => placesBy(new ItemsOn(stored, digitsAt).slice(), compareDigits));
+      return reordered(stored, () => placesBy(new PagedItems(stored, digitsAt).slice(), compareDigits));
   return stored;
 }
 
 /** The positions of the members on these pages, in ascending order of value. */
 export const placesByValue = (pages: Visited): readonly number[] =>
-  placesBy(new ItemsOn(pages, (page, place) => digitsOf(nameIn(page.textAt(place)))).slice(), compareDigits);
+  placesBy(
+    new PagedItems(pages, (page, place) => digitsOf(nameIn(page.textAt(place)))).slice(),
+    compareDigits,
+  );

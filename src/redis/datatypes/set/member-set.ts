@@ -1,13 +1,13 @@
 /** A set as commands see it. Its order follows the encoding that it would have in Redis (`encoding.ts`). */
 import type { Elements } from '../../keyspace/elements.ts';
-import type { Held } from '../../keyspace/held.ts';
-import { Packed } from '../../keyspace/packed.ts';
-import { deleteNamed } from '../../keyspace/pages/arrivals.ts';
+import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
+import { PackedElements } from '../../keyspace/packed.ts';
+import { deleteNamed } from '../../keyspace/pages/insertion-order.ts';
 import {
   asOnePage,
   type ItemAt,
   type Items,
-  ItemsOn,
+  PagedItems,
   type Part,
   partIn,
   partOn,
@@ -24,51 +24,53 @@ const onPage: ItemAt<Buffer> = (page, place) => nameIn(page.textAt(place));
 
 export class MemberSet implements Elements {
   static readonly type = setType;
-  readonly #held: Held;
+  readonly #storage: CollectionStorage;
   /** The encoding, cached from the first change on. */
   #encoding: SetEncoding | undefined;
 
-  constructor(held: Held) {
-    this.#held = held;
+  constructor(storage: CollectionStorage) {
+    this.#storage = storage;
   }
 
   get size(): number {
-    return this.#held.size;
+    return this.#storage.size;
   }
 
   get encoding(): SetEncoding {
-    const { form, isOutgrown, isTable, limits } = this.#held;
+    const { form, isOutgrown, isTable, limits } = this.#storage;
     if (!isOutgrown) return 'intset';
     if (isTable) return 'hashtable';
-    if (form instanceof Packed) return isListpackRecord(form, limits) ? 'listpack' : 'hashtable';
+    if (form instanceof PackedElements) return isListpackRecord(form, limits) ? 'listpack' : 'hashtable';
     return form.index !== undefined || fitListpack(this.members, limits) ? 'listpack' : 'hashtable';
   }
 
   /** The members, in no particular order. */
   get members(): Items<Buffer> {
-    const { form } = this.#held;
-    return form instanceof Packed
-      ? new ItemsOn(asOnePage(form), inRecord)
-      : new ItemsOn(form.elements, onPage, CHECKSUM_BYTES);
+    const { form } = this.#storage;
+    return form instanceof PackedElements
+      ? new PagedItems(asOnePage(form), inRecord)
+      : new PagedItems(form.elements, onPage, CHECKSUM_BYTES);
   }
 
   /** The members, in the order in which Redis lists them. */
   get listed(): Items<Buffer> {
-    const { form, isOutgrown } = this.#held;
-    if (!(form instanceof Packed)) return new ItemsOn(listedOf(form), onPage, CHECKSUM_BYTES);
-    return isOutgrown ? this.members : new ItemsOn(recordByValue(form), inRecord);
+    const { form, isOutgrown } = this.#storage;
+    if (!(form instanceof PackedElements)) return new PagedItems(listedOf(form), onPage, CHECKSUM_BYTES);
+    return isOutgrown ? this.members : new PagedItems(recordByValue(form), inRecord);
   }
 
   /** One step of a scan over the members. */
   part(scan: Scan): Part<Buffer> {
-    const { form } = this.#held;
+    const { form } = this.#storage;
     if (this.encoding !== 'hashtable') return { next: 0, items: this.listed.slice() };
-    return form instanceof Packed ? partIn(form, scan, inRecord) : partOn(form.elements, scan, onPage);
+    return form instanceof PackedElements
+      ? partIn(form, scan, inRecord)
+      : partOn(form.elements, scan, onPage);
   }
 
   has(member: Buffer): boolean {
-    const form = this.#held.use();
-    return form instanceof Packed ? form.placeOf(member) >= 0 : form.elements.has(namedKey(member));
+    const form = this.#storage.use();
+    return form instanceof PackedElements ? form.placeOf(member) >= 0 : form.elements.has(namedKey(member));
   }
 
   /**
@@ -76,7 +78,7 @@ export class MemberSet implements Elements {
    * repeated.
    */
   expect(count: number, first: Buffer): void {
-    const { intsetEntries, set } = this.#held.limits;
+    const { intsetEntries, set } = this.#storage.limits;
     const isNew = this.size === 0;
     if (isNew && (count > intsetEntries || !isInteger(first))) this.#become('listpack');
     if (count > (this.#toChange() === 'intset' ? intsetEntries : set.entries)) this.#become('hashtable');
@@ -85,38 +87,38 @@ export class MemberSet implements Elements {
   /** Returns whether the member is new. */
   add(member: Buffer): boolean {
     const before = this.#toChange();
-    const encoding = encodingWith(before, this.size + 1, member, this.#held.limits);
+    const encoding = encodingWith(before, this.size + 1, member, this.#storage.limits);
     if (encoding !== before) {
       if (this.has(member)) return false;
       this.#become(encoding);
     }
-    const form = this.#held.use();
-    if (form instanceof Packed) {
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) {
       if (form.placeOf(member) >= 0) return false;
       const place = encoding === 'intset' ? placeFor(form, member) : form.size;
       form.put(place, place, [member]);
     } else {
       const key = namedKey(member);
       if (!form.elements.add([key])) return false;
-      if (encoding === 'listpack') this.#held.noteArrival(key);
+      if (encoding === 'listpack') this.#storage.noteArrival(key);
     }
-    this.#held.noteChange(member.length);
+    this.#storage.noteChange(member.length);
     return true;
   }
 
   clear(): void {
-    const form = this.#held.use();
-    for (const one of form instanceof Packed ? [form] : treesOf(form)) one.cut(0, one.size);
-    this.#held.noteChange();
+    const form = this.#storage.use();
+    for (const one of form instanceof PackedElements ? [form] : treesOf(form)) one.cut(0, one.size);
+    this.#storage.noteChange();
   }
 
   /** Returns whether the member was there. */
   delete(member: Buffer): boolean {
     this.#toChange();
-    const form = this.#held.use();
+    const form = this.#storage.use();
     const wasThere =
-      form instanceof Packed ? form.delete(member) : deleteNamed(form, form.index, namedKey(member));
-    if (wasThere) this.#held.noteChange();
+      form instanceof PackedElements ? form.delete(member) : deleteNamed(form, form.index, namedKey(member));
+    if (wasThere) this.#storage.noteChange();
     return wasThere;
   }
 
@@ -127,22 +129,22 @@ export class MemberSet implements Elements {
   #toChange(): SetEncoding {
     if (this.#encoding !== undefined) return this.#encoding;
     const encoding = (this.#encoding = this.encoding);
-    if (encoding === 'hashtable' && !this.#held.isTable) this.#held.becomeTable();
+    if (encoding === 'hashtable' && !this.#storage.isTable) this.#storage.becomeTable();
     return encoding;
   }
 
   /** Changes the encoding. Only an intset can become a listpack, and its members then keep their order. */
   #become(encoding: SetEncoding): void {
-    const held = this.#held;
-    const { form } = held;
+    const storage = this.#storage;
+    const { form } = storage;
     this.#encoding = encoding;
-    if (encoding === 'hashtable') return held.becomeTable();
-    if (form instanceof Packed && form.size > 1) {
+    if (encoding === 'hashtable') return storage.becomeTable();
+    if (form instanceof PackedElements && form.size > 1) {
       const members = this.listed.slice();
       form.cut(0, form.size);
       for (const member of members) form.put(form.size, form.size, [member]);
     }
-    held.outgrow();
-    if (!(form instanceof Packed)) held.keepArrivals(placesByValue(form.elements));
+    storage.outgrow();
+    if (!(form instanceof PackedElements)) storage.keepArrivals(placesByValue(form.elements));
   }
 }

@@ -6,7 +6,7 @@
  *     pages    checksum and member …
  *     index    the members' insertion order    while Redis would keep the set as a listpack
  */
-import { ARRIVALS, byArrival } from '../../keyspace/pages/arrivals.ts';
+import { ARRIVALS, byArrival } from '../../keyspace/pages/insertion-order.ts';
 import { byName, nameIn } from '../../keyspace/pages/names.ts';
 import { reordered } from '../../keyspace/pages/reordered.ts';
 import { isOutgrown, TEXTS } from '../../keyspace/record.ts';

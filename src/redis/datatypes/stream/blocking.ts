@@ -16,7 +16,7 @@ const timeout: BlockingRule['timeout'] = (args) => {
   return options instanceof Failure ? options : options.blockMs;
 };
 
-const LAST_ENTRY = ['+', '-', 'COUNT', '1'].map((word) => Buffer.from(word));
+const LAST_ENTRY = ['+', '-', 'COUNT', '1'].map((arg) => Buffer.from(arg));
 
 /** The id of the first entry in an XREVRANGE reply, or 0-0 if there is none. */
 function topIdIn(reply: Reply): Buffer {

@@ -10,8 +10,8 @@ import { type Row, write } from '../row.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import type { Time } from '../../keyspace/time.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
-import { checkName, entryReply, noKeyOrGroup } from './answers.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
+import { checkName, entryReply, noKeyOrGroup } from './replies.ts';
 import type { Group } from './group.ts';
 import { type Id, ID_MIN, idText, isBelow, parseId, parseStart } from './id.ts';
 import { countedOnce, type Delivery } from './layout.ts';
@@ -54,7 +54,7 @@ class Claims {
   readonly #group: Group;
   readonly #consumer: Buffer;
   readonly #terms: Terms;
-  readonly #gathering = new Gathering();
+  readonly #budget = new ResultBudget();
 
   constructor(stream: Stream, group: Group, consumer: Buffer, terms: Terms) {
     this.#stream = stream;
@@ -70,7 +70,7 @@ class Claims {
     if (fields === undefined) {
       if (this.#group.acknowledge(id)) this.deleted.push(idText(id));
     } else if (this.#isDue(before, now)) {
-      this.#gathering.add(isJustId ? 0 : fields.length, 1);
+      this.#budget.add(isJustId ? 0 : fields.length, 1);
       const known = before?.count ?? 1n;
       const count = retryCount >= 0n ? retryCount : isJustId ? known : countedOnce(known);
       this.#group.deliver(id, { consumer: this.#consumer, deliveredAt, count });
@@ -120,10 +120,10 @@ function claimOf(args: Args, time: Time): Claim | Failure {
 const retryCountOf = (parser: ArgumentParser): bigint =>
   BigInt(parser.check(integerOf(parser.bytes()) ?? invalid('RETRYCOUNT option')) ?? 0);
 
-function leadingIds(words: Args): readonly Id[] {
+function leadingIds(args: Args): readonly Id[] {
   const ids: Id[] = [];
-  for (const word of words) {
-    const id = parseId(word);
+  for (const arg of args) {
+    const id = parseId(arg);
     if (id instanceof Failure) break;
     ids.push(id);
   }

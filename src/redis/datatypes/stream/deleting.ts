@@ -31,23 +31,23 @@ const xack: Write = (args, writeSet) => {
 
 interface Deletion {
   readonly policy: Policy;
-  readonly words: readonly Buffer[];
+  readonly args: readonly Buffer[];
 }
 
 /** `[KEEPREF|DELREF|ACKED] IDS count id …`, in any order. */
 function deletionOf(args: readonly Buffer[], from: number): Deletion | Failure {
   const parser = new ArgumentParser(args, from);
   let policy: Policy | undefined;
-  let words: readonly Buffer[] = [];
+  let idArgs: readonly Buffer[] = [];
   while (parser.hasMore) {
     if (parser.take('ids', 1)) {
       const count = parser.atLeast(1, badCount);
       if (count > parser.remaining) parser.fail(fewIds);
-      words = parser.several(count);
+      idArgs = parser.several(count);
     } else if (policy !== undefined || (policy = parser.takeOneOf(POLICIES)) === undefined) parser.fail();
   }
-  if (words.length === 0) parser.fail(noIds);
-  return parser.finish({ policy: policy ?? 'keepref', words });
+  if (idArgs.length === 0) parser.fail(noIds);
+  return parser.finish({ policy: policy ?? 'keepref', args: idArgs });
 }
 
 /** The result codes that XDELEX and XACKDEL return for each id. */
@@ -75,8 +75,8 @@ const deleteBy =
     const deletion = deletionOf(args, isOfGroup ? 3 : 2);
     if (deletion instanceof Failure) return deletion;
     const group = isOfGroup ? stream.group(argument(args, 2)) : undefined;
-    if (isOfGroup ? group === undefined : !stream.exists) return deletion.words.map(() => MISSING);
-    const ids = parseIds(deletion.words);
+    if (isOfGroup ? group === undefined : !stream.exists) return deletion.args.map(() => MISSING);
+    const ids = parseIds(deletion.args);
     if (ids instanceof Failure) return ids;
     const { size } = stream;
     const remove = deleterOf(stream, deletion.policy);

@@ -13,7 +13,7 @@ import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
 import type { Time } from '../../keyspace/time.ts';
 import { listing } from '../listing.ts';
-import { asEntries, noSuchKey } from './answers.ts';
+import { asEntries, noSuchKey } from './replies.ts';
 import {
   hasSameTime,
   type Id,
@@ -52,10 +52,10 @@ interface Addition {
   readonly fields: readonly Buffer[];
 }
 
-function wantedIdOf(word: Buffer): WantedId | Failure {
-  if (isSign(word, '*')) return 'any';
-  const isWhole = word.indexOf('-') !== word.length - 2 || !isSign(word.subarray(-1), '*');
-  const id = parseId(isWhole ? word : word.subarray(0, -2));
+function wantedIdOf(arg: Buffer): WantedId | Failure {
+  if (isSign(arg, '*')) return 'any';
+  const isWhole = arg.indexOf('-') !== arg.length - 2 || !isSign(arg.subarray(-1), '*');
+  const id = parseId(isWhole ? arg : arg.subarray(0, -2));
   return id instanceof Failure ? id : { id, isWhole };
 }
 
@@ -184,7 +184,7 @@ const rangeOf =
     const high = stream.placeBehind(end);
     const from = isReversed ? items.length - high : low;
     const to = from + Math.min(count, high - low);
-    return listing(items, data.answerPart, asEntries, { from, to, isReversed });
+    return listing(items, data.replyPart, asEntries, { from, to, isReversed });
   };
 
 const negativeAdded = new Failure('ERR entries_added must be positive');

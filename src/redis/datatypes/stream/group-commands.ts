@@ -7,7 +7,7 @@ import { integerOf } from '../../resp/parse/integer.ts';
 import { type Row, write } from '../row.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { badSubcommand, checkName, noGroup } from './answers.ts';
+import { badSubcommand, checkName, noGroup } from './replies.ts';
 import { Group } from './group.ts';
 import { isSign, parseBound, parseId } from './id.ts';
 import { NEVER_ACTIVE, UNKNOWN } from './layout.ts';
@@ -54,8 +54,8 @@ const createGroup: Write = (args, writeSet) => {
   if (!stream.exists && !options.mayCreate) return noStream;
   if (args.length > CREATE_ARGS_MAX) return badSubcommand(args);
   const name = argument(args, 3);
-  const word = argument(args, 4);
-  const lastId = isSign(word, '$') ? stream.lastId : parseId(word);
+  const arg = argument(args, 4);
+  const lastId = isSign(arg, '$') ? stream.lastId : parseId(arg);
   if (lastId instanceof Failure) return lastId;
   const failure = stream.group(name) === undefined ? checkName(name) : busyGroup;
   if (failure !== undefined) return failure;
@@ -116,14 +116,14 @@ const subcommands: ReadonlyMap<string, Write> = new Map([
   ['delconsumer', deleteConsumer],
 ]);
 
-const wordOf = (args: Args): string => argument(args, 1).toString('latin1').toLowerCase();
+const argOf = (args: Args): string => argument(args, 1).toString('latin1').toLowerCase();
 
 const xgroup: Write = (args, writeSet) =>
-  subcommands.get(wordOf(args))?.(args, writeSet) ?? badSubcommand(args);
+  subcommands.get(argOf(args))?.(args, writeSet) ?? badSubcommand(args);
 
 export const groupCommands: readonly Row[] = [
   write('xgroup', xgroup, 'Commands about consumer groups', {
-    event: (args) => `xgroup-${wordOf(args)}`,
+    event: (args) => `xgroup-${argOf(args)}`,
     remark: 'the name of a group or a consumer has at most 64 KiB',
     subcommands: {
       create: 'Create a consumer group',

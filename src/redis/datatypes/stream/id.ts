@@ -9,7 +9,7 @@ export type Id = Buffer;
 export const ID_BYTES = 16;
 export const PART_BYTES = 8;
 const PART_MAX = 2n ** 64n - 1n;
-const WORD = 2 ** 32;
+const ARG = 2 ** 32;
 
 /** A 64-bit part of an id is exact as a number if its upper 32 bits are below this value. */
 const SAFE_WORD = 2 ** 21;
@@ -42,14 +42,14 @@ export const partsOf = (id: Id): readonly [ms: bigint, sequence: bigint] => [
  * more than 53 bits is rounded.
  */
 export const partAbove = (bytes: Buffer, at: number, base: Id, baseAt: number): number =>
-  (bytes.readUInt32BE(at) - base.readUInt32BE(baseAt)) * WORD +
+  (bytes.readUInt32BE(at) - base.readUInt32BE(baseAt)) * ARG +
   (bytes.readUInt32BE(at + 4) - base.readUInt32BE(baseAt + 4));
 
 /** The first id of this millisecond. */
 export function idAtTime(ms: number): Id {
   const id = roomFor(ID_BYTES).fill(0);
-  id.writeUInt32BE(Math.floor(ms / WORD), 0);
-  id.writeUInt32BE(ms % WORD, 4);
+  id.writeUInt32BE(Math.floor(ms / ARG), 0);
+  id.writeUInt32BE(ms % ARG, 4);
   return id;
 }
 
@@ -72,7 +72,7 @@ export const idBefore = (id: Id): Id | undefined => stepped(id, -1);
 
 function partAt(id: Id, at: number): number | bigint {
   const upper = id.readUInt32BE(at);
-  return upper < SAFE_WORD ? upper * WORD + id.readUInt32BE(at + 4) : id.readBigUInt64BE(at);
+  return upper < SAFE_WORD ? upper * ARG + id.readUInt32BE(at + 4) : id.readBigUInt64BE(at);
 }
 
 export const idText = (id: Id): Buffer => Buffer.from(`${partAt(id, 0)}-${partAt(id, PART_BYTES)}`, 'latin1');
@@ -82,45 +82,45 @@ const SPELLING = /^[\t-\r ]*\+?(\d+)(?:-[\t-\r ]*\+?(\d+))?$/;
 const SPELLING_BYTES_MAX = 127;
 
 /** Parses `ms-sequence`, or `ms` alone, which gets `missingSequence`. */
-export function parseId(word: Buffer, missingSequence = 0n): Id | Failure {
+export function parseId(arg: Buffer, missingSequence = 0n): Id | Failure {
   const found =
-    word.length > SPELLING_BYTES_MAX ? undefined : (SPELLING.exec(word.toString('latin1')) ?? undefined);
+    arg.length > SPELLING_BYTES_MAX ? undefined : (SPELLING.exec(arg.toString('latin1')) ?? undefined);
   if (found === undefined) return invalidId;
   const ms = BigInt(found[1] ?? 0);
   const sequence = BigInt(found[2] ?? missingSequence);
   return ms > PART_MAX || sequence > PART_MAX ? invalidId : idOf(ms, sequence);
 }
 
-export function parseIds(words: readonly Buffer[]): readonly Id[] | Failure {
+export function parseIds(args: readonly Buffer[]): readonly Id[] | Failure {
   const ids: Id[] = [];
-  for (const word of words) {
-    const id = parseId(word);
+  for (const arg of args) {
+    const id = parseId(arg);
     if (id instanceof Failure) return id;
     ids.push(id);
   }
   return ids;
 }
 
-/** Whether the word is this one character, such as `$`. */
-export const isSign = (word: Buffer, sign: string): boolean =>
-  word.length === 1 && word[0] === sign.charCodeAt(0);
+/** Whether the argument is this one character, such as `$`. */
+export const isSign = (arg: Buffer, sign: string): boolean =>
+  arg.length === 1 && arg[0] === sign.charCodeAt(0);
 
 /** Like `parseId`, but also accepts `-` and `+`. */
-export const parseBound = (word: Buffer, missingSequence = 0n): Id | Failure =>
-  isSign(word, '-') ? ID_MIN : isSign(word, '+') ? ID_MAX : parseId(word, missingSequence);
+export const parseBound = (arg: Buffer, missingSequence = 0n): Id | Failure =>
+  isSign(arg, '-') ? ID_MIN : isSign(arg, '+') ? ID_MAX : parseId(arg, missingSequence);
 
-const isExclusive = (word: Buffer): boolean => word.length > 1 && isSign(word.subarray(0, 1), '(');
+const isExclusive = (arg: Buffer): boolean => arg.length > 1 && isSign(arg.subarray(0, 1), '(');
 
 /** Parses the start of an interval into its lowest id. A leading `(` makes the bound exclusive. */
-export function parseStart(word: Buffer): Id | Failure {
-  if (!isExclusive(word)) return parseBound(word);
-  const id = parseId(word.subarray(1));
+export function parseStart(arg: Buffer): Id | Failure {
+  if (!isExclusive(arg)) return parseBound(arg);
+  const id = parseId(arg.subarray(1));
   return id instanceof Failure ? id : (idAfter(id) ?? invalidStart);
 }
 
 /** Parses the end of an interval into its highest id. A leading `(` makes the bound exclusive. */
-export function parseEnd(word: Buffer): Id | Failure {
-  if (!isExclusive(word)) return parseBound(word, PART_MAX);
-  const id = parseId(word.subarray(1), PART_MAX);
+export function parseEnd(arg: Buffer): Id | Failure {
+  if (!isExclusive(arg)) return parseBound(arg, PART_MAX);
+  const id = parseId(arg.subarray(1), PART_MAX);
   return id instanceof Failure ? id : (idBefore(id) ?? invalidEnd);
 }

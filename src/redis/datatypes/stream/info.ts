@@ -1,13 +1,13 @@
 /** XINFO: describes a stream, its groups and their consumers. Timestamps are reported in wall-clock time. */
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { read, type Row } from '../row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { Time } from '../../keyspace/time.ts';
-import { bytesOfItem } from '../../keyspace/answer-part.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
-import { badSubcommand, countReply, noGroup, noSuchKey, rowReply } from './answers.ts';
+import { bytesOfItem } from '../../keyspace/reply-part.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
+import { badSubcommand, countReply, noGroup, noSuchKey, rowReply } from './replies.ts';
 import type { Group } from './group.ts';
 import { idText } from './id.ts';
 import { lagOf, type Summary } from './lag.ts';
@@ -81,10 +81,10 @@ function briefly(stream: Stream, data: Data): Reply {
 function fully(stream: Stream, count: number, data: Data): Reply {
   const { aheadMs } = data;
   const { summary } = stream;
-  const gathering = new Gathering();
+  const budget = new ResultBudget();
   const shown = (range: Range): readonly StreamRow[] => {
     const rows = stream.rows.slice(firstOf(range, count));
-    for (const row of rows) gathering.add(bytesOfItem(row), 1);
+    for (const row of rows) budget.add(bytesOfItem(row), 1);
     return rows;
   };
   const pendingOf = (group: Group, consumer?: Buffer): Facts => {
@@ -161,12 +161,12 @@ const consumersOf = (group: Group, now: number): Reply =>
   );
 
 const xinfo: Read = (args, data) => {
-  const word = argument(args, 1);
-  if (isWord(word, 'help')) return badSubcommand(args);
+  const arg = argument(args, 1);
+  if (isKeyword(arg, 'help')) return badSubcommand(args);
   const stream = streamAt(args, data, 2);
   if (!stream.exists) return noSuchKey;
-  if (isWord(word, 'groups')) return groupsOf(stream);
-  if (isWord(word, 'consumers')) {
+  if (isKeyword(arg, 'groups')) return groupsOf(stream);
+  if (isKeyword(arg, 'consumers')) {
     const group = stream.group(argument(args, 3));
     return group === undefined
       ? noGroup(argument(args, 2), argument(args, 3))

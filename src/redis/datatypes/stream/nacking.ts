@@ -9,9 +9,9 @@ import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { INTEGER_MAX, integerOf } from '../../resp/parse/integer.ts';
 import { type Row, write } from '../row.ts';
 import { argument } from '../../keyspace/data.ts';
-import { tooEarly } from '../../keyspace/refusal.ts';
+import { tooEarly } from '../../keyspace/command-error.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
-import { noKeyOrGroup } from './answers.ts';
+import { noKeyOrGroup } from './replies.ts';
 import { parseIds } from './id.ts';
 import { streamAt } from './opening.ts';
 
@@ -35,7 +35,7 @@ const badRetryCount = new Failure('ERR Invalid RETRYCOUNT value, must be >= 0');
 
 interface Nack {
   countAfter: (count: bigint) => bigint;
-  words: readonly Buffer[];
+  args: readonly Buffer[];
   /** FORCE: also give back entries that are not pending. */
   isForced: boolean;
 }
@@ -44,9 +44,9 @@ function nackOf(args: readonly Buffer[]): Nack | Failure {
   const parser = new ArgumentParser(args, 3);
   const mode = parser.takeOneOf(MODES);
   if (mode === undefined) return badMode;
-  const nack: Nack = { countAfter: COUNTS[mode], words: [], isForced: false };
+  const nack: Nack = { countAfter: COUNTS[mode], args: [], isForced: false };
   while (parser.hasMore) {
-    if (parser.take('ids', 1)) nack.words = nextIds(parser);
+    if (parser.take('ids', 1)) nack.args = nextIds(parser);
     else if (parser.take('force')) nack.isForced = true;
     else if (parser.take('retrycount', 1)) {
       const count = BigInt(parser.check(integerOf(parser.bytes()) ?? notAnInteger) ?? 0);
@@ -54,7 +54,7 @@ function nackOf(args: readonly Buffer[]): Nack | Failure {
       nack.countAfter = () => count;
     } else parser.fail(echoing(`ERR Unrecognized XNACK option '${textOf(parser.bytes())}'`));
   }
-  if (nack.words.length === 0) parser.fail(noIds);
+  if (nack.args.length === 0) parser.fail(noIds);
   return parser.finish(nack);
 }
 
@@ -64,7 +64,7 @@ function nextIds(parser: ArgumentParser): readonly Buffer[] {
   return parser.several(count);
 }
 
-/** @throws Refusal if a server of the cluster does not support pending ids without a consumer. */
+/** @throws CommandError if a server of the cluster does not support pending ids without a consumer. */
 export function checkNacking(writeSet: WriteSet): void {
   if (!writeSet.supports('nacked-entries')) throw tooEarly('pending entry without a consumer');
 }
@@ -75,7 +75,7 @@ const xnack: Write = (args, writeSet) => {
   if (group === undefined) return noKeyOrGroup(argument(args, 1), argument(args, 2));
   const nack = nackOf(args);
   if (nack instanceof Failure) return nack;
-  const ids = parseIds(nack.words);
+  const ids = parseIds(nack.args);
   if (ids instanceof Failure) return ids;
   checkNacking(writeSet);
   let nacked = 0;

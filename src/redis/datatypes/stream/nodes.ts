@@ -9,7 +9,7 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
-import type { Packed } from '../../keyspace/packed.ts';
+import type { PackedElements } from '../../keyspace/packed.ts';
 import { lengthAt } from '../../keyspace/record.ts';
 import { EMPTY_LISTPACK_BYTES, packedIntegerBytes, packedTextBytes } from '../../rdb/packed/listpack.ts';
 import { type Id, ID_BYTES, PART_BYTES, partAbove } from './id.ts';
@@ -56,7 +56,7 @@ class StreamNode {
   readonly #names: readonly Buffer[];
 
   /** Starts a node with the entry at index `place`, which provides the node's base id and field names. */
-  constructor(page: Packed, place: number, limits: NodeLimits) {
+  constructor(page: PackedElements, place: number, limits: NodeLimits) {
     this.#limits = limits;
     this.#base = idIn(page.textAt(place));
     this.#names = namesOf(page.valueAt(place));
@@ -65,7 +65,7 @@ class StreamNode {
   }
 
   /** Adds an entry, and returns whether it fitted. Like Redis, the check uses the entry's unencoded string lengths. */
-  add(page: Packed, place: number): boolean {
+  add(page: PackedElements, place: number): boolean {
     const { bytes } = page;
     const next = { at: page.valueStartAt(place) };
     const end = page.startOf(place + 1);
@@ -84,7 +84,7 @@ class StreamNode {
     return this.#entries <= this.#limits.entries && needed < this.#limits.bytes;
   }
 
-  #idBytesOf(page: Packed, place: number): number {
+  #idBytesOf(page: PackedElements, place: number): number {
     const at = page.textEndAt(place) - ID_BYTES;
     const ms = partAbove(page.bytes, at, this.#base, 0);
     const sequence = partAbove(page.bytes, at + PART_BYTES, this.#base, PART_BYTES);

@@ -2,7 +2,7 @@
 import { key } from '../../../common/ids.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { tooEarly } from '../../keyspace/refusal.ts';
+import { tooEarly } from '../../keyspace/command-error.ts';
 import type { Time } from '../../keyspace/time.ts';
 import type { Group } from './group.ts';
 import { FIRST_HEAD, NEVER_ACTIVE } from './layout.ts';
@@ -13,7 +13,7 @@ import { Stream } from './stream.ts';
 export const streamAt = (args: readonly Buffer[], data: Data, index = 1): Stream =>
   data.open(key(argument(args, index)), Stream);
 
-/** Creates the stream unless it exists. @throws Refusal if a server of the cluster does not support streams. */
+/** Creates the stream unless it exists. @throws CommandError if a server of the cluster does not support streams. */
 export function create(stream: Stream, writeSet: WriteSet): void {
   if (stream.exists) return;
   if (!writeSet.supports('streams')) throw tooEarly('stream');

@@ -5,9 +5,9 @@ import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { read, type Row } from '../row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
-import { listed } from '../../keyspace/answer-part.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
-import { countReply, noKeyOrGroup } from './answers.ts';
+import { listed } from '../../keyspace/reply-part.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
+import { countReply, noKeyOrGroup } from './replies.ts';
 import { type Group, isDense, type Selection } from './group.ts';
 import { ID_MAX, ID_MIN, idText, parseEnd, parseStart } from './id.ts';
 import { deliveredAtIn, isDeliveredTo, type StreamRow } from './layout.ts';
@@ -27,10 +27,10 @@ function queryOf(args: readonly Buffer[]): Query | Failure {
   const parser = new ArgumentParser(args, 3);
   if (parser.remaining < 3 || args.length > ARGS_MAX) return syntaxError;
   const idleMsMin = parser.take('idle') ? parser.integer() : 0;
-  const words = parser.several(3);
-  const count = Math.max(0, Number(parser.check(integerOf(argument(words, 2)) ?? notAnInteger)));
-  const start = parser.check(parseStart(argument(words, 0))) ?? ID_MIN;
-  const end = parser.check(parseEnd(argument(words, 1))) ?? ID_MAX;
+  const rangeArgs = parser.several(3);
+  const count = Math.max(0, Number(parser.check(integerOf(argument(rangeArgs, 2)) ?? notAnInteger)));
+  const start = parser.check(parseStart(argument(rangeArgs, 0))) ?? ID_MIN;
+  const end = parser.check(parseEnd(argument(rangeArgs, 1))) ?? ID_MAX;
   const [consumer] = parser.several(parser.remaining);
   return parser.finish({ idleMsMin, count, start, end, consumer });
 }
@@ -49,7 +49,7 @@ function summaryOf(stream: Stream, group: Group): Reply {
 /** The first `query.count` pending rows that match the query, and were delivered at or before `latest`. */
 function idleRows(stream: Stream, group: Group, query: Query, latest: number): readonly StreamRow[] {
   const found: StreamRow[] = [];
-  const gathering = new Gathering();
+  const budget = new ResultBudget();
   const { consumer } = query;
   const own = group.pendingRange(query);
   const all = group.pendingRange({ ...query, consumer: undefined });
@@ -60,7 +60,7 @@ function idleRows(stream: Stream, group: Group, query: Query, latest: number): r
       const delivery = passesAll ? value : group.deliveryIn([page.textAt(place), value]);
       if (deliveredAtIn(delivery) > latest || (consumer !== undefined && !isDeliveredTo(delivery, consumer)))
         continue;
-      gathering.add(delivery.length, 1);
+      budget.add(delivery.length, 1);
       found.push([page.textAt(place), value]);
     }
     return found.length < query.count;
@@ -79,7 +79,7 @@ const xpending: Read = (args, data) => {
   const rows =
     query.idleMsMin > 0
       ? idleRows(stream, group, query, now - query.idleMsMin)
-      : listed(stream.rows.items, data.answerPart, firstOf(group.pendingRange(query), query.count));
+      : listed(stream.rows.items, data.replyPart, firstOf(group.pendingRange(query), query.count));
   return rows.map((row) => {
     const { id, consumer, deliveredAt, count, turn } = group.pendingIn(row);
     return [

@@ -6,9 +6,9 @@ import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { type Row, write } from '../row.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { tooEarly } from '../../keyspace/refusal.ts';
+import { tooEarly } from '../../keyspace/command-error.ts';
 import { xxh128 } from '../../../common/util/xxh3.ts';
-import { noSuchKey } from './answers.ts';
+import { noSuchKey } from './replies.ts';
 import { parseId } from './id.ts';
 import { NAME_BYTES_MAX } from './layout.ts';
 import { streamAt } from './opening.ts';
@@ -25,7 +25,7 @@ const tooLong = fault('LIMIT', 'the id of a producer or of its message has at mo
 
 const isTooLong = (name: Buffer | undefined): boolean => (name?.length ?? 0) > NAME_BYTES_MAX;
 
-/** @throws Refusal if a server of the cluster does not support idempotent producers. */
+/** @throws CommandError if a server of the cluster does not support idempotent producers. */
 export function checkProducers(writeSet: WriteSet): void {
   if (!writeSet.supports('idempotent-producers')) throw tooEarly('stream with idempotent producers');
 }
@@ -55,7 +55,7 @@ export const messageNameOf = ({ producer, name }: Idempotence, fields: readonly 
 
 const low = (bits: bigint): bigint => BigInt.asUintN(64, bits);
 
-const rotated = (word: bigint): bigint => low(word << 1n) | (word >> 63n);
+const rotated = (arg: bigint): bigint => low(arg << 1n) | (arg >> 63n);
 
 /** Hashes a message for IDMPAUTO, regardless of the order of its fields. The bytes are the same as in Redis's dumps. */
 function fingerprintOf(fields: readonly Buffer[]): Buffer {

@@ -2,7 +2,7 @@
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 
 export interface ReadOptions {
   /** The maximum number of entries per stream. */
@@ -39,7 +39,7 @@ const unbalanced = (isOfGroup: boolean): Failure =>
 const BLOCK_MS_MAX = 2 ** 63 - 2 ** 40;
 
 export function readOptionsOf(args: readonly Buffer[]): ReadOptions | Failure {
-  const isOfGroup = isWord(args[0] ?? EMPTY, 'xreadgroup');
+  const isOfGroup = isKeyword(args[0] ?? EMPTY, 'xreadgroup');
   const parser = new ArgumentParser(args, 1);
   const options: ReadOptions = {
     count: Infinity,
@@ -80,9 +80,9 @@ function takeOption(parser: ArgumentParser, options: ReadOptions, isOfGroup: boo
 /** The index of the first key, or 0 if there is no STREAMS. Skips GROUP's arguments, which may be `streams`, too. */
 export function firstStreamIn(args: readonly Buffer[]): number {
   for (let place = 1; place < args.length; place += 1) {
-    const word = args[place] ?? EMPTY;
-    if (isWord(word, 'streams')) return place + 1;
-    if (isWord(word, 'group')) place += 2;
+    const arg = args[place] ?? EMPTY;
+    if (isKeyword(arg, 'streams')) return place + 1;
+    if (isKeyword(arg, 'group')) place += 2;
   }
   return 0;
 }

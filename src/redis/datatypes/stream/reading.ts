@@ -6,9 +6,9 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { read, type Row, write } from '../row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { bytesOfItem, listed, partFrom } from '../../keyspace/answer-part.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
-import { checkName, countReply, entryReply, noKeyOrGroup, rowReply } from './answers.ts';
+import { bytesOfItem, listed, partFrom } from '../../keyspace/reply-part.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
+import { checkName, countReply, entryReply, noKeyOrGroup, rowReply } from './replies.ts';
 import { groupBlocking, readerBlocking } from './blocking.ts';
 import type { Group } from './group.ts';
 import { type Id, ID_MAX, ID_MIN, idAfter, idBefore, idText, isSign, parseId } from './id.ts';
@@ -29,7 +29,7 @@ const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
  * The limits for the next stream of an XREAD. XREAD writes nothing, so its streams share a higher limit, and each gets
  * at least `READ_MAX`.
  */
-function roomLeft(entries: number, { bytes }: Gathering): typeof READ_MAX {
+function roomLeft(entries: number, { bytes }: ResultBudget): typeof READ_MAX {
   return {
     elements: Math.max(READ_MAX.elements, scaledToMemory(1 << 20) - entries),
     bytes: Math.max(READ_MAX.bytes, scaledToMemory(128 << 20) - bytes),
@@ -56,11 +56,11 @@ function entriesBehind(
   stream: Stream,
   id: Id,
   { count, room }: { count: number; room: typeof READ_MAX },
-  gathering: Gathering,
+  budget: ResultBudget,
 ): readonly StreamRow[] {
   const range = firstOf({ from: stream.placeBehind(id), to: stream.rows.size }, count);
   const rows = listed(stream.rows.items, partFrom(0, room), range);
-  for (const row of rows) gathering.add(bytesOfItem(row), 1);
+  for (const row of rows) budget.add(bytesOfItem(row), 1);
   return rows;
 }
 
@@ -83,16 +83,16 @@ function repliesWithin(rows: readonly StreamRow[], texts: { left: number }): rea
 }
 
 /** The id after which XREAD begins. */
-function startOf(stream: Stream, word: Buffer): Id | Failure {
-  if (isSign(word, '$')) return stream.lastId;
-  if (isSign(word, '+')) return idBefore(stream.lastId) ?? ID_MIN;
-  return isSign(word, '>') ? onlyInGroups : parseId(word);
+function startOf(stream: Stream, arg: Buffer): Id | Failure {
+  if (isSign(arg, '$')) return stream.lastId;
+  if (isSign(arg, '+')) return idBefore(stream.lastId) ?? ID_MIN;
+  return isSign(arg, '>') ? onlyInGroups : parseId(arg);
 }
 
 const xread: Read = (args, data) => {
   const options = readOptionsOf(args);
   if (options instanceof Failure) return options;
-  const gathering = new Gathering();
+  const budget = new ResultBudget();
   const found: StreamEntries[] = [];
   const texts = { left: scaledToMemory(TEXTS_MAX) };
   let entries = 0;
@@ -103,8 +103,8 @@ const xread: Read = (args, data) => {
     const rows = entriesBehind(
       stream,
       start,
-      { count: options.count, room: roomLeft(entries, gathering) },
-      gathering,
+      { count: options.count, room: roomLeft(entries, budget) },
+      budget,
     );
     entries += rows.length;
     if (rows.length > 0) found.push([name, repliesWithin(rows, texts)]);
@@ -123,12 +123,12 @@ interface Source {
   readonly historyFrom: Id | undefined;
 }
 
-function sourceOf(name: Buffer, word: Buffer, groupName: Buffer, writeSet: WriteSet): Source | Failure {
+function sourceOf(name: Buffer, arg: Buffer, groupName: Buffer, writeSet: WriteSet): Source | Failure {
   const stream = writeSet.open(key(name), Stream);
   const group = stream.group(groupName);
   if (group === undefined) return noKeyOrGroup(name, groupName, ' in XREADGROUP with GROUP option');
-  if (isSign(word, '$') || isSign(word, '+')) return notInGroups(word);
-  const id = isSign(word, '>') ? ID_MAX : parseId(word);
+  if (isSign(arg, '$') || isSign(arg, '+')) return notInGroups(arg);
+  const id = isSign(arg, '>') ? ID_MAX : parseId(arg);
   return id instanceof Failure ? id : { name, stream, group, historyFrom: idAfter(id) };
 }
 
@@ -136,16 +136,16 @@ interface Reader {
   readonly options: ReadOptions;
   readonly now: number;
   readonly aheadMs: number;
-  readonly gathering: Gathering;
+  readonly budget: ResultBudget;
 }
 
 function deliverNew(
   { stream, group }: Source,
-  { options, now, gathering }: Reader,
+  { options, now, budget }: Reader,
   count: number,
 ): readonly Reply[] {
   const { position } = group;
-  const rows = entriesBehind(stream, position.lastId, { count, room: READ_MAX }, gathering);
+  const rows = entriesBehind(stream, position.lastId, { count, room: READ_MAX }, budget);
   if (rows.length === 0) return [];
   const ids = rows.map(([row]) => idIn(row));
   group.setPosition(advanced(stream.summary, position, ids));
@@ -165,24 +165,21 @@ const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Repl
 ];
 
 /** Claims idle pending entries, for the CLAIM option. An id whose entry was deleted is skipped, and stays pending. */
-function claimIdle(
-  { stream, group }: Source,
-  { options, now, aheadMs, gathering }: Reader,
-): readonly Reply[] {
+function claimIdle({ stream, group }: Source, { options, now, aheadMs, budget }: Reader): readonly Reply[] {
   const { consumer, claimMs } = options;
   if (claimMs === undefined) return [];
   const most = Math.min(options.count, READ_MAX.elements);
-  const bytesMax = gathering.bytes + READ_MAX.bytes;
+  const bytesMax = budget.bytes + READ_MAX.bytes;
   const entries: Reply[] = [];
   for (const pending of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
     const { id, count, turn } = pending;
     // In Redis, an entry that XNACK gave back counts as delivered in 1970.
     const idleMs = now - (turn === undefined ? pending.deliveredAt : aheadMs);
     if (turn !== undefined && idleMs < claimMs) continue;
-    if (entries.length >= most || gathering.bytes >= bytesMax) break;
+    if (entries.length >= most || budget.bytes >= bytesMax) break;
     const fields = stream.get(id);
     if (fields === undefined) continue;
-    gathering.add(fields.length, 1);
+    budget.add(fields.length, 1);
     group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(count) });
     entries.push(claimReply(id, fields, Math.max(0, idleMs), count));
   }
@@ -193,17 +190,17 @@ function claimIdle(
 function deliverAgain(
   { stream, group }: Source,
   start: Id,
-  { options, now, gathering }: Reader,
+  { options, now, budget }: Reader,
 ): readonly Reply[] {
   const { consumer, count } = options;
   const range = firstOf(group.pendingRange({ start, consumer }), Math.min(count, READ_MAX.elements));
-  const bytesMax = gathering.bytes + READ_MAX.bytes;
+  const bytesMax = budget.bytes + READ_MAX.bytes;
   const entries: Reply[] = [];
   for (const row of stream.rows.slice(range)) {
-    if (gathering.bytes >= bytesMax) break;
+    if (budget.bytes >= bytesMax) break;
     const { id, count: before } = group.pendingIn(row);
     const fields = stream.get(id);
-    gathering.add(fields?.length ?? 0, 1);
+    budget.add(fields?.length ?? 0, 1);
     if (fields !== undefined) group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(before) });
     entries.push(fields === undefined ? [idText(id), NO_LIST] : entryReply(id, fields));
   }
@@ -219,7 +216,7 @@ const xreadgroup: Write = (args, writeSet) => {
     if (source instanceof Failure) return source;
     sources.push(source);
   }
-  const reader = { options, now: nowOf(writeSet), aheadMs: writeSet.aheadMs, gathering: new Gathering() };
+  const reader = { options, now: nowOf(writeSet), aheadMs: writeSet.aheadMs, budget: new ResultBudget() };
   return (
     checkName(options.consumer) ?? replyOf(sources.flatMap((source) => readFrom(source, reader, writeSet)))
   );

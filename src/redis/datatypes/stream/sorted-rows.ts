@@ -3,9 +3,9 @@
  * single record or in B+ tree pages.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import type { Held } from '../../keyspace/held.ts';
-import { countWhile, Packed } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
+import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
+import { countWhile, PackedElements } from '../../keyspace/packed.ts';
+import { asOnePage, type ItemAt, PagedItems, type Visited } from '../../keyspace/pages/items.ts';
 import type { StreamRow } from './layout.ts';
 
 /** A range of row positions; `to` is exclusive. */
@@ -24,47 +24,47 @@ export const firstOf = ({ from, to }: Range, count: number): Range => ({
 
 const rowAt: ItemAt<StreamRow> = (page, place) => [page.textAt(place), page.valueAt(place)];
 
-const placeIn = (record: Packed, key: Buffer): number =>
+const placeIn = (record: PackedElements, key: Buffer): number =>
   countWhile(record.size, (place) => record.compareAt(place, key) < 0);
 
-const isAt = (record: Packed, place: number, key: Buffer): boolean =>
+const isAt = (record: PackedElements, place: number, key: Buffer): boolean =>
   place < record.size && record.isAt(place, key);
 
 export class SortedRows {
-  readonly #held: Held;
+  readonly #storage: CollectionStorage;
 
-  constructor(held: Held) {
-    this.#held = held;
+  constructor(storage: CollectionStorage) {
+    this.#storage = storage;
   }
 
   get size(): number {
-    return this.#held.size;
+    return this.#storage.size;
   }
 
   get pages(): Visited {
-    const { form } = this.#held;
-    return form instanceof Packed ? asOnePage(form) : form.elements;
+    const { form } = this.#storage;
+    return form instanceof PackedElements ? asOnePage(form) : form.elements;
   }
 
-  get items(): ItemsOn<StreamRow> {
-    return new ItemsOn(this.pages, rowAt);
+  get items(): PagedItems<StreamRow> {
+    return new PagedItems(this.pages, rowAt);
   }
 
-  /** @throws Refusal if the rows are too large for a reply. */
+  /** @throws CommandError if the rows are too large for a reply. */
   slice({ from, to }: Range): readonly StreamRow[] {
     return this.items.slice(from, to);
   }
 
   /** The row must exist. */
   keyAt(place: number): Buffer {
-    const { form } = this.#held;
-    return form instanceof Packed ? form.textAt(place) : (form.elements.at(place)?.[0] ?? EMPTY);
+    const { form } = this.#storage;
+    return form instanceof PackedElements ? form.textAt(place) : (form.elements.at(place)?.[0] ?? EMPTY);
   }
 
   /** How many rows are before this key. */
   placeOf(key: Buffer): number {
-    const { form } = this.#held;
-    return form instanceof Packed ? placeIn(form, key) : form.elements.placeOf(key);
+    const { form } = this.#storage;
+    return form instanceof PackedElements ? placeIn(form, key) : form.elements.placeOf(key);
   }
 
   /** The number of rows up to and including this key. */
@@ -83,37 +83,37 @@ export class SortedRows {
   }
 
   get(key: Buffer): Buffer | undefined {
-    const { form } = this.#held;
-    if (!(form instanceof Packed)) return form.elements.get(key);
+    const { form } = this.#storage;
+    if (!(form instanceof PackedElements)) return form.elements.get(key);
     const place = placeIn(form, key);
     return isAt(form, place, key) ? form.valueAt(place) : undefined;
   }
 
   has(key: Buffer): boolean {
-    const { form } = this.#held;
-    return form instanceof Packed ? isAt(form, placeIn(form, key), key) : form.elements.has(key);
+    const { form } = this.#storage;
+    return form instanceof PackedElements ? isAt(form, placeIn(form, key), key) : form.elements.has(key);
   }
 
   put(key: Buffer, value: Buffer): void {
-    const form = this.#held.use();
-    if (form instanceof Packed) {
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) {
       const place = placeIn(form, key);
       form.put(place, isAt(form, place, key) ? place + 1 : place, [key, value]);
     } else form.elements.put([key, value]);
-    this.#held.noteChange(key.length + value.length);
+    this.#storage.noteChange(key.length + value.length);
   }
 
   /** The row must exist. */
   delete(key: Buffer): void {
-    const form = this.#held.use();
-    (form instanceof Packed ? form : form.elements).delete(key);
-    this.#held.noteChange();
+    const form = this.#storage.use();
+    (form instanceof PackedElements ? form : form.elements).delete(key);
+    this.#storage.noteChange();
   }
 
   cut({ from, to }: Range): void {
     if (from >= to) return;
-    const form = this.#held.use();
-    (form instanceof Packed ? form : form.elements).cut(from, to);
-    this.#held.noteChange();
+    const form = this.#storage.use();
+    (form instanceof PackedElements ? form : form.elements).cut(from, to);
+    this.#storage.noteChange();
   }
 }

@@ -8,7 +8,7 @@
  *      must save it in the head row.
  */
 import type { Elements } from '../../keyspace/elements.ts';
-import type { Held } from '../../keyspace/held.ts';
+import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
 import { Group } from './group.ts';
 import { higherOf, type Id, ID_MIN } from './id.ts';
 import type { Summary } from './lag.ts';
@@ -35,8 +35,8 @@ export class Stream implements Elements {
   static readonly type = streamType;
   readonly rows: SortedRows;
 
-  constructor(held: Held) {
-    this.rows = new SortedRows(held);
+  constructor(storage: CollectionStorage) {
+    this.rows = new SortedRows(storage);
   }
 
   /** The number of entries. */

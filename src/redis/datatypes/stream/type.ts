@@ -41,7 +41,7 @@ export const streamType: TypeDescriptor<'stream'> = {
     *commands(key, part) {
       for (const run of runsOf(rowsOf(part).filter(([row]) => !isDerived(row)))) {
         const added = run.filter(([row]) => row[0] === ROW.entry).length;
-        if (run.length > 0) yield { words: ['XRESTORE', key, ...run.flat()], added };
+        if (run.length > 0) yield { args: ['XRESTORE', key, ...run.flat()], added };
       }
     },
   },

@@ -68,8 +68,8 @@ function nextField(parser: ArgumentParser, data: Data): Field {
   const isSigned = sign === 'i';
   const width = Number(digits);
   if (sign === undefined || width > (isSigned ? 64 : 63)) parser.fail(badType);
-  const word = parser.bytes();
-  const offset = word[0] === NUMBER_SIGN ? offsetOf(word.subarray(1), data, width) : offsetOf(word, data);
+  const arg = parser.bytes();
+  const offset = arg[0] === NUMBER_SIGN ? offsetOf(arg.subarray(1), data, width) : offsetOf(arg, data);
   return { isSigned, width, offset: parser.check(offset ?? badOffset) ?? 0 };
 }
 

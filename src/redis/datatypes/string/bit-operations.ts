@@ -11,7 +11,7 @@ import { type Row, write } from '../row.ts';
 import { argument } from '../../keyspace/data.ts';
 import { isZeros, PIECE_BYTES } from '../../keyspace/strings/pieces.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { TOO_LITTLE_MEMORY } from '../../keyspace/refusal.ts';
+import { TOO_LITTLE_MEMORY } from '../../keyspace/command-error.ts';
 import { type Pieces, storePieces, stringAt } from './in-place.ts';
 import { NO_BYTES, type StringBytes } from '../../keyspace/strings/string-bytes.ts';
 
@@ -124,7 +124,7 @@ function store(target: Key, writeSet: WriteSet, combination: Combination): void 
 
 /**
  * Yields the pieces of the result that are not all zeros.
- * @throws Refusal if they do not fit in this server's memory.
+ * @throws CommandError if they do not fit in this server's memory.
  */
 function* partsOf(combination: Combination): Pieces['parts'] {
   const { operation, sources, bytes } = combination;

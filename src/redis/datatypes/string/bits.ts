@@ -8,7 +8,7 @@ import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../resp/errors.ts';
 import { type Integer, integerOf } from '../../resp/parse/integer.ts';
 import { read, type Row, write } from '../row.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { editString, stringAt } from './in-place.ts';
@@ -25,11 +25,11 @@ export const BITS = 8;
  * longest string.
  */
 export function offsetOf(
-  word: Buffer,
+  arg: Buffer,
   { stringBytesMax }: Pick<Data, 'stringBytesMax'>,
   unit = 1,
 ): number | undefined {
-  const offset = unit * Number(integerOf(word) ?? -1);
+  const offset = unit * Number(integerOf(arg) ?? -1);
   return offset >= 0 && offset < stringBytesMax * BITS ? offset : undefined;
 }
 
@@ -81,9 +81,9 @@ function spanOf(length: number, { start, end, isInBits }: Range): Span {
 }
 
 /** `BYTE` (the default) or `BIT`; undefined for anything else. */
-function unitOf(word: Buffer | undefined): 'byte' | 'bit' | undefined {
-  if (word === undefined || isWord(word, 'byte')) return 'byte';
-  return isWord(word, 'bit') ? 'bit' : undefined;
+function unitOf(arg: Buffer | undefined): 'byte' | 'bit' | undefined {
+  if (arg === undefined || isKeyword(arg, 'byte')) return 'byte';
+  return isKeyword(arg, 'bit') ? 'bit' : undefined;
 }
 
 /** A range as the client gave it. */
@@ -94,11 +94,11 @@ interface Range {
 }
 
 /** `[start [end [BYTE | BIT]]]` */
-function rangeOf([from, to, word, more]: readonly Buffer[]): Range | Failure {
+function rangeOf([from, to, arg, more]: readonly Buffer[]): Range | Failure {
   if (more !== undefined) return syntaxError;
   const start = from === undefined ? 0 : integerOf(from);
   if (start === undefined) return notAnInteger;
-  const unit = unitOf(word);
+  const unit = unitOf(arg);
   if (unit === undefined) return syntaxError;
   const end = to === undefined ? -1 : integerOf(to);
   return end === undefined ? notAnInteger : { start, end, isInBits: unit === 'bit' };

@@ -56,12 +56,12 @@ const lcs: Read = (args, data) => {
   ]);
 };
 
-function optionsOf(words: readonly Buffer[]): Options | Failure {
+function optionsOf(args: readonly Buffer[]): Options | Failure {
   let length = false;
   let places = false;
   let withLengths = false;
   let leastLength = 0;
-  const parser = new ArgumentParser(words);
+  const parser = new ArgumentParser(args);
   while (parser.hasMore) {
     if (parser.take('idx')) places = true;
     else if (parser.take('len')) length = true;
@@ -81,7 +81,7 @@ function optionsOf(words: readonly Buffer[]): Options | Failure {
  * The dynamic programming table. Row i is for the first i bytes of `a`, and has a bit for each byte of `b`. The bit is
  * 0 if including that byte of `b` makes the LCS longer.
  */
-class Table {
+class LcsTable {
   readonly #bits: Uint8Array;
   readonly #rowBytes: number;
 
@@ -128,7 +128,7 @@ interface Piece {
 
 /** Finds the runs that make up the LCS by backtracking through the table, so the last run comes first. */
 function piecesOf(a: Buffer, b: Buffer): readonly Piece[] {
-  const table = new Table(a, b);
+  const table = new LcsTable(a, b);
   const pieces: Piece[] = [];
   let i = a.length;
   let j = b.length;

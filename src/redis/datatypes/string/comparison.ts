@@ -4,7 +4,7 @@ import { Failure } from '../../../common/reply.ts';
 import type { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { read, type Row } from '../row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { xxh64 } from '../../../common/util/xxh3.ts';
 
 const NAMES = ['ifeq', 'ifne', 'ifdeq', 'ifdne'] as const;
@@ -17,7 +17,7 @@ export interface Comparison {
 
 const DIGITS = 16;
 
-const BAD_DIGEST = new Refusal(new Failure(`ERR must be exactly ${DIGITS} hexadecimal characters`));
+const BAD_DIGEST = new CommandError(new Failure(`ERR must be exactly ${DIGITS} hexadecimal characters`));
 
 const digestOf = (value: Buffer): string => xxh64(value).toString(16).padStart(DIGITS, '0');
 
@@ -27,7 +27,7 @@ export function nextComparison(parser: ArgumentParser): Comparison | undefined {
   return name && { name, value: parser.bytes() };
 }
 
-/** @throws Refusal if the key has a value, and the digest to compare it with has the wrong length. */
+/** @throws CommandError if the key has a value, and the digest to compare it with has the wrong length. */
 export function isMet({ name, value }: Comparison, found: Buffer | undefined): boolean {
   const wantsEqual = name === 'ifeq' || name === 'ifdeq';
   if (found === undefined) return !wantsEqual;

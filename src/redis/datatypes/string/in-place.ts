@@ -10,15 +10,17 @@ import { EARLIER_VALUE_BYTES_MAX } from '../../../common/limits.ts';
 import type { Data } from '../../keyspace/data.ts';
 import { isPagedString } from '../../keyspace/strings/pieces.ts';
 import type { WriteSet, Entry } from '../../keyspace/write-set.ts';
-import { packedIn } from '../../keyspace/held.ts';
+import { packedIn } from '../../keyspace/collection-storage.ts';
 import { planted } from '../../keyspace/pages/large.ts';
-import { Refusal, TOO_LARGE_YET, WRONG_TYPE } from '../../keyspace/refusal.ts';
+import { CommandError, TOO_LARGE_YET, WRONG_TYPE } from '../../keyspace/command-error.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { PagedString, pagedStringIn } from '../../keyspace/strings/paged-string.ts';
 import { pagedStringType } from './paged-type.ts';
 import { PlainString, type StringBytes, type WritableString } from '../../keyspace/strings/string-bytes.ts';
 
-const TOO_LONG = new Refusal(new Failure('ERR string exceeds maximum allowed size (proto-max-bulk-len)'));
+const TOO_LONG = new CommandError(
+  new Failure('ERR string exceeds maximum allowed size (proto-max-bulk-len)'),
+);
 
 /**
  * A collection moves from a single record to pages when it exceeds `recordBytes`. A string moves only at this multiple
@@ -26,14 +28,14 @@ const TOO_LONG = new Refusal(new Failure('ERR string exceeds maximum allowed siz
  */
 const RECORD_FACTOR = 4;
 
-/** @throws Refusal if the key holds another type. */
+/** @throws CommandError if the key holds another type. */
 function entryOfString(name: Key, data: Data): Entry | undefined {
   const found = data.entry(name);
   if (found?.isCollection === true && !isPagedString(found)) throw WRONG_TYPE;
   return found;
 }
 
-/** @throws Refusal if the key holds another type. */
+/** @throws CommandError if the key holds another type. */
 export function stringAt(name: Key, data: Data): StringBytes | undefined {
   const found = entryOfString(name, data);
   return found && (found.isCollection ? pagedStringIn(found, data.pages) : new PlainString(found.value));
@@ -41,7 +43,7 @@ export function stringAt(name: Key, data: Data): StringBytes | undefined {
 
 /**
  * Passes the string to `edit`, padded with zeros up to `lengthMin`, and stores it if it has changed.
- * @throws Refusal if the key holds another type, or if `lengthMin` exceeds the maximum string length.
+ * @throws CommandError if the key holds another type, or if `lengthMin` exceeds the maximum string length.
  */
 export function editString<Result>(
   name: Key,
@@ -67,7 +69,7 @@ export interface Pieces {
 
 /**
  * Replaces the key's value with a string on pages. Zeros take no space.
- * @throws Refusal if iterating over `parts` throws it.
+ * @throws CommandError if iterating over `parts` throws it.
  */
 export function storePieces(
   name: Key,

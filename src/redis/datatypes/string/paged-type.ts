@@ -2,7 +2,7 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { type Contents, decodeContents, encodeContents, PAIRS } from '../../keyspace/record.ts';
+import { type RecordContents, decodeContents, encodeContents, PAIRS } from '../../keyspace/record.ts';
 import {
   PIECE_BYTES,
   ZEROS,
@@ -17,7 +17,7 @@ import type { RestoreCommand } from '../restore-commands.ts';
 
 type Piece = readonly [offset: number, bytes: Buffer];
 
-const piecesOf = ({ texts }: Contents): readonly Piece[] =>
+const piecesOf = ({ texts }: RecordContents): readonly Piece[] =>
   Array.from({ length: texts.length / 2 }, (_, index) => [
     offsetOfPiece(texts[2 * index] ?? EMPTY),
     texts[2 * index + 1] ?? EMPTY,
@@ -79,14 +79,14 @@ const writer: RdbWriter = {
  * bytes by which a command lengthens the string. It is counted from the part's first piece, so that piece must be
  * present even if it is all zeros.
  */
-function* restoreCommands(key: Buffer, part: Contents): Iterable<RestoreCommand> {
+function* restoreCommands(key: Buffer, part: RecordContents): Iterable<RestoreCommand> {
   const pieces = piecesOf(part);
   let first = 0;
   let length = pieces[0]?.[0] ?? 0;
   for (const [index, piece] of pieces.entries()) {
     if (pieces[index + 1]?.[0] === endOf(piece)) continue;
     const run = Buffer.concat(pieces.slice(first, index + 1).map(([, bytes]) => bytes));
-    yield { words: ['SETRANGE', key, `${endOf(piece) - run.length}`, run], added: endOf(piece) - length };
+    yield { args: ['SETRANGE', key, `${endOf(piece) - run.length}`, run], added: endOf(piece) - length };
     first = index + 1;
     length = endOf(piece);
   }

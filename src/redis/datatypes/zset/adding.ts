@@ -5,7 +5,7 @@ import { doubleOf } from '../../resp/parse/double.ts';
 import { notAFloat, syntaxError } from '../../resp/errors.ts';
 import { type Row, write } from '../row.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { scoreAnswer, setOf } from './answers.ts';
+import { scoreReply, setOf } from './replies.ts';
 import type { Scored, SortedSet } from './sorted-set.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 
@@ -55,7 +55,7 @@ function addTo(set: SortedSet, pairs: readonly Scored[], options: ReadonlySet<Op
     if (set.set(member, score)) changed += 1;
     latest = score;
   }
-  if (options.has('incr')) return scoreAnswer(latest);
+  if (options.has('incr')) return scoreReply(latest);
   return options.has('ch') ? changed : set.size - size;
 }
 

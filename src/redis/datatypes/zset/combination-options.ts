@@ -22,7 +22,7 @@ export interface CombinationOptions {
 
 /** `accepted`: the options that the command supports. `sets`: the number of input sets. */
 export function combinationOptionsOf(
-  words: readonly Buffer[],
+  args: readonly Buffer[],
   accepted: readonly OptionName[],
   sets: number,
 ): CombinationOptions | Failure {
@@ -34,11 +34,11 @@ export function combinationOptionsOf(
     limit: 0,
   };
   const values = { weights: sets, aggregate: 1, withscores: 0, limit: 1 };
-  const parser = new ArgumentParser(words);
+  const parser = new ArgumentParser(args);
   while (parser.hasMore) {
     const option = accepted.find((name) => parser.take(name, values[name]));
     if (option === 'weights')
-      options.weights = parser.several(sets).map((word) => parser.check(doubleOf(word) ?? notAWeight) ?? 1);
+      options.weights = parser.several(sets).map((arg) => parser.check(doubleOf(arg) ?? notAWeight) ?? 1);
     else if (option === 'aggregate') Object.assign(options, aggregateOf(parser));
     else if (option === 'withscores') options.hasScores = true;
     else if (option === 'limit') options.limit = parser.atLeast(0, negativeLimit);
@@ -50,7 +50,7 @@ export function combinationOptionsOf(
 const AGGREGATES = { sum, min: least, max: greatest, count: sum };
 
 function aggregateOf(parser: ArgumentParser): Pick<CombinationOptions, 'aggregate' | 'isCounting'> {
-  const word = parser.takeOneOf(['sum', 'min', 'max', 'count']);
-  if (word === undefined) parser.fail();
-  return { aggregate: AGGREGATES[word ?? 'sum'], isCounting: word === 'count' };
+  const arg = parser.takeOneOf(['sum', 'min', 'max', 'count']);
+  if (arg === undefined) parser.fail();
+  return { aggregate: AGGREGATES[arg ?? 'sum'], isCounting: arg === 'count' };
 }

@@ -4,7 +4,7 @@
  * Scores are aggregated from the smallest set to the largest, as in Redis: the sum of doubles depends on their order.
  */
 import { Distinct } from '../distinct.ts';
-import { Gathering } from '../../keyspace/gathering.ts';
+import { ResultBudget } from '../../keyspace/result-budget.ts';
 import type { Items } from '../../keyspace/pages/items.ts';
 import { inOrder } from './ordering.ts';
 import type { Scored } from './sorted-set.ts';
@@ -80,7 +80,7 @@ const gathering =
   (sources, aggregate) => {
     const members: Buffer[] = [];
     const scores: number[] = [];
-    const gathered = new Gathering();
+    const gathered = new ResultBudget();
     search(sources, aggregate, ({ member, score }) => {
       gathered.add(member.length, 1);
       members.push(member);

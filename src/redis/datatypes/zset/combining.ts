@@ -10,7 +10,7 @@ import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isOfType } from '../../keyspace/entry.ts';
 import { MemberSet } from '../set/member-set.ts';
-import { answerOf, store } from './answers.ts';
+import { replyOf, store } from './replies.ts';
 import {
   type Combine,
   difference,
@@ -36,18 +36,18 @@ interface Asked extends CombinationOptions {
 
 /** `number key … [option …]` */
 function askedIn(
-  words: readonly Buffer[],
+  args: readonly Buffer[],
   data: Data,
   { name, accepted }: Omit<Form, 'combine'>,
 ): Asked | Failure {
-  const number = integerOf(argument(words, 0));
+  const number = integerOf(argument(args, 0));
   if (number === undefined) return notAnInteger;
   if (number < 1) return new Failure(`ERR at least 1 input key is needed for '${name}' command`);
-  if (number >= words.length) return syntaxError;
+  if (number >= args.length) return syntaxError;
   const behind = 1 + Number(number);
   // Redis looks at the keys before it reads the options.
-  const sets = words.slice(1, behind).map((word) => operandAt(key(word), data));
-  const options = combinationOptionsOf(words.slice(behind), accepted, sets.length);
+  const sets = args.slice(1, behind).map((arg) => operandAt(key(arg), data));
+  const options = combinationOptionsOf(args.slice(behind), accepted, sets.length);
   if (options instanceof Failure) return options;
   const sources = sets.map((set, index) => ({
     set: options.isCounting ? withoutScores(set) : set,
@@ -56,7 +56,7 @@ function askedIn(
   return { sources, ...options };
 }
 
-/** @throws Refusal if the key holds neither a set nor a sorted set. */
+/** @throws CommandError if the key holds neither a set nor a sorted set. */
 function operandAt(name: Key, data: Data): Operand {
   if (!isOfType(data.entry(name), MemberSet.type)) return data.open(name, SortedSet);
   const set = data.open(name, MemberSet);
@@ -78,7 +78,7 @@ const reader =
   (args, data) => {
     const asked = askedIn(args.slice(1), data, form);
     if (asked instanceof Failure) return asked;
-    return answerOf(form.combine(asked.sources, asked.aggregate), asked.hasScores);
+    return replyOf(form.combine(asked.sources, asked.aggregate), asked.hasScores);
   };
 
 const storer =

@@ -4,7 +4,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
-import type { Packed } from '../../keyspace/packed.ts';
+import type { PackedElements } from '../../keyspace/packed.ts';
 
 export const SCORE_BYTES = 8;
 
@@ -18,7 +18,7 @@ export function rankOf(score: number, member = EMPTY): Buffer {
 }
 
 /** The score of an element in a sorted set's record. Adding 0 normalizes a -0, which may have come from a dump. */
-export const scoreAt = (record: Packed, place: number): number =>
+export const scoreAt = (record: PackedElements, place: number): number =>
   record.bytes.readDoubleBE(record.startOf(place)) + 0;
 
 const turned = Buffer.alloc(SCORE_BYTES);

@@ -1,11 +1,11 @@
 /** The RDB encodings of sorted sets, in which each member is followed by its score. */
 import { HEAD_BYTES, SCORE_BYTES, SCORED_TEXTS } from '../../keyspace/record.ts';
-import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
+import type { DumpInput, Reading } from '../../rdb/dump-input.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';
 import { ziplist } from '../../rdb/packed/ziplist.ts';
 import { readLength, SHORT } from '../../rdb/strings.ts';
 import { type Encodings, many, packed, row, text } from '../../rdb/values/encoding.ts';
-import type { Items } from '../../rdb/values/items.ts';
+import type { ItemCollector } from '../../rdb/values/items.ts';
 import { plainWriter, type Put, putText, wholeTextAt } from '../../rdb/plain.ts';
 import type { RdbForm } from '../descriptor.ts';
 
@@ -17,13 +17,13 @@ const WORDS: ReadonlyMap<number, number> = new Map([
 ]);
 
 /** Reads a score that is stored as text after a length byte. */
-function* scoreText(bytes: Arrivals, items: Items): Reading<void> {
+function* scoreText(bytes: DumpInput, items: ItemCollector): Reading<void> {
   const length = yield* bytes.byte();
   items.addScore(WORDS.get(length) ?? scoreOf(yield* bytes.take(length)));
 }
 
 /** Reads members that are each followed by an eight-byte score. */
-function* members(bytes: Arrivals, items: Items): Reading<void> {
+function* members(bytes: DumpInput, items: ItemCollector): Reading<void> {
   let left = yield* readLength(bytes);
   while (left > 0) {
     const added = addShort(bytes, items, left);
@@ -35,7 +35,7 @@ function* members(bytes: Arrivals, items: Items): Reading<void> {
 }
 
 /** Fast path: adds up to `most` members, as long as they are short and already buffered. Returns their number. */
-function addShort(bytes: Arrivals, items: Items, most: number): number {
+function addShort(bytes: DumpInput, items: ItemCollector, most: number): number {
   const { rest } = bytes;
   let at = 0;
   let count = 0;
@@ -53,7 +53,7 @@ function addShort(bytes: Arrivals, items: Items, most: number): number {
 }
 
 /** Returns a callback for packed items in which members alternate with their scores as text. */
-function addPairs(items: Items): (item: Buffer) => void {
+function addPairs(items: ItemCollector): (item: Buffer) => void {
   let isScore = true;
   return (item) => {
     isScore = !isScore;

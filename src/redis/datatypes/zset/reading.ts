@@ -4,34 +4,34 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { doubleText } from '../../../common/libc/numbers.ts';
 import { syntaxError, wrongArity } from '../../resp/errors.ts';
 import { read, type Row } from '../row.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { scanOf } from '../element-scan.ts';
 import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';
-import { answerOf, scoreAnswer, setOf } from './answers.ts';
+import { replyOf, scoreReply, setOf } from './replies.ts';
 import { type By, rangeOf } from './ranges.ts';
 
 const zcard: Read = (args, data) => setOf(args, data).size;
 
-const zscore: Read = (args, data) => scoreAnswer(setOf(args, data).scoreOf(argument(args, 2)));
+const zscore: Read = (args, data) => scoreReply(setOf(args, data).scoreOf(argument(args, 2)));
 
 const zmscore: Read = (args, data) => {
   const set = setOf(args, data);
-  return args.slice(2).map((member) => scoreAnswer(set.scoreOf(member)));
+  return args.slice(2).map((member) => scoreReply(set.scoreOf(member)));
 };
 
 /** `ZRANK key member [WITHSCORE]` */
 const ranker =
   (name: 'zrank' | 'zrevrank'): Read =>
   (args, data) => {
-    const [, , member = EMPTY, word, more] = args;
+    const [, , member = EMPTY, arg, more] = args;
     if (more !== undefined) return wrongArity(name);
-    if (word !== undefined && !isWord(word, 'withscore')) return syntaxError;
+    if (arg !== undefined && !isKeyword(arg, 'withscore')) return syntaxError;
     const set = setOf(args, data);
     const fromLowest = set.rankOf(member);
-    if (fromLowest === undefined) return word && NO_LIST;
+    if (fromLowest === undefined) return arg && NO_LIST;
     const rank = name === 'zrank' ? fromLowest : set.size - 1 - fromLowest;
-    return word === undefined ? rank : [rank, scoreAnswer(set.scoreOf(member))];
+    return arg === undefined ? rank : [rank, scoreReply(set.scoreOf(member))];
   };
 
 const counter =
@@ -45,19 +45,19 @@ const counter =
 
 /** `ZRANDMEMBER key [count [WITHSCORES]]` */
 const zrandmember: Read = (args, data) => {
-  const [, , count, word, ...more] = args;
+  const [, , count, arg, ...more] = args;
   if (count === undefined) {
     const { members } = setOf(args, data);
     return members.length === 0 ? undefined : oneOf(members, data.random).member;
   }
   const wanted = wantedOf(count);
   if (wanted instanceof Failure) return wanted;
-  if (more.length > 0 || (word !== undefined && !isWord(word, 'withscores'))) return syntaxError;
-  if (word !== undefined && !fitsTwice(wanted)) return outOfRange;
+  if (more.length > 0 || (arg !== undefined && !isKeyword(arg, 'withscores'))) return syntaxError;
+  if (arg !== undefined && !fitsTwice(wanted)) return outOfRange;
   const { members } = setOf(args, data);
   const chosen = chosenFrom(members, wanted, data.random);
   // When all members are asked for, Redis returns them by descending score.
-  return answerOf(wanted >= members.length ? chosen.toReversed() : chosen, word !== undefined);
+  return replyOf(wanted >= members.length ? chosen.toReversed() : chosen, arg !== undefined);
 };
 
 /** ZSCAN returns scores as strings, even in RESP3. */

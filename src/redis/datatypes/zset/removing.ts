@@ -4,11 +4,11 @@ import { flat } from '../../../common/util/add-to.ts';
 import { Failure, NO_LIST, type Reply } from '../../../common/reply.ts';
 import { syntaxError } from '../../resp/errors.ts';
 import { type EventNamer, type Row, write } from '../row.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { countOf, notPositive } from '../../resp/parse/count.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument } from '../../keyspace/data.ts';
-import { answerOf, rowOf, setOf } from './answers.ts';
+import { replyOf, rowOf, setOf } from './replies.ts';
 import { type By, rangeOf } from './ranges.ts';
 import { type Scored, SortedSet } from './sorted-set.ts';
 import { multiPopOf } from '../../resp/parse/multi-pop.ts';
@@ -47,7 +47,7 @@ const popper =
     if (wanted === undefined) return notPositive;
     const members = popped(setOf(args, writeSet), wanted, isMax);
     // Without a count, the member and its score are in one list, also in RESP3.
-    return count === undefined ? flat<Reply>(members.map(rowOf)) : answerOf(members, true);
+    return count === undefined ? flat<Reply>(members.map(rowOf)) : replyOf(members, true);
   };
 
 /** `ZMPOP number key … MIN | MAX [COUNT count]`: pops from the first of these keys that has members. */
@@ -63,7 +63,7 @@ export const zmpop: Write = (args, writeSet) => {
 };
 
 export const zmpopEvent: EventNamer = (args) =>
-  isWord(argument(args, 2 + Number(args[1])), 'max') ? 'zpopmax' : 'zpopmin';
+  isKeyword(argument(args, 2 + Number(args[1])), 'max') ? 'zpopmax' : 'zpopmin';
 
 export const sortedSetRemoving: readonly Row[] = [
   write('zrem', zrem, 'Remove members of a sorted set', { event: 'zrem' }),

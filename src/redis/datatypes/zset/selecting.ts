@@ -4,8 +4,8 @@ import { Failure } from '../../../common/reply.ts';
 import { read, type Row, write } from '../row.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import { shapeOf, store } from './answers.ts';
-import { listed } from '../../keyspace/answer-part.ts';
+import { shapeOf, store } from './replies.ts';
+import { listed } from '../../keyspace/reply-part.ts';
 import { listing } from '../listing.ts';
 import { type By, rangeOf, type Stretch } from './ranges.ts';
 import { SortedSet } from './sorted-set.ts';
@@ -37,21 +37,21 @@ interface Selection extends Stretch {
 }
 
 /** `key first last [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES]` */
-function select(words: readonly Buffer[], data: Data, form: Form): Selection | Failure {
-  const options = optionsOf(words.slice(3), form);
+function select(args: readonly Buffer[], data: Data, form: Form): Selection | Failure {
+  const options = optionsOf(args.slice(3), form);
   if (options instanceof Failure) return options;
   const { by = 'rank', isReversed, hasScores } = options;
   if (options.count !== -1 && by === 'rank') return limitOfRanks;
   if (hasScores && by === 'member') return scoresOfMembers;
-  const range = rangeOf(by, argument(words, 1), argument(words, 2), isReversed);
+  const range = rangeOf(by, argument(args, 1), argument(args, 2), isReversed);
   if (range instanceof Failure) return range;
-  const found = range(data.open(key(argument(words, 0)), SortedSet));
+  const found = range(data.open(key(argument(args, 0)), SortedSet));
   return { hasScores, ...(by === 'rank' ? found : limited(found, options)) };
 }
 
-function optionsOf(words: readonly Buffer[], { by, isReversed, isStored }: Form): Options | Failure {
+function optionsOf(args: readonly Buffer[], { by, isReversed, isStored }: Form): Options | Failure {
   const options: Options = { by, isReversed, hasScores: false, offset: 0, count: -1 };
-  const parser = new ArgumentParser(words);
+  const parser = new ArgumentParser(args);
   while (parser.hasMore) {
     if (isStored !== true && parser.take('withscores')) options.hasScores = true;
     else if (parser.take('limit', 2)) [options.offset, options.count] = [parser.integer(), parser.integer()];
@@ -76,7 +76,7 @@ const reader =
     const found = select(args.slice(1), data, form);
     return found instanceof Failure
       ? found
-      : listing(found.items, data.answerPart, shapeOf(found.hasScores), found);
+      : listing(found.items, data.replyPart, shapeOf(found.hasScores), found);
   };
 
 const zrangestore: Write = (args, writeSet) => {

@@ -3,13 +3,13 @@ import { noteWork } from '../../../common/memory/drawing.ts';
 import type { NewCollection } from '../../keyspace/whole-values.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import { exceeds, type ListpackLimits } from '../../keyspace/encoding-limits.ts';
-import type { Held } from '../../keyspace/held.ts';
-import { countWhile, Packed } from '../../keyspace/packed.ts';
+import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
+import { countWhile, PackedElements } from '../../keyspace/packed.ts';
 import {
   asOnePage,
   type ItemAt,
   type Items,
-  ItemsOn,
+  PagedItems,
   type Part,
   partIn,
   partOn,
@@ -58,28 +58,30 @@ const byName: ItemAt<Scored> = (page, place) => ({
 
 export class SortedSet implements Elements {
   static readonly type = sortedSetType;
-  readonly #held: Held;
+  readonly #storage: CollectionStorage;
 
-  constructor(held: Held) {
-    this.#held = held;
+  constructor(storage: CollectionStorage) {
+    this.#storage = storage;
   }
 
   get size(): number {
-    return this.#held.size;
+    return this.#storage.size;
   }
 
   get members(): Items<Scored> {
-    const { form } = this.#held;
-    return form instanceof Packed
-      ? new ItemsOn(asOnePage(form), inRecord)
-      : new ItemsOn(listedTreeOf(form), byRank, SCORE_BYTES);
+    const { form } = this.#storage;
+    return form instanceof PackedElements
+      ? new PagedItems(asOnePage(form), inRecord)
+      : new PagedItems(listedTreeOf(form), byRank, SCORE_BYTES);
   }
 
   /** One step of a scan over the members. */
   part(scan: Scan): Part<Scored> {
-    const { form } = this.#held;
-    if (!this.#held.isOutgrown) return { next: 0, items: this.members.slice() };
-    return form instanceof Packed ? partIn(form, scan, inRecord) : partOn(form.elements, scan, byName);
+    const { form } = this.#storage;
+    if (!this.#storage.isOutgrown) return { next: 0, items: this.members.slice() };
+    return form instanceof PackedElements
+      ? partIn(form, scan, inRecord)
+      : partOn(form.elements, scan, byName);
   }
 
   /**
@@ -87,15 +89,15 @@ export class SortedSet implements Elements {
    * even if some are duplicates or end up not being added.
    */
   expect(members: readonly Scored[]): void {
-    const held = this.#held;
-    if (held.isOutgrown) return;
-    const { zset } = held.limits;
-    if (members.some(({ member }) => exceeds(zset, members.length, member))) held.outgrow();
+    const storage = this.#storage;
+    if (storage.isOutgrown) return;
+    const { zset } = storage.limits;
+    if (members.some(({ member }) => exceeds(zset, members.length, member))) storage.outgrow();
   }
 
   scoreOf(member: Buffer): number | undefined {
-    const form = this.#held.use();
-    if (form instanceof Packed) {
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) {
       const place = form.placeOf(member);
       return place < 0 ? undefined : scoreAt(form, place);
     }
@@ -105,8 +107,8 @@ export class SortedSet implements Elements {
 
   /** A member's zero-based rank, or undefined if it is not in the set. */
   rankOf(member: Buffer): number | undefined {
-    const form = this.#held.use();
-    if (form instanceof Packed) {
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) {
       const place = form.placeOf(member);
       return place < 0 ? undefined : place;
     }
@@ -116,8 +118,8 @@ export class SortedSet implements Elements {
 
   /** The number of members whose score is below `score`, or at most `score` if `isIncluded`. */
   countBelow(score: number, isIncluded: boolean): number {
-    const { form } = this.#held;
-    if (form instanceof Packed)
+    const { form } = this.#storage;
+    if (form instanceof PackedElements)
       return countWhile(form.size, (at) =>
         isIncluded ? scoreAt(form, at) <= score : scoreAt(form, at) < score,
       );
@@ -130,8 +132,8 @@ export class SortedSet implements Elements {
   /** Adds a member or updates its score. Returns whether the set changed. */
   set(member: Buffer, score: number): boolean {
     const { size } = this;
-    const form = this.#held.use();
-    if (form instanceof Packed) {
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) {
       if (!setInRecord(form, member, score)) return false;
     } else {
       const bytes = rankOf(score);
@@ -140,15 +142,15 @@ export class SortedSet implements Elements {
       if (known !== undefined) listedTreeOf(form).delete(rankWith(known, member));
       listedTreeOf(form).put([rankWith(bytes, member)]);
     }
-    if (this.size > size && exceeds(this.#held.limits.zset, this.size, member)) this.#held.outgrow();
-    this.#held.noteChange(2 * member.length);
+    if (this.size > size && exceeds(this.#storage.limits.zset, this.size, member)) this.#storage.outgrow();
+    this.#storage.noteChange(2 * member.length);
     return true;
   }
 
   /** Returns whether the member was there. */
   delete(member: Buffer): boolean {
-    const form = this.#held.use();
-    if (form instanceof Packed) {
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) {
       if (!form.delete(member)) return false;
     } else {
       const name = namedKey(member);
@@ -157,17 +159,17 @@ export class SortedSet implements Elements {
       listedTreeOf(form).delete(rankWith(known, member));
       form.elements.delete(name);
     }
-    this.#held.noteChange();
+    this.#storage.noteChange();
     return true;
   }
 
   /** Removes the members with ranks from `from` up to `to`, exclusive. */
   remove(from: number, to: number): void {
     if (from >= to) return;
-    const form = this.#held.use();
-    if (form instanceof Packed) form.cut(from, to);
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) form.cut(from, to);
     else removeRanks(form, from, to);
-    this.#held.noteChange();
+    this.#storage.noteChange();
   }
 
   /** Like `remove`, but also returns the removed members. */
@@ -179,7 +181,7 @@ export class SortedSet implements Elements {
 }
 
 /** Adds a member to a single-record set, or updates its score. Returns whether the record changed. */
-function setInRecord(record: Packed, member: Buffer, score: number): boolean {
+function setInRecord(record: PackedElements, member: Buffer, score: number): boolean {
   const known = record.placeOf(member);
   if (known >= 0 && scoreAt(record, known) === score) return false;
   if (known >= 0) record.cut(known, known + 1);

@@ -3,7 +3,7 @@
  * ordered by score, but scattered in the tree that is keyed by member. In the second tree the members are deleted one
  * by one, unless fewer members remain than are removed: then that tree is rebuilt.
  */
-import { packedIn } from '../../keyspace/held.ts';
+import { packedIn } from '../../keyspace/collection-storage.ts';
 import { type Large, listedTreeOf } from '../../keyspace/pages/large.ts';
 import { namedKey } from '../../keyspace/pages/names.ts';
 import { memberIn } from './ranks.ts';

@@ -6,7 +6,7 @@
  *     index    u64 score and member …                 sort keys (`ranks.ts`), in the same order as a record
  */
 import { exceeds } from '../../keyspace/encoding-limits.ts';
-import type { Element, Packed } from '../../keyspace/packed.ts';
+import type { Element, PackedElements } from '../../keyspace/packed.ts';
 import { byName } from '../../keyspace/pages/names.ts';
 import { SCORED_TEXTS } from '../../keyspace/record.ts';
 import { doubleText } from '../../../common/libc/numbers.ts';
@@ -17,7 +17,7 @@ import { sortedSetRdb } from './rdb.ts';
 import { inOrder } from './record-order.ts';
 import { RECORD_CODES } from '../../keyspace/record-codes.ts';
 
-function* ranksIn(record: Packed): Iterable<Element> {
+function* ranksIn(record: PackedElements): Iterable<Element> {
   for (let place = 0; place < record.size; place += 1)
     yield [rankOf(scoreAt(record, place), record.textAt(place))];
 }

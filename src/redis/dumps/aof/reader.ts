@@ -6,7 +6,7 @@
  */
 import { quoted } from '../../../common/text/quoted.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { DumpError } from '../../rdb/dump-error.ts';
 import { DumpReader, type DumpRecord, type ReaderLimits } from '../reader.ts';
 import { CommandSplitter, damagedAt, type LoggedCommand } from './commands.ts';
@@ -79,8 +79,8 @@ export class AofReader {
   *#commandsIn(commands: CommandSplitter, chunk: Buffer): Generator<LoggedCommand> {
     for (const command of commands.push(chunk)) {
       const [name = EMPTY] = command.args;
-      const isMulti = isWord(name, 'multi');
-      if (!isMulti && !isWord(name, 'exec')) yield command;
+      const isMulti = isKeyword(name, 'multi');
+      if (!isMulti && !isKeyword(name, 'exec')) yield command;
       else if (isMulti && this.#multiAt !== undefined)
         throw damagedAt(command.offset, 'a transaction begins within another');
       else this.#multiAt = isMulti ? command.offset : undefined;

@@ -36,9 +36,9 @@ export const isUnread = ({ command }: CatalogItem): boolean => command.length ==
  * file cannot run arbitrary commands.
  */
 export function itemOf(command: readonly Buffer[]): CatalogItem | undefined {
-  const [word, first, second] = command.slice(0, 3).map((bytes) => bytes.toString('latin1'));
-  if (word === undefined || first === undefined || second === undefined) return undefined;
-  switch (word.toUpperCase()) {
+  const [arg, first, second] = command.slice(0, 3).map((bytes) => bytes.toString('latin1'));
+  if (arg === undefined || first === undefined || second === undefined) return undefined;
+  switch (arg.toUpperCase()) {
     case 'FT.CREATE':
       return { kind: 'index', name: first, index: first, command };
     case 'FT.ALIASUPDATE':
@@ -53,15 +53,15 @@ export function itemOf(command: readonly Buffer[]): CatalogItem | undefined {
 }
 
 export function aliasItem(name: string, index: string): CatalogItem {
-  const command = ['FT.ALIASUPDATE', name, index].map((word) => Buffer.from(word, 'latin1'));
+  const command = ['FT.ALIASUPDATE', name, index].map((arg) => Buffer.from(arg, 'latin1'));
   return { kind: 'alias', name, index, command };
 }
 
 /** Reads a list of commands, as FT._CATALOG gives it. */
 export function itemsIn(reply: Reply): readonly CatalogItem[] | undefined {
   if (!isList(reply)) return undefined;
-  const items = reply.map((words) =>
-    isList(words) && words.every((word) => Buffer.isBuffer(word)) ? itemOf(words) : undefined,
+  const items = reply.map((args) =>
+    isList(args) && args.every((arg) => Buffer.isBuffer(arg)) ? itemOf(args) : undefined,
   );
   return items.every((item) => item !== undefined) ? items : undefined;
 }
@@ -69,10 +69,10 @@ export function itemsIn(reply: Reply): readonly CatalogItem[] | undefined {
 /** Encodes an item for a dump: each argument is preceded by its length in four bytes. */
 export const fieldOf = ({ command }: CatalogItem): Buffer =>
   Buffer.concat(
-    command.flatMap((word) => {
+    command.flatMap((arg) => {
       const length = Buffer.alloc(4);
-      length.writeUInt32BE(word.length);
-      return [length, word];
+      length.writeUInt32BE(arg.length);
+      return [length, arg];
     }),
   );
 

@@ -1,5 +1,5 @@
 /** Collects the search indexes in an RDB dump, from Piazza's auxiliary fields and from modules' auxiliary data. */
-import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
+import type { DumpInput, Reading } from '../../rdb/dump-input.ts';
 import { damaged } from '../../rdb/dump-error.ts';
 import { readExactLength, readString } from '../../rdb/strings.ts';
 import { moduleIdOf, readParts, skipParts } from '../../rdb/values/module.ts';
@@ -22,7 +22,7 @@ export class DumpedCatalog {
   readonly items: CatalogItem[] = [];
   #bytes = 0;
 
-  *readField(bytes: Arrivals): Reading<void> {
+  *readField(bytes: DumpInput): Reading<void> {
     const value = yield* readString(bytes, Math.min(FIELD_BYTES_MAX, BYTES_MAX - this.#bytes));
     if (typeof value === 'number')
       throw damaged('is damaged, or has more search indexes than a cluster holds');
@@ -36,7 +36,7 @@ export class DumpedCatalog {
    * Reads a module's auxiliary data. For modules other than search the data is skipped, because it is useless without
    * the module's values.
    */
-  *readModule(bytes: Arrivals): Reading<void> {
+  *readModule(bytes: DumpInput): Reading<void> {
     const id = yield* readExactLength(bytes);
     const type = id & ~ENCODING_MASK;
     if (type === VALKEY_SEARCH) this.#addUnread('valkey-search indexes need move-in --by scan');

@@ -3,16 +3,16 @@
  * does not support stay in the command, so that the parser's error names them. SKIPINITIALSCAN is dropped, because
  * RediSearch also indexes all keys of a dump that it loads.
  */
-import type { FieldFlag } from '../../search/definition/definition.ts';
-import { LANGUAGES } from '../../search/definition/languages.ts';
+import type { FieldFlag } from '../../search/schema/index-schema.ts';
+import { LANGUAGES } from '../../search/schema/languages.ts';
 import {
   commandOf,
-  flagWordsOf,
+  flagArgsOf,
   listed,
   optional,
   schemaOf,
-  type Word,
-} from '../../search/definition/words.ts';
+  type Arg,
+} from '../../search/schema/create-command.ts';
 import type { ModulePart } from '../../rdb/values/module.ts';
 import { aliasItem, type CatalogItem } from './catalog-item.ts';
 
@@ -103,7 +103,7 @@ function readIndex(reader: PartReader): CatalogItem[] {
   ];
 }
 
-function readRule(reader: PartReader): Word[] {
+function readRule(reader: PartReader): Arg[] {
   const keys = [
     'ON',
     reader.text(),
@@ -121,7 +121,7 @@ function readRule(reader: PartReader): Word[] {
   return [...keys, ...texts, ...defaults];
 }
 
-function readField(reader: PartReader): Word[] {
+function readField(reader: PartReader): Arg[] {
   const name = reader.text();
   const path = reader.has('paths') ? reader.optionalText() : undefined;
   const type = reader.number();
@@ -133,11 +133,11 @@ function readField(reader: PartReader): Word[] {
     name,
     ...readType(reader, type),
     ...(bits & PHONETIC_BIT ? ['PHONETIC'] : []),
-    ...flagWordsOf((flag) => (bits & (FLAG_BITS[flag] ?? 0)) !== 0),
+    ...flagArgsOf((flag) => (bits & (FLAG_BITS[flag] ?? 0)) !== 0),
   ];
 }
 
-function readType(reader: PartReader, type: number): Word[] {
+function readType(reader: PartReader, type: number): Arg[] {
   switch (type) {
     case TYPE_BIT.text:
       reader.skip(1); // The field's index among the text fields.
@@ -162,7 +162,7 @@ function readType(reader: PartReader, type: number): Word[] {
   }
 }
 
-function readVector(reader: PartReader): Word[] {
+function readVector(reader: PartReader): Arg[] {
   if (reader.has('vectorBytes')) reader.skip(1);
   let algorithm = reader.oneOf(ALGORITHMS);
   if (algorithm === 'TIERED') {

@@ -37,7 +37,7 @@ interface Blocked {
   readonly request: WaitingRequest;
   /** False during the pause after a refusal. */
   isWaiting: boolean;
-  /** How the request will end, unless its wait still brings an answer. */
+  /** How the request will end, unless its wait still brings a reply. */
   ending: Ending | undefined;
 }
 

@@ -13,7 +13,7 @@ import { keysOf } from '../../commands/check.ts';
 import { inDatabase } from '../../keyspace/database.ts';
 import { isWrongType } from '../../resp/errors.ts';
 import { commandOf, type CommandSpec } from '../../commands/registry.ts';
-import type { Ticket } from '../../resp/answer-queue.ts';
+import type { Ticket } from '../../resp/reply-queue.ts';
 import { type Request, requestOf } from '../../resp/request.ts';
 import { decodeReply } from '../../resp/scanner.ts';
 import type { BlockedClients, WaitingRequest } from './blocked-clients.ts';
@@ -280,12 +280,12 @@ class BlockingCommand implements WaitingRequest {
   }
 
   readonly #query: Query = (name, args, hear) => {
-    const word = Buffer.from(name);
-    const spec = commandOf(word);
+    const arg = Buffer.from(name);
+    const spec = commandOf(arg);
     invariant(spec !== undefined, `${name} is a command`);
     // Keys of several partitions are refused, as for the command itself.
     this.#send(
-      { spec: { ...spec, splits: undefined }, args: [word, ...args] },
+      { spec: { ...spec, splits: undefined }, args: [arg, ...args] },
       {
         answer: (reply) => hear(reply instanceof Listing ? reply.elements : reply),
         answerRaw: (raw) => hear(decodeReply(raw)),

@@ -3,7 +3,7 @@
  * side of the client's server, and how its result comes back.
  */
 import type { CommandSpec } from '../../commands/registry.ts';
-import type { Ticket } from '../../resp/answer-queue.ts';
+import type { Ticket } from '../../resp/reply-queue.ts';
 import { decodeReply } from '../../resp/scanner.ts';
 
 export interface Command {
@@ -29,7 +29,7 @@ const INTEGER = 0x3a;
  * A ticket for the owner's first response, which is either the final reply or an integer: the time at which the client
  * blocked. This is unambiguous, because no blocking command replies with an integer.
  */
-export function firstAnswerOf(wait: Wait): Ticket {
+export function firstReplyOf(wait: Wait): Ticket {
   const { outcome } = wait;
   const ticket: Ticket = {
     answer: (reply) => (typeof reply === 'number' ? wait.blocked(reply) : outcome.answer(reply)),

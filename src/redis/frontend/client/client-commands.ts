@@ -6,15 +6,15 @@ import { describe } from './client-line.ts';
 import { filterOf } from './client-filter.ts';
 import { echoing, notAnInteger, syntaxError, textOf } from '../../resp/errors.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Session, SessionCommand, SessionDeps } from '../session/session.ts';
 
 const badName = new Failure('ERR Client names cannot contain spaces, newlines or special characters.');
 
 const badReason = new Failure('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
 
-const tooManyWords = ([, word]: readonly Buffer[]): Failure =>
-  echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try CLIENT HELP.`);
+const tooManyArgs = ([, arg]: readonly Buffer[]): Failure =>
+  echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(arg)}'. Try CLIENT HELP.`);
 
 /** Whether the text is printable and has no spaces, since CLIENT LIST separates its fields with spaces. */
 const isAttribute = (bytes: Buffer): boolean => !/[^!-~]/.test(bytes.toString('latin1'));
@@ -39,9 +39,9 @@ export const ownClient: Readonly<Record<string, (args: readonly Buffer[], sessio
 
 const onOrOff =
   (flag: 'isNoEvict' | 'isNoTouch'): SessionCommand =>
-  ([, , word = EMPTY], session) => {
-    if (!isWord(word, 'on') && !isWord(word, 'off')) return syntaxError;
-    session[flag] = isWord(word, 'on');
+  ([, , arg = EMPTY], session) => {
+    if (!isKeyword(arg, 'on') && !isKeyword(arg, 'off')) return syntaxError;
+    session[flag] = isKeyword(arg, 'on');
     return OK;
   };
 
@@ -51,7 +51,7 @@ type AboutOthers = (args: readonly Buffer[], self: Session | undefined, deps: Se
 const others: Readonly<Record<string, AboutOthers>> = {
   list,
   kill: killClients,
-  pause: (args, _, { pause }) => (args.length > 4 ? tooManyWords(args) : pause.pause(args)),
+  pause: (args, _, { pause }) => (args.length > 4 ? tooManyArgs(args) : pause.pause(args)),
   unpause: (_, __, { pause }) => pause.unpause(),
   unblock,
 };
@@ -69,15 +69,15 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
   'no-touch': onOrOff('isNoTouch'),
   // The only capability is `redirect`, which lets a replica send the client to the master.
   capa: (args, session) => {
-    if (args.slice(2).some((word) => isWord(word, 'redirect'))) session.takesRedirects = true;
+    if (args.slice(2).some((arg) => isKeyword(arg, 'redirect'))) session.takesRedirects = true;
     return OK;
   },
   reply: setReplies,
   tracking: (args, session, deps) =>
-    deps.tracking.followers.follow(args, session, (id) => deps.sessionOf(id)),
-  trackinginfo: (_, session, { tracking }) => tracking.followers.describe(session),
-  getredir: (_, session, { tracking }) => tracking.followers.redirectionOf(session),
-  caching: (args, session, { tracking }) => tracking.followers.choose(args, session),
+    deps.tracking.trackingClients.follow(args, session, (id) => deps.sessionOf(id)),
+  trackinginfo: (_, session, { tracking }) => tracking.trackingClients.describe(session),
+  getredir: (_, session, { tracking }) => tracking.trackingClients.redirectionOf(session),
+  caching: (args, session, { tracking }) => tracking.trackingClients.choose(args, session),
   info: (_, session, deps) => Buffer.from(lineOf(session, deps)),
   help: () => help,
 };
@@ -87,8 +87,8 @@ export const client: SessionCommand = (args, session, deps) =>
 
 function setInfo(args: readonly Buffer[], session: Session): Reply {
   const [, , option = EMPTY, value = EMPTY] = args;
-  const isName = isWord(option, 'lib-name');
-  if (!isName && !isWord(option, 'lib-ver')) return echoing(`ERR Unrecognized option '${textOf(option)}'`);
+  const isName = isKeyword(option, 'lib-name');
+  if (!isName && !isKeyword(option, 'lib-ver')) return echoing(`ERR Unrecognized option '${textOf(option)}'`);
   if (!isAttribute(value)) {
     return echoing(`ERR ${textOf(option)} cannot contain spaces, newlines or special characters.`);
   }
@@ -98,10 +98,10 @@ function setInfo(args: readonly Buffer[], session: Session): Reply {
 }
 
 /** `CLIENT REPLY ON | OFF | SKIP`: OFF and SKIP are not answered themselves. */
-function setReplies([, , word = EMPTY]: readonly Buffer[], session: Session): Reply {
-  if (isWord(word, 'on')) session.muted = 0;
-  else if (isWord(word, 'off')) session.muted = Infinity;
-  else if (isWord(word, 'skip')) session.muted = Math.max(session.muted, 2);
+function setReplies([, , arg = EMPTY]: readonly Buffer[], session: Session): Reply {
+  if (isKeyword(arg, 'on')) session.muted = 0;
+  else if (isKeyword(arg, 'off')) session.muted = Infinity;
+  else if (isKeyword(arg, 'skip')) session.muted = Math.max(session.muted, 2);
   else return syntaxError;
   return OK;
 }
@@ -109,9 +109,9 @@ function setReplies([, , word = EMPTY]: readonly Buffer[], session: Session): Re
 /** `CLIENT UNBLOCK id [TIMEOUT | ERROR]` */
 function unblock(args: readonly Buffer[], _: unknown, deps: SessionDeps): Reply {
   const [, , number = EMPTY, how, more] = args;
-  if (more !== undefined) return tooManyWords(args);
-  const isError = how !== undefined && isWord(how, 'error');
-  if (how !== undefined && !isError && !isWord(how, 'timeout')) return badReason;
+  if (more !== undefined) return tooManyArgs(args);
+  const isError = how !== undefined && isKeyword(how, 'error');
+  if (how !== undefined && !isError && !isKeyword(how, 'timeout')) return badReason;
   const id = integerOf(number);
   if (id === undefined) return notAnInteger;
   const session = deps.sessionOf(Number(id));

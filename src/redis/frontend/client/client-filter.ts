@@ -72,9 +72,9 @@ const capa: Filter = (value, _, isNot) =>
     : echoing(`ERR Unknown capa found in the ${isNot ? 'NOT-CAPA' : 'provided'} filter: ${textOf(value)}`);
 
 const skipMe: Filter = (value, { self }) => {
-  const word = textOf(value).toLowerCase();
-  if (word === 'yes') return (session) => session.id !== self?.id;
-  return word === 'no' ? () => true : syntaxError;
+  const arg = textOf(value).toLowerCase();
+  if (arg === 'yes') return (session) => session.id !== self?.id;
+  return arg === 'no' ? () => true : syntaxError;
 };
 
 const NEGATABLE: ReadonlyMap<string, Filter> = new Map(
@@ -100,13 +100,13 @@ const FILTERS: ReadonlyMap<string, Filter> = new Map([
   ['skipme', skipMe],
 ]);
 
-export function filterOf(words: readonly Buffer[], asking: Asking): Test | Failure {
+export function filterOf(args: readonly Buffer[], asking: Asking): Test | Failure {
   const tests = new Map<string, Test>();
   const ids = new Map<string, Set<number>>();
-  for (let at = 0; at < words.length;) {
-    const given = textOf(words[at]).toLowerCase();
+  for (let at = 0; at < args.length;) {
+    const given = textOf(args[at]).toLowerCase();
     const name = given.replace(/^not-/, '');
-    const values = name === 'id' ? numbersFrom(words, at + 1) : words.slice(at + 1, at + 2);
+    const values = name === 'id' ? numbersFrom(args, at + 1) : args.slice(at + 1, at + 2);
     const known = ids.get(given) ?? new Set();
     if (name === 'id') ids.set(given, known);
     const test = name === 'id' ? idTestOf(values, known) : testOf(name, values, asking, name !== given);
@@ -137,8 +137,8 @@ function idTestOf(values: readonly Buffer[], ids: Set<number>): Test | Failure {
 }
 
 /** The arguments from `from` up to the first that is not an integer. */
-function numbersFrom(words: readonly Buffer[], from: number): readonly Buffer[] {
+function numbersFrom(args: readonly Buffer[], from: number): readonly Buffer[] {
   let end = from;
-  while (integerOf(words[end] ?? EMPTY) !== undefined) end += 1;
-  return words.slice(from, end);
+  while (integerOf(args[end] ?? EMPTY) !== undefined) end += 1;
+  return args.slice(from, end);
 }

@@ -8,12 +8,12 @@ import type { PauseState } from '../../../common/message/usage.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { checkCommand } from '../../commands/check.ts';
-import { commandIn } from '../../resp/piazza/carried.ts';
+import { commandIn } from '../../resp/piazza/wrapped.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { hasNoWrites, type KnownScripts } from '../scripting/read-only.ts';
-import { isScript } from '../scripting/script-words.ts';
+import { isScript } from '../scripting/script-args.ts';
 import { WaitQueue } from '../../resp/suspension/wait-queue.ts';
 import { closeIfHungUp, POLL_MS, type PolledClient } from '../../resp/suspension/hang-up.ts';
 
@@ -129,8 +129,8 @@ export class ClientPause {
     const ms = integerOf(time);
     if (ms === undefined) return badTime;
     if (ms < 0) return negativeTime;
-    const isForAll = mode === undefined || isWord(mode, 'all');
-    if (!isForAll && !isWord(mode, 'write')) return badMode;
+    const isForAll = mode === undefined || isKeyword(mode, 'all');
+    if (!isForAll && !isKeyword(mode, 'write')) return badMode;
     this.#extend(Number(ms), isForAll);
     return OK;
   }
@@ -160,8 +160,8 @@ export class ClientPause {
 }
 
 /** CLIENT UNPAUSE and logins are never paused. (Redis does pause them, so there a full pause cannot be ended early.) */
-const leadsToUnpause = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
-  name === 'auth' || name === 'hello' || (name === 'client' && isWord(word, 'unpause'));
+const leadsToUnpause = ({ name }: CommandSpec, [, arg = EMPTY]: readonly Buffer[]): boolean =>
+  name === 'auth' || name === 'hello' || (name === 'client' && isKeyword(arg, 'unpause'));
 
 const badTime = new Failure('ERR timeout is not an integer or out of range');
 const negativeTime = new Failure('ERR timeout is negative');

@@ -5,7 +5,7 @@
 import { beginsWith, uncertain } from '../../../common/fault.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Outcome, Question } from '../../mesh/machines.ts';
 import { noSuchClient } from './client-kill.ts';
 
@@ -26,27 +26,26 @@ export const unanswered = (silent: readonly string[]): string => `no answer from
 
 /** Merges the replies if every server answered. Otherwise the command's outcome is reported as uncertain. */
 const ifAllAnswered =
-  (merged: (answers: readonly Reply[]) => Reply): Spread['merged'] =>
-  (own, { answers, silent }) =>
+  (merged: (replies: readonly Reply[]) => Reply): Spread['merged'] =>
+  (own, { replies, silent }) =>
     silent.length > 0
       ? uncertain('unconfirmed', unanswered(silent))
-      : (answers.find(isRefusal) ?? merged([own, ...answers]));
+      : (replies.find(isRefusal) ?? merged([own, ...replies]));
 
 /** Whether a server's reply is a real error. "No such client" or "No such user" only means it had nothing to close. */
-const isRefusal = (answer: Reply): boolean =>
-  answer instanceof Failure && !beginsWith(answer, 'ERR No such ');
+const isRefusal = (reply: Reply): boolean => reply instanceof Failure && !beginsWith(reply, 'ERR No such ');
 
-const sumOf = (answers: readonly Reply[]): number =>
-  answers.reduce<number>((sum, answer) => sum + (typeof answer === 'number' ? answer : 0), 0);
+const sumOf = (replies: readonly Reply[]): number =>
+  replies.reduce<number>((sum, reply) => sum + (typeof reply === 'number' ? reply : 0), 0);
 
-const isOne = (answer: Reply): boolean => answer === 1;
-const isOk = (answer: Reply): boolean => answer instanceof Simple;
+const isOne = (reply: Reply): boolean => reply === 1;
+const isOk = (reply: Reply): boolean => reply instanceof Simple;
 
 const idOf = (line: string): number => Number.parseInt(line.slice('id='.length), 10);
 
 /** Merges the machines' client lists in order of id, which is the order of connection. */
-function listOf(own: Reply, { answers }: Outcome): Reply {
-  const lists = [own, ...answers].filter((answer) => Buffer.isBuffer(answer));
+function listOf(own: Reply, { replies }: Outcome): Reply {
+  const lists = [own, ...replies].filter((reply) => Buffer.isBuffer(reply));
   const lines = lists.flatMap((list) => list.toString('latin1').split('\n').slice(0, -1));
   const sorted = lines.map((line) => ({ line, id: idOf(line) })).sort((a, b) => a.id - b.id);
   return Buffer.from(sorted.map(({ line }) => `${line}\n`).join(''), 'latin1');
@@ -59,7 +58,7 @@ const byId: Spread = { ...counted, isConclusive: isOne };
 const byAddress: Spread = {
   waitMs: CHANGE_WAIT_MS,
   isConclusive: isOk,
-  merged: ifAllAnswered((answers) => (answers.some(isOk) ? OK : noSuchClient)),
+  merged: ifAllAnswered((replies) => (replies.some(isOk) ? OK : noSuchClient)),
 };
 
 /**
@@ -69,13 +68,13 @@ const byAddress: Spread = {
 export const rewritten: Spread = everywhere;
 
 /** How to broadcast a CLIENT subcommand. Undefined if the subcommand is purely local. */
-export function spreadOf([, word = EMPTY, ...rest]: readonly Buffer[]): Spread | undefined {
-  if (isWord(word, 'list')) return list;
-  if (isWord(word, 'pause') || isWord(word, 'unpause')) return everywhere;
-  if (isWord(word, 'unblock')) return byId;
-  if (!isWord(word, 'kill')) return undefined;
+export function spreadOf([, arg = EMPTY, ...rest]: readonly Buffer[]): Spread | undefined {
+  if (isKeyword(arg, 'list')) return list;
+  if (isKeyword(arg, 'pause') || isKeyword(arg, 'unpause')) return everywhere;
+  if (isKeyword(arg, 'unblock')) return byId;
+  if (!isKeyword(arg, 'kill')) return undefined;
   if (rest.length === 1) return byAddress;
-  return rest.length === 2 && isWord(rest[0] ?? EMPTY, 'id') ? byId : counted;
+  return rest.length === 2 && isKeyword(rest[0] ?? EMPTY, 'id') ? byId : counted;
 }
 
 /** Whether the local reply makes a broadcast unnecessary: the command is invalid, or its single target was local. */

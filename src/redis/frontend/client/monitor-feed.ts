@@ -16,9 +16,9 @@ import { Deque } from '../../../common/util/deque.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { databaseFrom } from '../../keyspace/database.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import { Receipt } from '../../mesh/receipt.ts';
-import { isScript } from '../scripting/script-words.ts';
-import type { CommandFigures } from '../info/command-figures.ts';
+import { PublishReceipt } from '../../mesh/receipt.ts';
+import { isScript } from '../scripting/script-args.ts';
+import type { CommandStats } from '../info/command-stats.ts';
 import { bytesIn, monitorLines, type Seen, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
 import type { Client } from '../session/role.ts';
 import type { Queued } from '../transactions/transaction.ts';
@@ -44,12 +44,12 @@ interface Place {
 /** A script or EXEC whose lines cannot be shown until it has been answered. */
 interface Awaited {
   readonly client: object;
-  readonly onAnswer: (hasRun: boolean) => void;
+  readonly onReply: (hasRun: boolean) => void;
 }
 
 interface FeedDeps {
   readonly monitors: Monitors;
-  readonly figures: CommandFigures;
+  readonly stats: CommandStats;
   readonly clock: Clock;
   readonly databases: () => number | undefined;
 }
@@ -100,7 +100,7 @@ export class MonitorFeed {
 
   /** Shows the pending commands of a client that has disconnected, since they may still run. */
   closed(client: object): void {
-    for (const [word, awaited] of this.#awaited) if (awaited.client === client) this.#onAnswer(word, true);
+    for (const [arg, awaited] of this.#awaited) if (awaited.client === client) this.#onReply(arg, true);
   }
 
   #seenOf(commands: readonly Queued[], first: number): readonly Seen[] {
@@ -114,21 +114,21 @@ export class MonitorFeed {
     });
   }
 
-  #await(client: object, [word = EMPTY]: readonly Buffer[], onAnswer: Awaited['onAnswer']): void {
-    this.#awaited.set(word, { client, onAnswer });
-    this.#deps.figures.onReply = ([first = EMPTY], reply, raw) => this.#onAnswer(first, hasRun(reply, raw));
+  #await(client: object, [arg = EMPTY]: readonly Buffer[], onReply: Awaited['onReply']): void {
+    this.#awaited.set(arg, { client, onReply });
+    this.#deps.stats.onReply = ([first = EMPTY], reply, raw) => this.#onReply(first, hasRun(reply, raw));
   }
 
-  #onAnswer(word: Buffer, hasRun: boolean): void {
-    const awaited = this.#awaited.get(word);
-    this.#awaited.delete(word);
-    if (this.#awaited.size === 0) this.#deps.figures.onReply = undefined;
-    awaited?.onAnswer(hasRun);
+  #onReply(arg: Buffer, hasRun: boolean): void {
+    const awaited = this.#awaited.get(arg);
+    this.#awaited.delete(arg);
+    if (this.#awaited.size === 0) this.#deps.stats.onReply = undefined;
+    awaited?.onReply(hasRun);
   }
 
   #fillWith(place: Place, commands: readonly Seen[], address: string): void {
     const lines = commands.map((one) => monitorLines(one, address));
-    const receipt = new Receipt();
+    const receipt = new PublishReceipt();
     for (const [at, { spec, args }] of commands.entries()) {
       if (!isScript(spec)) continue;
       receipt.expect();

@@ -77,9 +77,9 @@ export class Monitors {
     const name = traceNameOf(args);
     const own = this.#traces.take(name);
     if (own !== undefined || !this.isShared) return then(own ?? []);
-    const words = ['trace', name].map((word) => Buffer.from(word));
-    this.#pubsub.machines.ask({ words, waitMs: TRACE_WAIT_MS, isConclusive: isList }, ({ answers }) =>
-      then((answers.find(isList) ?? []).filter((line) => Buffer.isBuffer(line)).map(String)),
+    const argv = ['trace', name].map((arg) => Buffer.from(arg));
+    this.#pubsub.machines.ask({ args: argv, waitMs: TRACE_WAIT_MS, isConclusive: isList }, ({ replies }) =>
+      then((replies.find(isList) ?? []).filter((line) => Buffer.isBuffer(line)).map(String)),
     );
   }
 

@@ -9,9 +9,9 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Machines, Outcome } from '../../mesh/machines.ts';
-import { Receipt } from '../../mesh/receipt.ts';
+import { PublishReceipt } from '../../mesh/receipt.ts';
 import { reportNeededBy, resetQuestionOf } from '../info/reporting-commands.ts';
 import type { Client, DispatcherConnection, Finish } from '../session/role.ts';
 import { redirectIn } from '../tracking/tracking-options.ts';
@@ -25,16 +25,16 @@ import {
   spreadOf,
   unanswered,
 } from './client-questions.ts';
-import { type OwnClientsDeps, OwnClients, wordsOf } from './own-clients.ts';
+import { type OwnClientsDeps, OwnClients, argsOf } from './own-clients.ts';
 import { suspend, suspendUntilReply } from '../../resp/suspension/suspended-command.ts';
 
 /**
  * The maximum number of cross-machine CLIENT commands in a transaction; more abort it. Each queries every machine, and
- * all answers are kept until the transaction has run.
+ * all replies are kept until the transaction has run.
  */
 const IN_TRANSACTION_MAX = 64;
 
-const NOBODY: Outcome = { answers: [], silent: [] };
+const NOBODY: Outcome = { replies: [], silent: [] };
 
 /** Decoding a queued command's arguments is costly, so that is done only for CLIENT. */
 const spreadIn = (command: Queued): Spread | undefined =>
@@ -42,7 +42,7 @@ const spreadIn = (command: Queued): Spread | undefined =>
 
 const isSpread = (command: Queued): boolean => spreadIn(command) !== undefined;
 
-const isSubcommand = ({ args }: Queued, name: string): boolean => isWord(args[1] ?? EMPTY, name);
+const isSubcommand = ({ args }: Queued, name: string): boolean => isKeyword(args[1] ?? EMPTY, name);
 
 const isTracking = (command: Queued): boolean =>
   command.spec.name === 'client' && isSubcommand(command, 'tracking');
@@ -53,7 +53,7 @@ export class OtherClients {
   readonly #dispatcher: OwnClientsDeps;
   /** Clients for whose next command the other machines have already been asked, with the error if that failed. */
   readonly #prepared = new WeakMap<DispatcherConnection, Failure | undefined>();
-  /** The other machines' answers for a queued command, fetched before its transaction runs. */
+  /** The other machines' replies for a queued command, fetched before its transaction runs. */
   readonly #foreseen = new WeakMap<Queued, Outcome>();
 
   constructor(dispatcher: OwnClientsDeps) {
@@ -97,7 +97,7 @@ export class OtherClients {
 
   /** Waits for the other machines to rewrite their files, after CONFIG REWRITE has written this machine's. */
   awaitRewrite(answer: (reply: Reply) => void): void {
-    const question = { ...rewritten, words: wordsOf('rewritten') };
+    const question = { ...rewritten, args: argsOf('rewritten') };
     this.#machines.ask(question, (outcome) => answer(rewritten.merged(OK, outcome)));
   }
 
@@ -113,7 +113,7 @@ export class OtherClients {
     const release = connection.withhold(0);
     return (theirs) => {
       const reply = finish(theirs);
-      const receipt = new Receipt();
+      const receipt = new PublishReceipt();
       const whole = isList(reply) ? all.map((one, at) => this.#complete(one, reply[at], receipt)) : reply;
       receipt.whenDone(() => (receipt.count > 0 ? connection.destroy() : release()));
       return whole;
@@ -124,7 +124,7 @@ export class OtherClients {
    * Runs a transaction's command on the other servers, and returns its merged reply. `receipt` counts the servers that
    * did not answer.
    */
-  #complete(command: Queued, own: Reply, receipt: Receipt): Reply {
+  #complete(command: Queued, own: Reply, receipt: PublishReceipt): Reply {
     const spread = spreadIn(command);
     if (spread === undefined) {
       receipt.expect();
@@ -135,18 +135,18 @@ export class OtherClients {
     if (isSubcommand(command, 'list')) return spread.merged(own, foreseen);
     receipt.expect();
     this.#ask(command, spread, ({ silent }) => receipt.settle(silent.length));
-    return isSubcommand(command, 'unblock') ? Number(foreseen.answers.includes(1)) : own;
+    return isSubcommand(command, 'unblock') ? Number(foreseen.replies.includes(1)) : own;
   }
 
   #ask({ args }: Queued, spread: Spread, then: (outcome: Outcome) => void): void {
-    this.#machines.ask({ ...spread, words: this.own.questionOf(args) }, then);
+    this.#machines.ask({ ...spread, args: this.own.questionOf(args) }, then);
   }
 
   /** Broadcasts a reset of statistics. A timeout is ignored: a slow server still resets when the request arrives. */
   #spreadReset(command: Queued, then: () => void): void {
-    const words = resetQuestionOf(command);
-    if (words === undefined) then();
-    else this.#machines.ask({ words, waitMs: LIST_WAIT_MS }, then);
+    const args = resetQuestionOf(command);
+    if (args === undefined) then();
+    else this.#machines.ask({ args, waitMs: LIST_WAIT_MS }, then);
   }
 
   #foresee({ connection, transaction }: Client): boolean {
@@ -156,7 +156,7 @@ export class OtherClients {
     const hasInfo = needed.some((one) => one !== undefined);
     if (spread.length > IN_TRANSACTION_MAX) transaction.spoil();
     if (spread.length > IN_TRANSACTION_MAX || (spread.length === 0 && !hasInfo)) return false;
-    const receipt = new Receipt();
+    const receipt = new PublishReceipt();
     const settle = (): void => receipt.settle(0);
     for (const command of spread) {
       receipt.expect();
@@ -176,13 +176,13 @@ export class OtherClients {
   #lookAhead(command: Queued, then: (outcome: Outcome) => void): void {
     const { args } = command;
     if (isSubcommand(command, 'list'))
-      return this.#machines.ask({ words: this.own.questionOf(args), waitMs: LIST_WAIT_MS }, then);
+      return this.#machines.ask({ args: this.own.questionOf(args), waitMs: LIST_WAIT_MS }, then);
     if (!isSubcommand(command, 'unblock')) return this.#askForTarget(command, then);
-    this.#machines.ask({ words: [...wordsOf('is-blocked'), args[2] ?? EMPTY], waitMs: LIST_WAIT_MS }, then);
+    this.#machines.ask({ args: [...argsOf('is-blocked'), args[2] ?? EMPTY], waitMs: LIST_WAIT_MS }, then);
   }
 
   #findTarget(connection: DispatcherConnection, command: Queued): boolean {
-    const receipt = new Receipt();
+    const receipt = new PublishReceipt();
     let refusal: Failure | undefined;
     receipt.expect();
     this.#askForTarget(command, ({ silent }) => {
@@ -198,16 +198,20 @@ export class OtherClients {
     const { redirects } = this.own;
     if (id === undefined || (this.#dispatcher.sessionOf(id) ?? redirects.targetOf(id)) !== undefined)
       return then(NOBODY);
-    const isFound = (answer: Reply): boolean => answer === 1;
-    const onAnswer = (answer: Reply, machine: string): void => {
-      if (isFound(answer)) redirects.found(id, machine);
+    const isFound = (reply: Reply): boolean => reply === 1;
+    const onReply = (reply: Reply, machine: string): void => {
+      if (isFound(reply)) redirects.found(id, machine);
     };
-    const question = { words: wordsOf('target', `${id}`), waitMs: CHANGE_WAIT_MS };
-    this.#machines.ask({ ...question, isConclusive: isFound, onAnswer }, then);
+    const question = { args: argsOf('target', `${id}`), waitMs: CHANGE_WAIT_MS };
+    this.#machines.ask({ ...question, isConclusive: isFound, onReply }, then);
   }
 
   /** Suspends the command, and returns true, unless the other machines have replied already. */
-  #awaits(connection: DispatcherConnection, receipt: Receipt, refusalOf: () => Failure | undefined): boolean {
+  #awaits(
+    connection: DispatcherConnection,
+    receipt: PublishReceipt,
+    refusalOf: () => Failure | undefined,
+  ): boolean {
     if (receipt.isDone) return false;
     const command = suspend(connection);
     receipt.whenDone(() => {

@@ -19,7 +19,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { textOf } from '../../resp/errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Subscribers } from '../pubsub/subscribers.ts';
 import { type Item, itemOf, numberIn } from '../../mesh/frames.ts';
 import { type Participant, slaveIn } from '../../mesh/machines.ts';
@@ -40,10 +40,9 @@ export interface OwnClientsDeps extends SessionDeps {
 
 const unknownQuestion = new Failure('ERR another machine does not support this: upgrade it first');
 
-export const wordsOf = (...words: readonly string[]): readonly Buffer[] =>
-  words.map((word) => Buffer.from(word));
+export const argsOf = (...args: readonly string[]): readonly Buffer[] => args.map((arg) => Buffer.from(arg));
 
-const isAboutPause = (word: Buffer = EMPTY): boolean => isWord(word, 'pause') || isWord(word, 'unpause');
+const isAboutPause = (arg: Buffer = EMPTY): boolean => isKeyword(arg, 'pause') || isKeyword(arg, 'unpause');
 
 export class OwnClients implements Participant {
   readonly redirects: Redirects;
@@ -57,15 +56,15 @@ export class OwnClients implements Participant {
     this.redirects = new Redirects(dispatcher.pubsub.machines, dispatcher.tracking);
     this.reports = new OtherReports(dispatcher.pubsub.machines);
     this.#logs = sharedLogsOf(dispatcher);
-    dispatcher.tracking.followers.remoteTargetOf = (id) => this.redirects.targetOf(id);
+    dispatcher.tracking.trackingClients.remoteTargetOf = (id) => this.redirects.targetOf(id);
     dispatcher.subscribers.monitors.isShared = true;
     dispatcher.pubsub.machines.join(this);
   }
 
   /** Builds the request that forwards a CLIENT command to the other servers, after it has run here. */
-  questionOf([, ...words]: readonly Buffer[]): readonly Buffer[] {
-    if (isAboutPause(words[0])) this.#pauseVersion += 1;
-    return [...wordsOf('client', `${this.#pauseVersion}`), ...words];
+  questionOf([, ...args]: readonly Buffer[]): readonly Buffer[] {
+    if (isAboutPause(args[0])) this.#pauseVersion += 1;
+    return [...argsOf('client', `${this.#pauseVersion}`), ...args];
   }
 
   allShared(): readonly Item[] {
@@ -74,40 +73,40 @@ export class OwnClients implements Participant {
     return [pause, this.#dispatcher.subscribers.monitors.item, ...this.#logs.items];
   }
 
-  answer(words: readonly Buffer[], machine: string, then: (answer: Reply) => void): void {
-    if (!isWord(words[0] ?? EMPTY, 'rewritten')) return then(this.#answerTo(words, machine));
+  answer(args: readonly Buffer[], machine: string, then: (reply: Reply) => void): void {
+    if (!isKeyword(args[0] ?? EMPTY, 'rewritten')) return then(this.#replyTo(args, machine));
     const { settings, pubsub } = this.#dispatcher;
     settings.rewrites.follow((failure) =>
       then(replyOfRewrite(failure && `at ${slaveIn(pubsub.name ?? '')}: ${failure}`)),
     );
   }
 
-  #answerTo([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
-    if (isWord(kind, 'client')) return this.#run(words);
-    const told = this.#aboutMachine(kind, words);
+  #replyTo([kind = EMPTY, ...args]: readonly Buffer[], machine: string): Reply {
+    if (isKeyword(kind, 'client')) return this.#run(args);
+    const told = this.#aboutMachine(kind, args);
     if (told !== undefined) return told;
-    const session = this.#dispatcher.sessionOf(Number(words[0]?.toString('latin1')));
-    if (isWord(kind, 'is-blocked'))
+    const session = this.#dispatcher.sessionOf(Number(args[0]?.toString('latin1')));
+    if (isKeyword(kind, 'is-blocked'))
       return Number(session !== undefined && this.#dispatcher.blocked.isWaiting(session));
-    if (!isWord(kind, 'target')) return unknownQuestion;
+    if (!isKeyword(kind, 'target')) return unknownQuestion;
     if (session !== undefined) this.redirects.named(session, machine);
     return Number(session !== undefined);
   }
 
   /** Answers a request about the server as a whole. Returns undefined for a request about a single client. */
-  #aboutMachine(kind: Buffer, words: readonly Buffer[]): Reply {
+  #aboutMachine(kind: Buffer, args: readonly Buffer[]): Reply {
     const dispatcher = this.#dispatcher;
     switch (textOf(kind)) {
       case 'counts':
         this.#logs.flush();
-        return answerWith(ownReport(dispatcher, isWord(words[0] ?? EMPTY, 'details')));
+        return answerWith(ownReport(dispatcher, isKeyword(args[0] ?? EMPTY, 'details')));
       case 'trace':
-        return dispatcher.subscribers.monitors.traceNamed(textOf(words[0]));
+        return dispatcher.subscribers.monitors.traceNamed(textOf(args[0]));
       case 'reset-counts':
         resetCounts(dispatcher);
         return OK;
       case 'reset-spikes':
-        dispatcher.latencyMonitor.reset(words.map(textOf));
+        dispatcher.latencyMonitor.reset(args.map(textOf));
         return OK;
       default:
         return undefined;
@@ -129,8 +128,8 @@ export class OwnClients implements Participant {
 
   /** Runs another machine's CLIENT command. `args` has the pause version in place of the command's name. */
   #run(args: readonly Buffer[]): Reply {
-    const [version = EMPTY, word] = args;
-    if (isAboutPause(word)) this.#pauseVersion = Math.max(this.#pauseVersion, numberIn(version) ?? 0);
+    const [version = EMPTY, arg] = args;
+    if (isAboutPause(arg)) this.#pauseVersion = Math.max(this.#pauseVersion, numberIn(version) ?? 0);
     return aboutOthers(args, this.#dispatcher) ?? unknownQuestion;
   }
 
@@ -143,15 +142,15 @@ export class OwnClients implements Participant {
   }
 }
 
-function sharedLogsOf({ slowLog, figures, accounts, settings, pubsub }: OwnClientsDeps): SharedLogs {
+function sharedLogsOf({ slowLog, stats, accounts, settings, pubsub }: OwnClientsDeps): SharedLogs {
   const logs = {
     slow: { log: slowLog.log, entriesMax: () => settings.tuning.slowLog.entriesMax },
     'large-request': {
-      log: figures.largeRequests.log,
+      log: stats.largeRequests.log,
       entriesMax: () => settings.tuning.clients.largeRequests.entriesMax,
     },
     'large-reply': {
-      log: figures.largeReplies.log,
+      log: stats.largeReplies.log,
       entriesMax: () => settings.tuning.clients.largeReplies.entriesMax,
     },
     acl: { log: accounts.log.log, entriesMax: () => accounts.log.entriesMax },

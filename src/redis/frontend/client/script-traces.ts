@@ -7,7 +7,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
-import { functionIn, shaIn } from '../scripting/script-words.ts';
+import { functionIn, shaIn } from '../scripting/script-args.ts';
 import { bytesIn, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
 
 /**
@@ -32,10 +32,10 @@ interface Trace {
 /** The name of a script's trace. EVAL and the EVALSHA that a gateway sends in its place give the same name. */
 export function traceNameOf(args: readonly Buffer[]): string {
   const script = functionIn(args) ?? shaIn(args) ?? sha1(args[1] ?? EMPTY);
-  const words = args
+  const argv = args
     .slice(2, ARGUMENTS_MAX)
-    .map((word) => `${word.length} ${word.toString('latin1', 0, ARGUMENT_BYTES_MAX)}`);
-  return sha1(Buffer.from([script.toLowerCase(), ...words].join(' '), 'latin1'));
+    .map((arg) => `${arg.length} ${arg.toString('latin1', 0, ARGUMENT_BYTES_MAX)}`);
+  return sha1(Buffer.from([script.toLowerCase(), ...argv].join(' '), 'latin1'));
 }
 
 export class ScriptTraces {

@@ -40,7 +40,7 @@ interface Waiter {
   isRefused: boolean;
   /** Whether the timeout has passed. */
   isOver: boolean;
-  /** How the request will end, unless the attempt in flight brings an answer. */
+  /** How the request will end, unless the attempt in flight brings a reply. */
   ending: Ending | undefined;
   stopClock: () => void;
 }

@@ -4,7 +4,7 @@ import { Failure, OK, Pairs, type Reply, Simple } from '../../../common/reply.ts
 import { DATABASES_PRESET } from '../../keyspace/database.ts';
 import { checkCommand } from '../../commands/check.ts';
 import { textOf } from '../../resp/errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { DEFAULT_USER } from '../../acl/user.ts';
 import { resetCounts } from '../info/whole-info.ts';
 import type { SessionCommand, SessionDeps } from '../session/session.ts';
@@ -14,16 +14,16 @@ import { type Named, noFile } from '../../settings/rewrites.ts';
 import { ftConfigSetOf, overrulingValueOf } from '../../settings/search-settings.ts';
 import type { Settings } from '../../settings/settings.ts';
 
-export const config: SessionCommand = ([, word = EMPTY, ...more], _, deps) => {
+export const config: SessionCommand = ([, arg = EMPTY, ...more], _, deps) => {
   const { settings } = deps;
-  if (isWord(word, 'get')) {
+  if (isKeyword(arg, 'get')) {
     const found = settings.matching(more.map((pattern) => pattern.toString('latin1')));
     return new Pairs(found.map((one) => [one[0], valueOf(one, deps)] as const));
   }
-  if (isWord(word, 'set')) return overruledIn(more, settings).length > 0 ? overruled : settings.set(more);
+  if (isKeyword(arg, 'set')) return overruledIn(more, settings).length > 0 ? overruled : settings.set(more);
   // If there is a configuration file, `config-rewrite.ts` has already handled REWRITE.
-  if (isWord(word, 'rewrite')) return noFile;
-  if (!isWord(word, 'resetstat')) return help;
+  if (isKeyword(arg, 'rewrite')) return noFile;
+  if (!isKeyword(arg, 'resetstat')) return help;
   resetCounts(deps);
   return OK;
 };
@@ -44,21 +44,21 @@ type Change = readonly Buffer[] | Failure | undefined;
  * undefined for any other command.
  */
 export function changeBehindConfig({ spec, args }: Queued, settings: Settings): Queued | Failure | undefined {
-  if (spec.name !== 'config' || !isWord(args[1] ?? EMPTY, 'set')) return undefined;
-  const words = args.slice(2);
-  const change = searchChangeIn(words, settings) ?? passwordChangeIn(words, settings);
+  if (spec.name !== 'config' || !isKeyword(args[1] ?? EMPTY, 'set')) return undefined;
+  const subArgs = args.slice(2);
+  const change = searchChangeIn(subArgs, settings) ?? passwordChangeIn(subArgs, settings);
   if (change === undefined || change instanceof Failure) return change;
   const checked = checkCommand(change);
   return checked instanceof Failure ? checked : { spec: checked.spec, args: change };
 }
 
 /** If `requirepass` is among the settings, applies the others, and returns the `ACL SETUSER` that changes the password. */
-function passwordChangeIn(words: readonly Buffer[], settings: Settings): Change {
+function passwordChangeIn(args: readonly Buffer[], settings: Settings): Change {
   if (!settings.takesPassword) return undefined;
-  const at = words.findIndex((word, place) => place % 2 === 0 && isWord(word, REQUIREPASS));
-  const password = at < 0 ? undefined : words[at + 1];
+  const at = args.findIndex((arg, place) => place % 2 === 0 && isKeyword(arg, REQUIREPASS));
+  const password = at < 0 ? undefined : args[at + 1];
   if (password === undefined) return undefined;
-  const others = settings.set(words.toSpliced(at, 2));
+  const others = settings.set(args.toSpliced(at, 2));
   if (others instanceof Failure) return others;
   settings.notePassword(password.toString('latin1'));
   const rule = password.length === 0 ? Buffer.from('nopass') : Buffer.concat([Buffer.from('>'), password]);
@@ -70,17 +70,17 @@ const overruled = new Failure(
 );
 
 /** The names among `name value …` that a value from FT.CONFIG SET overrules. */
-const overruledIn = (words: readonly Buffer[], { storedSearch }: Settings): readonly string[] =>
-  words
-    .filter((word, at) => at % 2 === 0 && isWord(word.subarray(0, 'search-'.length), 'search-'))
-    .map((word) => textOf(word).toLowerCase())
+const overruledIn = (args: readonly Buffer[], { storedSearch }: Settings): readonly string[] =>
+  args
+    .filter((arg, at) => at % 2 === 0 && isKeyword(arg.subarray(0, 'search-'.length), 'search-'))
+    .map((arg) => textOf(arg).toLowerCase())
     .filter((name) => overrulingValueOf(name, storedSearch) !== undefined);
 
 /** If FT.CONFIG SET has overruled the setting, applies it, and returns the FT.CONFIG SET that replaces the stored value. */
-function searchChangeIn(words: readonly Buffer[], settings: Settings): Change {
-  const [name] = overruledIn(words, settings);
+function searchChangeIn(args: readonly Buffer[], settings: Settings): Change {
+  const [name] = overruledIn(args, settings);
   if (name === undefined) return undefined;
-  const reply = words.length > 2 ? overruled : settings.set(words);
+  const reply = args.length > 2 ? overruled : settings.set(args);
   return reply instanceof Failure ? reply : ftConfigSetOf(name, settings.shownOf(name));
 }
 

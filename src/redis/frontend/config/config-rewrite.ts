@@ -1,6 +1,6 @@
 /** CONFIG REWRITE on a server with a config file. The client waits until every server has rewritten its file. */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { OtherClients } from '../client/other-clients.ts';
 import type { DispatcherConnection } from '../session/role.ts';
 import type { Queued } from '../transactions/transaction.ts';
@@ -14,7 +14,7 @@ export function answerRewrite(
   rewrites: Rewrites,
   others: OtherClients | undefined,
 ): boolean {
-  if (spec.name !== 'config' || !isWord(args[1] ?? EMPTY, 'rewrite') || !rewrites.hasFile) return false;
+  if (spec.name !== 'config' || !isKeyword(args[1] ?? EMPTY, 'rewrite') || !rewrites.hasFile) return false;
   const ticket = suspendUntilReply(connection, connection.defer());
   rewrites.rewrite((failure) => {
     if (failure === undefined && others !== undefined) others.awaitRewrite((reply) => ticket.answer(reply));

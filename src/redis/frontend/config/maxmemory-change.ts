@@ -2,7 +2,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { orderErrorOf } from '../../../common/message/order-errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { clientNameOf } from '../client/client-line.ts';
 import type { DispatcherConnection } from '../session/role.ts';
 import type { Queued } from '../transactions/transaction.ts';
@@ -15,12 +15,12 @@ import { suspendUntilReply } from '../../resp/suspension/suspended-command.ts';
  */
 export function passOnMaxmemoryChange(
   connection: DispatcherConnection,
-  { spec, args: [, word = EMPTY, ...words] }: Queued,
+  { spec, args: [, arg = EMPTY, ...args] }: Queued,
   settings: Settings,
 ): boolean {
   const { changeMaxmemory } = settings;
-  if (spec.name !== 'config' || !isWord(word, 'set') || changeMaxmemory === undefined) return false;
-  const wanted = settings.maxmemoryChangeIn(words);
+  if (spec.name !== 'config' || !isKeyword(arg, 'set') || changeMaxmemory === undefined) return false;
+  const wanted = settings.maxmemoryChangeIn(args);
   if (wanted === undefined) return false;
   if (wanted instanceof Failure) {
     connection.reply(wanted);

@@ -18,7 +18,7 @@ const GRACE_MS = 2_000;
 const BYTES_PER_MS_MIN = 16 * 1_024;
 
 /** How long a busy server may take to answer (protocol, B2). */
-const ANSWER_MS_MAX = 120_000;
+const REPLY_MS_MAX = 120_000;
 
 /** Identifies one connection, and is called when that connection is admitted after a wait. */
 export type Applicant = () => void;
@@ -67,7 +67,7 @@ export class Admission {
 
   expire(nowMs: number): void {
     for (const [applicant, { bytes, sinceMs, isTaken }] of this.#admitted) {
-      const allowedMs = isTaken ? ANSWER_MS_MAX : GRACE_MS + bytes / BYTES_PER_MS_MIN;
+      const allowedMs = isTaken ? REPLY_MS_MAX : GRACE_MS + bytes / BYTES_PER_MS_MIN;
       if (nowMs - sinceMs >= allowedMs) this.#admitted.delete(applicant);
     }
     this.#admitNext(nowMs);

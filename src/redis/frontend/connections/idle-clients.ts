@@ -11,7 +11,7 @@ export interface Observed {
   readonly user: User | undefined;
   readonly subscriptions: number;
   readonly lastCommand: string;
-  /** Commands without an answer yet, blocking ones among them. */
+  /** Commands without a reply yet, blocking ones among them. */
   readonly pending: number;
   readonly isSuspended: boolean;
   readonly commandCount: number;

@@ -2,7 +2,7 @@
  * Shares a server's limit on *open* (unanswered) commands, or on their bytes, among its connections.
  *
  *     much is free       a connection may take all of it
- *     little is free     a connection with less than its share goes on, one with more waits for answers
+ *     little is free     a connection with less than its share goes on, one with more waits for replies
  *
  * A new command waits for nearly everything that is open. So if every connection could use the whole limit, a few
  * clients that write without end would delay everybody else. A smaller fixed limit per connection would slow down a
@@ -10,7 +10,7 @@
  */
 
 /** The total of unanswered commands, or of their bytes, over all connections. */
-export class Pool {
+export class SharedBudget {
   readonly max: number;
   /** The minimum share of a connection, however many connections there are. */
   readonly least: number;
@@ -25,11 +25,11 @@ export class Pool {
 }
 
 /** One connection's share of a pool. */
-export class Share {
-  readonly #pool: Pool;
+export class BudgetShare {
+  readonly #pool: SharedBudget;
   #own = 0;
 
-  constructor(pool: Pool) {
+  constructor(pool: SharedBudget) {
     this.#pool = pool;
   }
 

@@ -7,11 +7,11 @@ import {
   type PauseState,
   type Usage,
 } from '../../../common/message/usage.ts';
-import type { CommandFigures } from './command-figures.ts';
+import type { CommandStats } from './command-stats.ts';
 
 export interface CountingDispatcher {
   readonly commandCount: number;
-  readonly figures: CommandFigures;
+  readonly stats: CommandStats;
   readonly pause: { readonly state: PauseState };
   sessions(): Iterable<unknown>;
 }
@@ -29,8 +29,8 @@ export function clientUsageOf(dispatcher: CountingDispatcher, behind?: CountingD
   return {
     clients: [...dispatcher.sessions(), ...(behind?.sessions() ?? [])].length,
     commands: dispatcher.commandCount + (behind?.commandCount ?? 0),
-    errors: mostFrequent(byPublicCode(dispatcher.figures.errors)),
-    unknownCommands: mostFrequent(dispatcher.figures.unknownCommands),
+    errors: mostFrequent(byPublicCode(dispatcher.stats.errors)),
+    unknownCommands: mostFrequent(dispatcher.stats.unknownCommands),
     ...(pause && { pause }),
   };
 }

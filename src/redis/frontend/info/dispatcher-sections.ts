@@ -29,7 +29,7 @@ export const dispatcherSections = (dispatcher: Described): readonly InfoSection[
   ['Modules', moduleFieldsOf(dispatcher)],
   ...dispatcher.subscribers.info(),
   ...(dispatcher.otherReports === undefined ? [] : [subscriptionsAtAll(dispatcher.pubsub)]),
-  ...dispatcher.figures.info(),
+  ...dispatcher.stats.info(),
   ...furtherSections(dispatcher, [...dispatcher.sessions()]),
 ];
 
@@ -37,7 +37,7 @@ const clientCounts = (dispatcher: Described): readonly InfoField[] => [
   ['connected_clients', [...dispatcher.sessions()].length],
   ['blocked_clients', dispatcher.blocked.size + dispatcher.pause.waiting.size],
   ...dispatcher.blocked.keyCounts,
-  ['tracking_clients', dispatcher.tracking.followers.size],
+  ['tracking_clients', dispatcher.tracking.trackingClients.size],
 ];
 
 /** A channel counts once, although it may have subscribers at several machines. */

@@ -248,7 +248,7 @@ const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
 /** Formats KiB as Redis does for the fields that it calls `kbps`. */
 const kibibytes = (bytes: number): string => (bytes / 1024).toFixed(2);
 
-const ALL_WORDS = new Set(['all', 'everything']);
+const ALL_ARGS = new Set(['all', 'everything']);
 
 /** Sections that are printed only if requested by name, or with `all` or `everything`. */
 const SPECIAL = new Set(['commandstats', 'latencystats']);
@@ -258,10 +258,10 @@ const SPECIAL = new Set(['commandstats', 'latencystats']);
  * any it is `default`.
  */
 export function renderInfo(sections: readonly InfoSection[], wanted: readonly string[]): string {
-  const words = new Set(wanted.map((word) => word.toLowerCase()));
-  const isAll = [...words].some((word) => ALL_WORDS.has(word));
-  const isDefault = words.size === 0 || words.has('default');
-  const isWanted = (name: string): boolean => words.has(name) || (isDefault && !SPECIAL.has(name));
+  const args = new Set(wanted.map((arg) => arg.toLowerCase()));
+  const isAll = [...args].some((arg) => ALL_ARGS.has(arg));
+  const isDefault = args.size === 0 || args.has('default');
+  const isWanted = (name: string): boolean => args.has(name) || (isDefault && !SPECIAL.has(name));
   return sections
     .filter(([name]) => isAll || isWanted(name.toLowerCase()))
     .map(

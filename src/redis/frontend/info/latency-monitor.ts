@@ -5,7 +5,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Pairs, type Reply } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../resp/errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { commandOf } from '../../commands/registry.ts';
 import type { LatencyHistogram } from './latency-histogram.ts';
 
@@ -69,16 +69,16 @@ export class LatencyMonitor {
     const all = new LatencyMonitor();
     for (const spikes of [...this.spikes, ...elsewhere].sort((a, b) => (a.event < b.event ? -1 : 1)))
       all.#add(spikes);
-    if (isWord(args[1] ?? EMPTY, 'reset')) this.reset(args.slice(2).map(textOf));
+    if (isKeyword(args[1] ?? EMPTY, 'reset')) this.reset(args.slice(2).map(textOf));
     return all.#replyTo(args, isOn);
   }
 
-  #replyTo([, word = EMPTY, ...more]: readonly Buffer[], isOn: boolean): Reply {
+  #replyTo([, arg = EMPTY, ...more]: readonly Buffer[], isOn: boolean): Reply {
     const names = more.map(textOf);
-    if (isWord(word, 'history')) return this.#events.get(names[0] ?? '')?.samples ?? [];
-    if (isWord(word, 'graph')) return this.#graph(names[0] ?? '');
-    if (isWord(word, 'doctor')) return Buffer.from(this.#report(isOn));
-    if (isWord(word, 'reset')) return this.reset(names);
+    if (isKeyword(arg, 'history')) return this.#events.get(names[0] ?? '')?.samples ?? [];
+    if (isKeyword(arg, 'graph')) return this.#graph(names[0] ?? '');
+    if (isKeyword(arg, 'doctor')) return Buffer.from(this.#report(isOn));
+    if (isKeyword(arg, 'reset')) return this.reset(names);
     return this.spikes.map(({ event, samples, msMax, msSum, count }) => [
       Buffer.from(event),
       ...(samples.at(-1) ?? []),
@@ -115,8 +115,8 @@ export class LatencyMonitor {
 }
 
 /** The reply to `LATENCY HISTOGRAM name …`. A name such as `client` selects all of that command's subcommands. */
-export function histogramsReply(all: ReadonlyMap<string, LatencyHistogram>, words: readonly Buffer[]): Reply {
-  const wanted = new Set(words.map((word) => textOf(word).toLowerCase()));
+export function histogramsReply(all: ReadonlyMap<string, LatencyHistogram>, args: readonly Buffer[]): Reply {
+  const wanted = new Set(args.map((arg) => textOf(arg).toLowerCase()));
   const isWanted = (name: string): boolean =>
     wanted.size === 0 || wanted.has(name) || wanted.has(name.replace(/\|.*/, ''));
   const replyOf = (histogram: LatencyHistogram): Reply =>

@@ -61,10 +61,10 @@ function together(
   [name, value]: InfoField,
   ofAll: readonly ReadonlyMap<string, string | number>[],
 ): InfoField {
-  const figures = ofAll.map((fields) => Number(fields.get(name) ?? 0));
-  if (LARGEST.test(name)) return [name, Math.max(...figures)];
+  const stats = ofAll.map((fields) => Number(fields.get(name) ?? 0));
+  if (LARGEST.test(name)) return [name, Math.max(...stats)];
   if (!SUMMED.test(name)) return [name, value];
-  const sum = figures.reduce((a, b) => a + b, 0);
+  const sum = stats.reduce((a, b) => a + b, 0);
   return [name, typeof value === 'number' ? sum : sum.toFixed(2)];
 }
 

@@ -18,7 +18,7 @@ import { type Details, type Report, reportIn } from './report.ts';
  */
 const WAIT_MS = 400;
 
-/** The counters at the start of every answer. Servers of an older version send only these, without the JSON report. */
+/** The counters at the start of every reply. Servers of an older version send only these, without the JSON report. */
 const COUNTS = ['connected_clients', 'blocked_clients', 'tracking_clients'];
 
 interface Known extends Heard {
@@ -31,8 +31,8 @@ export function answerWith(report: Report): Reply {
   return [...COUNTS.map((name) => Number(clients.get(name) ?? 0)), Buffer.from(JSON.stringify(report))];
 }
 
-function reportInAnswer(answer: Reply): Report {
-  const parts = isList(answer) ? answer : [];
+function reportInReply(reply: Reply): Report {
+  const parts = isList(reply) ? reply : [];
   const json = parts[COUNTS.length];
   const counts = COUNTS.map((name, at) => [name, typeof parts[at] === 'number' ? parts[at] : 0] as const);
   return (
@@ -79,19 +79,19 @@ export class OtherReports {
 
   #ask(): void {
     const waiting = this.#waiting;
-    const words = ['counts', this.#needsDetails ? 'details' : 'sections'].map((word) => Buffer.from(word));
+    const args = ['counts', this.#needsDetails ? 'details' : 'sections'].map((arg) => Buffer.from(arg));
     [this.#waiting, this.#needsDetails, this.#isAsking] = [[], false, true];
     const answered = new Set<string>();
-    const onAnswer = (answer: Reply, machine: string): void => {
+    const onReply = (reply: Reply, machine: string): void => {
       const {
         sections,
         blockingKeys = [],
         details = this.#known.get(machine)?.details,
-      } = reportInAnswer(answer);
+      } = reportInReply(reply);
       this.#known.set(machine, { sections, blockingKeys, details, isFresh: true });
       answered.add(machine);
     };
-    this.#machines.ask({ words, waitMs: WAIT_MS, skipsLate: true, onAnswer }, () => {
+    this.#machines.ask({ args, waitMs: WAIT_MS, skipsLate: true, onReply }, () => {
       for (const [machine, known] of this.#known)
         this.#known.set(machine, { ...known, isFresh: answered.has(machine) });
       for (const then of waiting) then();

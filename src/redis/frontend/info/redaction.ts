@@ -1,6 +1,6 @@
 /** Takes passwords out of a command before it is kept or shown, as Redis does. */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { innermostAt } from '../../resp/piazza/subcommands.ts';
 
 const REDACTED = Buffer.from('(redacted)');
@@ -10,8 +10,8 @@ const SECRET_SETTING = /pass|auth|secret/i;
 /** How many bytes of a setting's name are examined. No real name is longer. */
 const NAME_BYTES_MAX = 64;
 
-/** The number of MIGRATE's words before its options, which may contain a password. */
-const MIGRATE_WORDS = 6;
+/** The number of MIGRATE's arguments before its options, which may contain a password. */
+const MIGRATE_ARGS = 6;
 
 /** MIGRATE's options, each with the number of secret arguments that follow it. */
 const MIGRATE_OPTIONS = [
@@ -21,33 +21,33 @@ const MIGRATE_OPTIONS = [
   ['auth2', 2],
 ] as const;
 
-/** The number of words in a HELLO that has each option once. */
-const HELLO_WORDS = 7;
+/** The number of arguments in a HELLO that has each option once. */
+const HELLO_ARGS = 7;
 
 export function redacted(args: readonly Buffer[]): readonly Buffer[] {
   const at = innermostAt(args);
-  const [name = EMPTY, word = EMPTY] = args.slice(at, at + 2);
+  const [name = EMPTY, arg = EMPTY] = args.slice(at, at + 2);
   const keeping = (isKept: (place: number) => boolean): readonly Buffer[] =>
     args.map((arg, place) => (place <= at || isKept(place) ? arg : REDACTED));
-  if (isWord(name, 'auth')) return keeping(() => false);
-  if (isWord(name, 'hello')) return keeping(isHarmlessInHello(args, at));
-  if (isWord(name, 'migrate')) return keeping(isHarmlessInMigrate(args, at));
-  if (isWord(name, 'acl') && isWord(word, 'setuser')) return keeping((place) => place < at + 2);
-  if (!isWord(name, 'config') || !isWord(word, 'set')) return args;
+  if (isKeyword(name, 'auth')) return keeping(() => false);
+  if (isKeyword(name, 'hello')) return keeping(isHarmlessInHello(args, at));
+  if (isKeyword(name, 'migrate')) return keeping(isHarmlessInMigrate(args, at));
+  if (isKeyword(name, 'acl') && isKeyword(arg, 'setuser')) return keeping((place) => place < at + 2);
+  if (!isKeyword(name, 'config') || !isKeyword(arg, 'set')) return args;
   const isSecret = (place: number): boolean =>
     place > at + 2 && SECRET_SETTING.test(args[place - 1]?.toString('latin1', 0, NAME_BYTES_MAX) ?? '');
   return keeping((place) => !isSecret(place));
 }
 
 /**
- * Which arguments of HELLO may be shown: the version, option names, and the client's name. An unrecognised word may be
- * a password.
+ * Which arguments of HELLO may be shown: the version, option names, and the client's name. An unrecognised argument may
+ * be a password.
  */
 function isHarmlessInHello(args: readonly Buffer[], at: number): (place: number) => boolean {
   const kept = new Set<number>();
   if (/^\d$/.test(args[at + 1]?.toString('latin1', 0, 2) ?? '')) kept.add(at + 1);
-  for (let place = at + 2; place < Math.min(args.length, at + HELLO_WORDS);) {
-    const [isLogin, isName] = ['auth', 'setname'].map((option) => isWord(args[place] ?? EMPTY, option));
+  for (let place = at + 2; place < Math.min(args.length, at + HELLO_ARGS);) {
+    const [isLogin, isName] = ['auth', 'setname'].map((option) => isKeyword(args[place] ?? EMPTY, option));
     if (isLogin !== true && isName !== true) break;
     kept.add(place);
     if (isName === true) kept.add(place + 1);
@@ -57,18 +57,18 @@ function isHarmlessInHello(args: readonly Buffer[], at: number): (place: number)
 }
 
 /**
- * Which arguments of MIGRATE may be shown: not those of AUTH and AUTH2, nor any from an unrecognised word on, which may
- * be a password.
+ * Which arguments of MIGRATE may be shown: not those of AUTH and AUTH2, nor any from an unrecognised argument on, which
+ * may be a password.
  */
 function isHarmlessInMigrate(args: readonly Buffer[], at: number): (place: number) => boolean {
   const options = new Set<number>();
-  let place = at + MIGRATE_WORDS;
-  for (; place < args.length && options.size < MIGRATE_WORDS; place += 1) {
-    const option = MIGRATE_OPTIONS.find(([one]) => isWord(args[place] ?? EMPTY, one));
+  let place = at + MIGRATE_ARGS;
+  for (; place < args.length && options.size < MIGRATE_ARGS; place += 1) {
+    const option = MIGRATE_OPTIONS.find(([one]) => isKeyword(args[place] ?? EMPTY, one));
     if (option === undefined) break;
     options.add(place);
     place += option[1];
   }
-  const keysFrom = isWord(args[place] ?? EMPTY, 'keys') ? place : Infinity;
-  return (one) => one < at + MIGRATE_WORDS || options.has(one) || one >= keysFrom;
+  const keysFrom = isKeyword(args[place] ?? EMPTY, 'keys') ? place : Infinity;
+  return (one) => one < at + MIGRATE_ARGS || options.has(one) || one >= keysFrom;
 }

@@ -37,19 +37,19 @@ const pair =
 const fields = many(
   pair<string, string | number>(name, (value) => (typeof value === 'string' ? value : figure(value))),
 );
-const figures = many(pair(figure, figure));
+const stats = many(pair(figure, figure));
 
 /** Decodes a report; undefined if it is invalid. */
 export const reportIn = decoderOf(
   record<Report>({
     sections: many(pair(name, fields)),
-    blockingKeys: optional(figures),
+    blockingKeys: optional(stats),
     details: optional(
       record<Details>({
         commands: fields,
-        histograms: many(pair(name, figures)),
+        histograms: many(pair(name, stats)),
         spikes: many(
-          record<Spikes>({ event: name, samples: figures, msMax: figure, msSum: figure, count: figure }),
+          record<Spikes>({ event: name, samples: stats, msMax: figure, msSum: figure, count: figure }),
         ),
       }),
     ),

@@ -1,15 +1,15 @@
 /** Classifies the commands that show or reset server statistics and logs, such as INFO, LATENCY and SLOWLOG. */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Client } from '../session/role.ts';
 import { asksForDump } from '../session/saving.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import { awaitsReplies } from '../../resp/suspension/suspended-command.ts';
 
-const isSubcommand = ({ args }: Queued, name: string): boolean => isWord(args[1] ?? EMPTY, name);
+const isSubcommand = ({ args }: Queued, name: string): boolean => isKeyword(args[1] ?? EMPTY, name);
 
 const namesAny = ({ args }: Queued, sections: readonly string[]): boolean =>
-  args.some((word) => sections.some((one) => isWord(word, one)));
+  args.some((arg) => sections.some((one) => isKeyword(arg, one)));
 
 const REPORTING_SUBCOMMANDS: ReadonlyMap<string, string> = new Map([
   ['acl', 'log'],
@@ -46,7 +46,7 @@ function reportForInfo(command: Queued): 'sections' | 'details' | undefined {
 }
 
 const isOwnInfo = (args: readonly Buffer[]): boolean =>
-  args.length > 1 && args.slice(1).every((word) => OWN_SECTIONS.some((one) => isWord(word, one)));
+  args.length > 1 && args.slice(1).every((arg) => OWN_SECTIONS.some((one) => isKeyword(arg, one)));
 
 /**
  * Holds back a command that reports or saves state until the client's earlier commands are answered. Returns true if it

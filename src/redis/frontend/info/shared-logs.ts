@@ -65,9 +65,9 @@ export class SharedLogs {
 
   heard({ name, value }: Item): void {
     const shared = this.#logs.get(name.toString('latin1'));
-    const words = decodeReply(value);
-    if (shared === undefined || !isList(words)) return;
-    const [floor, ...entries] = words;
+    const args = decodeReply(value);
+    if (shared === undefined || !isList(args)) return;
+    const [floor, ...entries] = args;
     if (typeof floor === 'number') shared.log.voidBelow(floor);
     shared.log.merge(entries.flatMap(entryIn), shared.entriesMax());
   }

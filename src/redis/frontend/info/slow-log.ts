@@ -10,7 +10,7 @@ import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { NumberedLog } from '../../../common/numbered-log.ts';
 import { redacted } from './redaction.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 
 /** How many arguments an entry shows, and how much of each, as in Redis. */
 const SHOWN_ARGUMENTS_MAX = 32;
@@ -47,10 +47,10 @@ export class SlowLog {
   }
 
   /** The reply to `SLOWLOG …`. */
-  answer([, word = EMPTY, count]: readonly Buffer[]): Reply {
-    if (isWord(word, 'get')) return this.#latest(count);
-    if (isWord(word, 'len')) return this.log.entries.length;
-    if (!isWord(word, 'reset')) return help;
+  answer([, arg = EMPTY, count]: readonly Buffer[]): Reply {
+    if (isKeyword(arg, 'get')) return this.#latest(count);
+    if (isKeyword(arg, 'len')) return this.log.entries.length;
+    if (!isKeyword(arg, 'reset')) return help;
     this.log.reset();
     return OK;
   }

@@ -1,7 +1,7 @@
 /** Builds this machine's report for the other machines, and the INFO for clients that merges the reports of all. */
 import type { SessionDeps } from '../session/session.ts';
 import { blockingKeysOf, withKeysOnce } from './blocking-keys.ts';
-import { latencyFields } from './command-figures.ts';
+import { latencyFields } from './command-stats.ts';
 import type { InfoSection } from './info.ts';
 import { type LatencyHistogram, mergedHistograms } from './latency-histogram.ts';
 import { fieldsOf, mergedInfo } from './merged-info.ts';
@@ -9,8 +9,8 @@ import type { Details, Report } from './report.ts';
 
 const LONG_SECTIONS: readonly string[] = ['Commandstats', 'Latencystats'];
 
-const bucketsOf = ({ figures }: SessionDeps): Details['histograms'] =>
-  Array.from(figures.histograms, ([command, { buckets }]) => [command, buckets]);
+const bucketsOf = ({ stats }: SessionDeps): Details['histograms'] =>
+  Array.from(stats.histograms, ([command, { buckets }]) => [command, buckets]);
 
 export function ownReport(deps: SessionDeps, hasDetails: boolean): Report {
   const all = deps.info();
@@ -28,15 +28,15 @@ export function ownReport(deps: SessionDeps, hasDetails: boolean): Report {
 export function histogramsOf(deps: SessionDeps): ReadonlyMap<string, LatencyHistogram> {
   const elsewhere = deps.otherReports?.details.flatMap(({ histograms }) => histograms) ?? [];
   return elsewhere.length === 0
-    ? deps.figures.histograms
+    ? deps.stats.histograms
     : mergedHistograms([...bucketsOf(deps), ...elsewhere]);
 }
 
 export function wholeInfo(deps: SessionDeps): readonly InfoSection[] {
-  const { otherReports, figures } = deps;
+  const { otherReports, stats } = deps;
   if (otherReports === undefined) return deps.info();
   return mergedInfo(deps.info(), otherReports.all).map(([title, fields]) => {
-    if (title === 'Latencystats') return [title, latencyFields(histogramsOf(deps), figures.percentiles)];
+    if (title === 'Latencystats') return [title, latencyFields(histogramsOf(deps), stats.percentiles)];
     if (title !== 'Clients') return [title, fields];
     return [title, withKeysOnce(fields, [...blockingKeysOf(deps.blocked), ...otherReports.blockingKeys])];
   });
@@ -44,6 +44,6 @@ export function wholeInfo(deps: SessionDeps): readonly InfoSection[] {
 
 /** CONFIG RESETSTAT, for this machine. */
 export function resetCounts(deps: SessionDeps): void {
-  deps.figures.counts.reset(deps.info());
-  deps.figures.reset();
+  deps.stats.counts.reset(deps.info());
+  deps.stats.reset();
 }

@@ -17,12 +17,12 @@ import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { echoing } from '../../resp/errors.ts';
-import { type Family, VERSIONS } from '../../rdb/opening.ts';
+import { type Family, VERSIONS } from '../../rdb/header.ts';
 import { formatOfPayload } from '../../dumps/payload.ts';
 import type { MigrateOptions } from '../../commands/migrate/options.ts';
 import { deleteStepOf, dumpStepOf, FATES } from '../../commands/migrate/steps.ts';
 
-export type Words = readonly (Buffer | string)[];
+export type Args = readonly (Buffer | string)[];
 
 /** The replies received, in order. If some are missing, `failure` says why. */
 export interface Heard {
@@ -33,7 +33,7 @@ export interface Heard {
 export type Question =
   | { readonly to: 'owner'; readonly args: readonly Buffer[] }
   /** `opening` marks the handshake with the target (AUTH, SELECT, HELLO), which is safe to retry. */
-  | { readonly to: 'target' | 'opening'; readonly commands: readonly Words[] };
+  | { readonly to: 'target' | 'opening'; readonly commands: readonly Args[] };
 
 type Asking<Result> = Generator<Question, Result, Heard>;
 
@@ -155,7 +155,7 @@ const copyOf = (reply: Reply): Buffer => (Buffer.isBuffer(reply) ? Buffer.from(r
  */
 function* open(options: MigrateOptions, source: Source): Asking<Failure | undefined> {
   const { login, database, replaces } = options;
-  const needed: Words[] = [...(login.length === 0 ? [] : [['AUTH', ...login]]), ['SELECT', `${database}`]];
+  const needed: Args[] = [...(login.length === 0 ? [] : [['AUTH', ...login]]), ['SELECT', `${database}`]];
   // If the target is this database, REPLACE would undo later writes, and the key would then be deleted as migrated.
   const mayBeItself = replaces && database === source.database;
   const { replies, failure } = yield {
@@ -202,7 +202,7 @@ const noOk = new Failure('a reply to RESTORE that is not OK');
 
 const isOnlyOfRedis = ({ payload }: Dumped, reply: Reply): boolean =>
   reply instanceof Failure &&
-  OF_FORMAT.some((words) => beginsWith(reply, words)) &&
+  OF_FORMAT.some((args) => beginsWith(reply, args)) &&
   formatOfPayload(payload).version > VERSIONS.withFunctions;
 
 function* deleteUnchanged(stored: readonly Dumped[], family: Family): Asking<Left | Failure> {

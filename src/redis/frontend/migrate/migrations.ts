@@ -7,9 +7,9 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 import { requestOf } from '../../resp/request.ts';
 import { decodeReply } from '../../resp/scanner.ts';
-import { type Heard, migration, type Question, type Words } from './migration.ts';
+import { type Heard, migration, type Question, type Args } from './migration.ts';
 import { type MigrateOptions, migrateOptionsOf } from '../../commands/migrate/options.ts';
-import { keptWords } from '../../resp/kept-words.ts';
+import { keptArgs } from '../../resp/kept-args.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 
 /** A connection to the target of a MIGRATE. */
@@ -18,7 +18,7 @@ export interface Target {
    * Sends commands. `hear` is called once, in a later turn. After a failure the connection is closed, and every further
    * call fails.
    */
-  ask(commands: readonly Words[], timeoutMs: number, hear: (heard: Heard) => void): void;
+  ask(commands: readonly Args[], timeoutMs: number, hear: (heard: Heard) => void): void;
   close(): void;
 }
 
@@ -51,7 +51,7 @@ interface Link {
 type Hear = (heard: Heard) => void;
 
 const linkNameOf = ({ host, port, login }: MigrateOptions): string =>
-  [port, ...[Buffer.from(host), ...login].map((word) => sha1(word))].join(' ');
+  [port, ...[Buffer.from(host), ...login].map((arg) => sha1(arg))].join(' ');
 
 export class Migrations<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
   readonly #router: Pick<Router<C>, 'ask'>;
@@ -77,7 +77,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
   #begin(client: C, spec: CommandSpec, args: readonly Buffer[]): void {
     const { connection } = client;
     const { database } = connection;
-    const options = migrateOptionsOf(keptWords(args));
+    const options = migrateOptionsOf(keptArgs(args));
     if (options instanceof Failure) return connection.reply(options);
     const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
     const ticket = connection.defer();

@@ -11,10 +11,10 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, type Reply, Simple } from '../../../common/reply.ts';
 import { textOf } from '../../resp/errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Request } from '../../resp/request.ts';
 import { encodeCommand } from '../../resp/writer.ts';
-import { type Frame, frameIn, wordsOfFrame } from '../../mesh/frames.ts';
+import { type Frame, frameIn, argsOfFrame } from '../../mesh/frames.ts';
 import type { Link } from '../../mesh/mesh.ts';
 import type { PubSub } from './pubsub.ts';
 
@@ -30,7 +30,7 @@ export const meshGreetingOf = (from: string, to: string): readonly string[] => [
 ];
 
 export const isMeshGreeting = ([, first = EMPTY, second = EMPTY]: readonly Buffer[]): boolean =>
-  isWord(first, 'relay') && isWord(second, 'mesh');
+  isKeyword(first, 'relay') && isKeyword(second, 'mesh');
 
 export interface LinkConnection {
   /** Whether a server of the cluster is at the other end, as far as that can be known. */
@@ -68,7 +68,7 @@ export class AcceptedLink implements Link {
   }
 
   send(frame: Frame): void {
-    this.#connection.pushFirst(encodeCommand(wordsOfFrame(frame)), -1);
+    this.#connection.pushFirst(encodeCommand(argsOfFrame(frame)), -1);
   }
 
   close(): void {

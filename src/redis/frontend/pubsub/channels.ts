@@ -28,14 +28,14 @@ export interface Listener {
   user: User | undefined;
   subscriptions: number;
   /**
-   * Sends bytes that answer no command, after all answers so far, including those that are still to come. They must be
+   * Sends bytes that answer no command, after all replies so far, including those that are still to come. They must be
    * encoded for the listener's protocol.
    */
   push(bytes: Buffer): void;
-  /** The number of the next answer. While a command is being handled, this is the answer to that command. */
-  readonly nextAnswer: number;
+  /** The number of the next reply. While a command is being handled, this is the reply to that command. */
+  readonly nextReply: number;
   /**
-   * Sends a push message at once, ahead of the pending answers and before any other client is answered. If answer
+   * Sends a push message at once, ahead of the pending replies and before any other client is answered. If answer
    * number `behind` is still pending, the message is sent a second time after it.
    */
   pushFirst(bytes: Buffer, behind: number): void;
@@ -191,11 +191,11 @@ function databaseToldIn(channel: string): number | undefined {
 /** Pushes a message to the listeners. A notification about a `database` goes only to users with access to it. */
 function send(
   listeners: ReadonlySet<Listener> | undefined,
-  [word, ...parts]: readonly [string, ...Buffer[]],
+  [arg, ...parts]: readonly [string, ...Buffer[]],
   database?: number,
 ): number {
   if (listeners === undefined) return 0;
-  const push = new Push([Buffer.from(word), ...parts]);
+  const push = new Push([Buffer.from(arg), ...parts]);
   const encoded: Partial<Record<2 | 3, Buffer>> = {};
   for (const listener of listeners) {
     const { protocol, user } = listener;

@@ -18,7 +18,7 @@ export interface Subscriber extends Listener {
 
 export class EarlySubscription implements Subscriber {
   subscriptions = 0;
-  readonly nextAnswer = 0;
+  readonly nextReply = 0;
   protocol: 2 | 3;
   readonly #client: Subscriber;
   readonly #messages: Buffer[] = [];

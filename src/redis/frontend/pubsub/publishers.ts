@@ -10,30 +10,30 @@
 import type { Message } from '../../../common/pubsub.ts';
 import { Deque } from '../../../common/util/deque.ts';
 import type { Reply } from '../../../common/reply.ts';
-import type { Ticket } from '../../resp/answer-queue.ts';
+import type { Ticket } from '../../resp/reply-queue.ts';
 import type { PubSub } from './pubsub.ts';
 import { suspend, type Suspendable, type SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 
 export interface Publisher extends Suspendable {
-  /** How many of the client's answers are still to come. */
+  /** How many of the client's replies are still to come. */
   readonly pending: number;
   subscriptions: number;
-  /** The number of the next answer, and of the first one that is not written yet. */
-  readonly nextAnswer: number;
+  /** The number of the next reply, and of the first one that is not written yet. */
+  readonly nextReply: number;
   readonly firstUnwritten: number;
-  /** Called in each turn in which an answer has come. */
+  /** Called in each turn in which a reply has come. */
   onAnswered?: (() => void) | undefined;
   reply(reply: Reply): void;
   defer(blocks?: boolean): Ticket;
   /**
-   * Holds back all further answers until the returned function is called. Meanwhile `bytes` count as unanswered input.
+   * Holds back all further replies until the returned function is called. Meanwhile `bytes` count as unanswered input.
    */
   withhold(bytes: number): () => void;
 }
 
-/** A publishing command whose answer is still pending. */
+/** A publishing command whose reply is still pending. */
 interface Publication {
-  readonly answer: number;
+  readonly replyNumber: number;
   /** Undefined until its transaction has run. */
   messages: readonly Message[] | undefined;
   readonly done: (count: number) => void;
@@ -78,9 +78,13 @@ export class Publishers {
   /** Runs and answers PUBLISH. */
   publish(client: Publisher, message: Message): void {
     if (client.pending > 0) {
-      const answer = client.nextAnswer;
+      const reply = client.nextReply;
       const ticket = client.defer();
-      return this.#add(client, { answer, messages: [message], done: (count) => ticket.answer(count) });
+      return this.#add(client, {
+        replyNumber: reply,
+        messages: [message],
+        done: (count) => ticket.answer(count),
+      });
     }
     // A client that gets its own message gets the reply first.
     const early = client.subscriptions > 0 ? client.defer() : undefined;
@@ -100,9 +104,9 @@ export class Publishers {
    * deferred. The returned function must be called with whether it has run.
    */
   reserve(client: Publisher, messages: readonly Message[]): (hasRun: boolean) => void {
-    const answer = client.nextAnswer;
+    const reply = client.nextReply;
     const done = client.withhold(messages.reduce((sum, { payload }) => sum + payload.length, 0));
-    const publication: Publication = { answer, messages: undefined, done };
+    const publication: Publication = { replyNumber: reply, messages: undefined, done };
     const line = this.#open(client);
     line.waiting.push(publication);
     return (hasRun) => {
@@ -154,7 +158,7 @@ export class Publishers {
   /** Sends queued publications in order, stopping at the first that must wait for an earlier non-publishing command. */
   #send(client: Publisher, line: Line): void {
     for (let first = line.waiting.at(0); first?.messages !== undefined; first = line.waiting.at(0)) {
-      if (client.pending > line.open && client.firstUnwritten < first.answer) return;
+      if (client.pending > line.open && client.firstUnwritten < first.replyNumber) return;
       line.waiting.shift();
       const { done } = first;
       const receipt = this.#pubsub.publish(first.messages);

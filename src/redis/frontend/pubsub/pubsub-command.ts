@@ -3,8 +3,8 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { type Reply, Simple } from '../../../common/reply.ts';
 import type { PubSub } from './pubsub.ts';
 
-export function pubsubReply([, word = EMPTY, ...rest]: readonly Buffer[], pubsub: PubSub): Reply {
-  const subcommand = word.toString('latin1').toLowerCase();
+export function pubsubReply([, arg = EMPTY, ...rest]: readonly Buffer[], pubsub: PubSub): Reply {
+  const subcommand = arg.toString('latin1').toLowerCase();
   const kind = subcommand.startsWith('shard') ? 'shard' : 'channel';
   switch (subcommand) {
     case 'channels':

@@ -15,13 +15,13 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { matcherOf } from '../../../common/glob/glob.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import { isWord } from '../../resp/parse/word.ts';
-import type { BookText, ScriptBook } from '../scripting/script-book.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
+import type { CachedScript, ScriptCache } from '../scripting/script-cache.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { type Item, itemOf } from '../../mesh/frames.ts';
 import { Machines } from '../../mesh/machines.ts';
 import { type Gap, Mesh, type MeshEvents } from '../../mesh/mesh.ts';
-import { Receipt } from '../../mesh/receipt.ts';
+import { PublishReceipt } from '../../mesh/receipt.ts';
 import { RunningScripts } from './running-scripts.ts';
 import { SETTING_KINDS, SharedSettings } from '../../mesh/shared-settings.ts';
 import { SharedUsers } from '../../mesh/shared-users.ts';
@@ -32,13 +32,13 @@ const SCRIPT_BYTES_MAX = 8 << 20;
 /** The item name that marks a script from `SCRIPT LOAD`. */
 const LOADED = 'loaded';
 
-const scriptItem = ({ text, isLoaded }: BookText): Item => itemOf('script', isLoaded ? LOADED : '', text);
+const scriptItem = ({ text, isLoaded }: CachedScript): Item => itemOf('script', isLoaded ? LOADED : '', text);
 
 /** Whether the command may change state that all servers share. If so, its reply waits for their acknowledgements. */
-export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
+export const isShared = ({ name }: CommandSpec, [, arg = EMPTY]: readonly Buffer[]): boolean =>
   name === 'script'
-    ? isWord(word, 'load') || isWord(word, 'flush')
-    : name === 'config' && isWord(word, 'set');
+    ? isKeyword(arg, 'load') || isKeyword(arg, 'flush')
+    : name === 'config' && isKeyword(arg, 'set');
 
 /** The subscribers of one dispatcher. */
 export interface SubscriberSet {
@@ -63,7 +63,7 @@ export interface PubSubOptions extends Pick<Clock, 'after' | 'wall'> {
   /** Runs `then` at the end of this turn. */
   readonly soon: (then: () => void) => void;
   readonly isBusy?: MeshEvents['isBusy'];
-  readonly book: ScriptBook;
+  readonly scriptCache: ScriptCache;
   readonly settings: Settings;
   readonly log?: { info(text: string): void; warn(text: string): void };
 }
@@ -83,7 +83,7 @@ export class PubSub {
   readonly #settings: SharedSettings;
 
   constructor(options: PubSubOptions) {
-    const { soon, book, log, isBusy = () => false } = options;
+    const { soon, scriptCache, log, isBusy = () => false } = options;
     this.#options = options;
     this.name = options.name;
     this.mesh = new Mesh({
@@ -107,8 +107,8 @@ export class PubSub {
       (item) => this.mesh.share(item),
       (ms, then) => options.after(ms, then),
     );
-    book.onLoaded = (known) => this.mesh.share(scriptItem(known));
-    book.onFlushed = () => this.mesh.share(itemOf('flush'));
+    scriptCache.onLoaded = (known) => this.mesh.share(scriptItem(known));
+    scriptCache.onFlushed = () => this.mesh.share(itemOf('flush'));
     this.#settings = new SharedSettings(
       options.settings,
       (item) => this.mesh.share(item),
@@ -141,8 +141,8 @@ export class PubSub {
   }
 
   /** Sends messages to the subscribers on all servers. Local delivery is synchronous. */
-  publish(messages: readonly Message[]): Receipt {
-    const receipt = new Receipt();
+  publish(messages: readonly Message[]): PublishReceipt {
+    const receipt = new PublishReceipt();
     const relaying = this.relaying?.isNeeded() === true ? this.relaying : undefined;
     for (const message of messages) {
       if (relaying === undefined) {
@@ -192,7 +192,7 @@ export class PubSub {
   }
 
   #allShared(): readonly Item[] {
-    const scripts = this.#options.book.newest(SCRIPT_BYTES_MAX).map(scriptItem);
+    const scripts = this.#options.scriptCache.newest(SCRIPT_BYTES_MAX).map(scriptItem);
     return [
       ...this.machines.items,
       ...scripts,
@@ -203,10 +203,10 @@ export class PubSub {
   }
 
   #onShared({ kind, name, value }: Item, peer: string): void {
-    const { book } = this.#options;
+    const { scriptCache } = this.#options;
     if (this.scripts.heard({ kind, name, value }, peer)) return;
-    if (kind === 'script') book.learn(value, name.toString('latin1') === LOADED);
-    else if (kind === 'flush') book.clear();
+    if (kind === 'script') scriptCache.learn(value, name.toString('latin1') === LOADED);
+    else if (kind === 'flush') scriptCache.clear();
     else if (SETTING_KINDS.includes(kind)) this.#settings.heard({ kind, name, value });
     else if (kind.startsWith('users')) this.users.heard({ kind, name, value });
     else this.machines.heard({ kind, name, value }, peer);

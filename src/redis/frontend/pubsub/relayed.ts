@@ -4,7 +4,7 @@
  * In the examples, `news` is a channel, and `colour` and `size` are keys, each followed by its keyspace events. A mark
  * is the id that a gateway gives a command for client-side caching.
  *
- *     PIAZZA DELIVER channel news hello         a published message; slaves leave out the first two words
+ *     PIAZZA DELIVER channel news hello         a published message; slaves leave out the first two arguments
  *     changes colour "set expire" size ""       changed keys, from a slave; replicas report them without events
  *     changes colour "2 set"                    the same in database 2
  *     changes colour "2 @mark set"              the same by a command that this gateway has marked
@@ -16,16 +16,16 @@ import { noteProgress } from '../../../common/progress.ts';
 import type { Message } from '../../../common/pubsub.ts';
 import type { Reply } from '../../../common/reply.ts';
 
-export const wordsOf = ({ isShard, channel, payload }: Message): readonly Buffer[] => [
+export const argsOf = ({ isShard, channel, payload }: Message): readonly Buffer[] => [
   Buffer.from(isShard ? 'shard' : 'channel'),
   channel,
   payload,
 ];
 
-/** Undefined if these words are not a valid message. */
-export function messageOf(words: readonly Reply[]): Message | undefined {
-  const [space, channel, payload] = words;
-  if (words.length !== 3 || !Buffer.isBuffer(space) || !Buffer.isBuffer(channel) || !Buffer.isBuffer(payload))
+/** Undefined if these arguments are not a valid message. */
+export function messageOf(args: readonly Reply[]): Message | undefined {
+  const [space, channel, payload] = args;
+  if (args.length !== 3 || !Buffer.isBuffer(space) || !Buffer.isBuffer(channel) || !Buffer.isBuffer(payload))
     return undefined;
   const name = space.toString('latin1');
   return name === 'channel' || name === 'shard' ? { isShard: name === 'shard', channel, payload } : undefined;
@@ -42,20 +42,20 @@ const CHANGES = Buffer.from('changes');
 /**
  * Encodes changes for the gateway named `server`. Command ids (marks) are included only if that gateway issued them.
  */
-export function wordsOfChanges(changes: readonly KeyChange[], server?: string): readonly Buffer[] {
-  const words: Buffer[] = [CHANGES];
+export function argsOfChanges(changes: readonly KeyChange[], server?: string): readonly Buffer[] {
+  const args: Buffer[] = [CHANGES];
   for (const { key: name, events, by } of changes) {
     noteProgress();
     const database = databaseOf(name);
     const head = `${database === 0 ? '' : `${database} `}${isMarkOf(by, server) ? `@${by} ` : ''}`;
-    words.push(keyBytes(name), Buffer.from(`${head}${events.join(' ')}`.trimEnd()));
+    args.push(keyBytes(name), Buffer.from(`${head}${events.join(' ')}`.trimEnd()));
   }
-  return words;
+  return args;
 }
 
-/** Undefined if these words are not a list of changes. */
-export function changesFrom(words: readonly Reply[]): readonly KeyChange[] | undefined {
-  const [first, ...rest] = words;
+/** Undefined if these arguments are not a list of changes. */
+export function changesFrom(args: readonly Reply[]): readonly KeyChange[] | undefined {
+  const [first, ...rest] = args;
   if (!Buffer.isBuffer(first) || !first.equals(CHANGES) || rest.length % 2 !== 0) return undefined;
   const changes: KeyChange[] = [];
   for (let index = 0; index < rest.length; index += 2) {

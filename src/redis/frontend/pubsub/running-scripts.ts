@@ -103,8 +103,8 @@ export class RunningScripts {
     else this.#others.set(peer, JSON.parse(text) as LongScript); // Encoded by a peer's `items`.
   }
 
-  #onKill(number: string, word: string, peer: string): void {
-    const kind = KINDS.find((one) => one === word);
+  #onKill(number: string, arg: string, peer: string): void {
+    const kind = KINDS.find((one) => one === arg);
     if (kind !== undefined && this.#own?.kill(kind) === true) this.#mesh.tell(peer, itemOf('killed', number));
   }
 

@@ -26,17 +26,17 @@ import { isWanted } from './event-classes.ts';
 import type { InfoSection } from '../info/info.ts';
 import { Monitors } from '../client/monitors.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Gap } from '../../mesh/mesh.ts';
 import { type Publisher, Publishers } from './publishers.ts';
 import type { PubSub, SubscriberSet } from './pubsub.ts';
 import { isPublish, messageIn } from './transactions.ts';
 import type { Clock } from '../../../common/runner.ts';
-import { isScript } from '../scripting/script-words.ts';
+import { isScript } from '../scripting/script-args.ts';
 import { pubsubReply } from './pubsub-command.ts';
 import type { Session, Standing } from '../session/session.ts';
 import { HERE, Tracking } from '../tracking/tracking.ts';
-import { answerOfAll, type Queued, type Transaction } from '../transactions/transaction.ts';
+import { replyOfAll, type Queued, type Transaction } from '../transactions/transaction.ts';
 import { BlockedClients } from '../blocking/blocked-clients.ts';
 
 /** A client's connection, to which messages can be sent. */
@@ -127,7 +127,8 @@ export class Subscribers implements SubscriberSet {
   /** Whether this client may be sent invalidations or keyspace notifications. */
   hearsOfChanges(client: Spectator): boolean {
     return (
-      this.tracking.followers.isTold(client) || (client.subscriptions > 0 && this.#channels.keyEvents > 0)
+      this.tracking.trackingClients.isTold(client) ||
+      (client.subscriptions > 0 && this.#channels.keyEvents > 0)
     );
   }
 
@@ -142,7 +143,7 @@ export class Subscribers implements SubscriberSet {
     isInTransaction: boolean,
   ): Mark | undefined {
     if (!this.tracking.isFollowed) return undefined;
-    if (!isInTransaction) this.tracking.followers.get(client.id)?.leaveTransaction();
+    if (!isInTransaction) this.tracking.trackingClients.get(client.id)?.leaveTransaction();
     return this.tracking.notice(client, spec, args);
   }
 
@@ -196,11 +197,11 @@ export class Subscribers implements SubscriberSet {
     answer: (command: Queued) => Reply,
   ): (theirs: Reply) => Reply {
     const own = all.filter(({ spec }) => isPublish(spec)).map(({ spec, args }) => messageIn(spec, args));
-    if (own.length === 0) return (theirs) => answerOfAll(all, theirs, answer);
+    if (own.length === 0) return (theirs) => replyOfAll(all, theirs, answer);
     const publish = this.publishers.reserve(client, own);
     const { pubsub } = this.#deps;
     return (theirs) => {
-      const reply = answerOfAll(all, theirs, (one) =>
+      const reply = replyOfAll(all, theirs, (one) =>
         isPublish(one.spec) ? pubsub.receiversOf(messageIn(one.spec, one.args)) : answer(one),
       );
       publish(isList(theirs));
@@ -263,7 +264,7 @@ export class Subscribers implements SubscriberSet {
       const name = keyBytes(key);
       const toKeyspace = keyspaceOf(databaseOf(key));
       const toKeyevent = keyeventOf(databaseOf(key));
-      for (const event of events.filter((each) => isWanted(wanted, each)).map((word) => Buffer.from(word))) {
+      for (const event of events.filter((each) => isWanted(wanted, each)).map((arg) => Buffer.from(arg))) {
         if (wanted.includes('K'))
           this.deliver(
             { isShard: false, channel: Buffer.concat([toKeyspace, name]), payload: event },
@@ -289,7 +290,8 @@ export class Subscribers implements SubscriberSet {
     if (user.mayDoAll) return true;
     const hears = (kind: Listening): boolean =>
       [...this.#channels.namesOf(client, kind)].every((name) => mayHear(user, name, kind === 'pattern'));
-    const seesAll = this.monitors.has(client) || this.tracking.followers.get(client.id)?.mode === 'bcast';
+    const seesAll =
+      this.monitors.has(client) || this.tracking.trackingClients.get(client.id)?.mode === 'bcast';
     return !seesAll && hears('channel') && hears('pattern') && hears('shard');
   }
 
@@ -320,8 +322,8 @@ export class Subscribers implements SubscriberSet {
       shardChannels: countOf('shard'),
       isMonitor: this.monitors.has(client),
       isWaiting: this.blocked.isWaiting(client),
-      tracking: this.tracking.followers.get(client.id)?.letters ?? '',
-      redirect: this.tracking.followers.redirectionOf(client),
+      tracking: this.tracking.trackingClients.get(client.id)?.letters ?? '',
+      redirect: this.tracking.trackingClients.redirectionOf(client),
     };
   }
 
@@ -332,33 +334,33 @@ export class Subscribers implements SubscriberSet {
 
   /** Ends the subscriptions, tracking and monitoring of a connection that has closed or was reset. */
   forget(client: Spectator): void {
-    this.tracking.followers.forget(client);
+    this.tracking.trackingClients.forget(client);
     if (client.subscriptions > 0) this.#channels.forget(client);
     this.monitors.delete(client);
   }
 
-  #join(client: Spectator, kind: Listening, [word = EMPTY, ...names]: readonly Buffer[]): void {
+  #join(client: Spectator, kind: Listening, [arg = EMPTY, ...names]: readonly Buffer[]): void {
     if (client.subscriptions + names.length > SUBSCRIPTIONS_MAX) return client.reply(tooMany);
-    const answers = names.map((name) => {
+    const replies = names.map((name) => {
       this.#channels.join(client, kind, name.toString('latin1'));
-      return this.#confirmation(client, kind, [word, name]);
+      return this.#confirmation(client, kind, [arg, name]);
     });
     this.confirm(client);
-    client.replyRaw(Buffer.concat(answers));
+    client.replyRaw(Buffer.concat(replies));
   }
 
-  #leave(client: Spectator, kind: Listening, [word = EMPTY, ...given]: readonly Buffer[]): void {
+  #leave(client: Spectator, kind: Listening, [arg = EMPTY, ...given]: readonly Buffer[]): void {
     const meant =
       given.length > 0
         ? given
         : Array.from(this.#channels.namesOf(client, kind), (name) => Buffer.from(name, 'latin1'));
     const names: readonly (Buffer | undefined)[] = meant.length > 0 ? meant : [undefined];
-    const answers = names.map((name) => {
+    const replies = names.map((name) => {
       if (name !== undefined) this.#channels.leave(client, kind, name.toString('latin1'));
-      return this.#confirmation(client, kind, [word, name]);
+      return this.#confirmation(client, kind, [arg, name]);
     });
     this.confirm(client);
-    client.replyRaw(Buffer.concat(answers));
+    client.replyRaw(Buffer.concat(replies));
   }
 
   /**
@@ -368,11 +370,11 @@ export class Subscribers implements SubscriberSet {
   #confirmation(
     client: Spectator,
     kind: Listening,
-    [word, name]: readonly [Buffer, Buffer | undefined],
+    [arg, name]: readonly [Buffer, Buffer | undefined],
   ): Buffer {
     const countOf = (what: Listening): number => this.#channels.namesOf(client, what).size;
     const count = kind === 'shard' ? countOf('shard') : countOf('channel') + countOf('pattern');
-    const said = Buffer.from(word.toString('latin1').toLowerCase());
+    const said = Buffer.from(arg.toString('latin1').toLowerCase());
     return encodeReply(new Push([said, name, count]), client.protocol);
   }
 
@@ -387,9 +389,9 @@ export class Subscribers implements SubscriberSet {
 
 /** Whether the command subscribes to key changes. If so, change reporting must be on before it is answered. */
 export function asksForChanges({ name }: CommandSpec, args: readonly Buffer[]): boolean {
-  if (name === 'client') return isWord(args[1] ?? EMPTY, 'tracking') && isWord(args[2] ?? EMPTY, 'on');
+  if (name === 'client') return isKeyword(args[1] ?? EMPTY, 'tracking') && isKeyword(args[2] ?? EMPTY, 'on');
   const kind = name === 'subscribe' || name === 'psubscribe' ? JOINING[name] : undefined;
-  return kind !== undefined && args.slice(1).some((word) => isAboutKeys(kind, word.toString('latin1')));
+  return kind !== undefined && args.slice(1).some((arg) => isAboutKeys(kind, arg.toString('latin1')));
 }
 
 const tooMany = new Failure(

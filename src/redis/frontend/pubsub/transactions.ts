@@ -8,7 +8,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { CommandNames } from '../../commands/command-names.ts';
 import { type CommandSpec, commandOf } from '../../commands/registry.ts';
-import { isScript } from '../scripting/script-words.ts';
+import { isScript } from '../scripting/script-args.ts';
 import { isOnKeys, type Queued, type Step } from '../transactions/transaction.ts';
 
 const EVAL = Buffer.from('EVAL');

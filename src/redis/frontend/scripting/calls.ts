@@ -4,7 +4,7 @@
  *
  * Scripts may call commands on keys, commands over the whole keyspace, and server queries. All others are refused.
  */
-import { MetErrors } from './endings.ts';
+import { MetErrors } from './outcomes.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { beginsWith, noGoodReplicas } from '../../../common/fault.ts';
 import { type Key, key, keysIn } from '../../../common/ids.ts';
@@ -13,7 +13,7 @@ import { Failure, OK, type Reply, replyIn, Simple } from '../../../common/reply.
 import { echoing, nonLocalKey, textOf } from '../../resp/errors.ts';
 import { tooLargeYet } from '../../keyspace/large-values.ts';
 import { checkCommand, keysOf } from '../../commands/check.ts';
-import { facts } from '../../commands/facts.ts';
+import { commandMetadata } from '../../commands/command-metadata.ts';
 import { databaseFrom } from '../../keyspace/database.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import {
@@ -25,9 +25,9 @@ import {
   specIn,
   isOnOnlyPartition,
 } from '../../commands/registry.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { runPart } from '../../commands/part.ts';
-import { KNOWN_MAX } from '../../lua/words.ts';
+import { KNOWN_MAX } from '../../lua/command-args.ts';
 import { denialOf, denialText, refusalOf } from '../../acl/permission.ts';
 import type { Place } from '../../acl/databases.ts';
 import type { Names } from '../../keyspace/rights.ts';
@@ -70,7 +70,7 @@ export interface CallsOptions {
 type Access = 'none' | 'read' | 'write';
 
 /** Runs a script's commands on its write set. */
-export class Calls {
+export class CallRunner {
   readonly errors = new MetErrors();
   readonly #writeSet: WriteSet;
   #named: KeyMap<true> | undefined;
@@ -93,8 +93,8 @@ export class Calls {
   }
 
   /** Whether the script's user may run this; undefined if there is no such command. */
-  mayCall(words: readonly Buffer[]): boolean | undefined {
-    const args = this.#options.names.realOf(words);
+  mayCall(sentArgs: readonly Buffer[]): boolean | undefined {
+    const args = this.#options.names.realOf(sentArgs);
     if (args === undefined) return undefined;
     const checked = checkCommand(args);
     if (checked instanceof Failure) return undefined;
@@ -102,14 +102,14 @@ export class Calls {
     return user === undefined || denialOf(user, checked.spec, args, this.#place) === undefined;
   }
 
-  call(words: readonly Buffer[], protocol: 2 | 3): Reply {
-    const reply = this.#replyTo(words, protocol);
+  call(args: readonly Buffer[], protocol: 2 | 3): Reply {
+    const reply = this.#replyTo(args, protocol);
     this.errors.note(reply);
     return reply;
   }
 
-  #replyTo(words: readonly Buffer[], protocol: 2 | 3): Reply {
-    const args = this.#options.names.realOf(words);
+  #replyTo(sentArgs: readonly Buffer[], protocol: 2 | 3): Reply {
+    const args = this.#options.names.realOf(sentArgs);
     if (args === undefined) return this.#refuse([], unknown);
     const checked = checkCommand(args);
     if (checked instanceof Failure) return this.#refuse(args, this.#whatIsWrong(args, checked));
@@ -191,11 +191,12 @@ export class Calls {
     return { database: this.#database, databases: this.#writeSet.databases };
   }
 
-  #whatIsWrong([name = EMPTY, word]: readonly Buffer[], failure: Failure): Failure {
+  #whatIsWrong([name = EMPTY, arg]: readonly Buffer[], failure: Failure): Failure {
     if (beginsWith(failure, 'ERR wrong number')) return wrongCount;
     // The `noscript` flag also applies to commands that Piazza does not have, such as DEBUG.
-    const names = [textOf(name), `${textOf(name)}|${textOf(word)}`];
-    if (names.some((one) => facts.get(one.toLowerCase())?.flags.includes('noscript'))) return notAllowed;
+    const names = [textOf(name), `${textOf(name)}|${textOf(arg)}`];
+    if (names.some((one) => commandMetadata.get(one.toLowerCase())?.flags.includes('noscript')))
+      return notAllowed;
     if (commandOf(name) === undefined) return unknown;
     return beginsWith(failure, 'ERR unknown') ? new Failure(failure.text, 'unsupported') : failure;
   }
@@ -209,16 +210,16 @@ export class Calls {
 
   /** Runs a command that needs no key. */
   #beside(spec: CommandSpec, args: readonly Buffer[]): Reply {
-    const [, word = EMPTY] = args;
+    const [, arg = EMPTY] = args;
     switch (spec.name) {
       case 'time':
         return timeIn(this.#writeSet);
       case 'ping':
         return args[1] ?? PONG;
       case 'echo':
-        return word;
+        return arg;
       case 'select': {
-        const database = databaseFrom(word, this.#writeSet.databases);
+        const database = databaseFrom(arg, this.#writeSet.databases);
         if (database instanceof Failure) return database;
         this.#database = database;
         return OK;
@@ -242,8 +243,8 @@ function accessOf(spec: CommandSpec, args: readonly Buffer[]): Access {
 }
 
 /** Redis lets read-only scripts reset these logs. We do not, because a read-only dashboard runs such scripts. */
-const resetsSlowLog = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
-  (name === 'slowlog' || name === 'commandlog') && isWord(word, 'reset');
+const resetsSlowLog = ({ name }: CommandSpec, [, arg = EMPTY]: readonly Buffer[]): boolean =>
+  (name === 'slowlog' || name === 'commandlog') && isKeyword(arg, 'reset');
 
 /** The reply to TIME: the wall clock in seconds and microseconds, frozen while a script runs. */
 function timeIn({ now, aheadMs }: WriteSet): Reply {

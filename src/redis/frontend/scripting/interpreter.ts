@@ -27,22 +27,22 @@ import { CoroutineLost } from '../../lua/libraries/coroutines.ts';
 import type { LibraryFunction } from '../../lua/library.ts';
 import type { Script } from '../../lua/script.ts';
 import type { Ending } from '../../lua/task.ts';
-import { ANYWHERE, Calls, type CallsOptions, type Server } from './calls.ts';
-import { hasOwnError, isKept, killed } from './endings.ts';
+import { ANYWHERE, CallRunner, type CallsOptions, type Server } from './calls.ts';
+import { hasOwnError, isKept, killed } from './outcomes.ts';
 import { noLibraries, compiledAgain } from './libraries.ts';
 import { Interruption, LongScripts, type ScriptKind } from './long-scripts.ts';
 import { Rest } from './rest.ts';
-import { ScriptBook } from './script-book.ts';
+import { ScriptCache } from './script-cache.ts';
 import {
   functionIn,
-  functionWordsIn,
+  functionArgsIn,
   isReadOnly,
   isScript,
   noScript,
-  type ScriptWords,
-  scriptWordsIn,
+  type ScriptArgs,
+  scriptArgsIn,
   shaIn,
-} from './script-words.ts';
+} from './script-args.ts';
 import { type Clocks, timerOf } from './time-limit.ts';
 import { UndoneScripts } from './undone-scripts.ts';
 import { noGoodReplicas } from '../../../common/fault.ts';
@@ -52,7 +52,7 @@ import type { Names, User } from '../../keyspace/rights.ts';
 
 export interface InterpreterOptions extends Clocks {
   /** The script cache. Defaults to an empty one. */
-  readonly book?: ScriptBook;
+  readonly scriptCache?: ScriptCache;
   readonly log: (level: number, text: string) => void;
   /** The step limit, which ends a script even where the clock does not advance. */
   readonly steps?: number;
@@ -75,7 +75,7 @@ interface Timed {
 }
 
 /** The script or function that a command calls, with its keys and arguments. */
-interface Called extends ScriptWords, Pick<CallsOptions, 'isReadOnly'> {
+interface Called extends ScriptArgs, Pick<CallsOptions, 'isReadOnly'> {
   readonly code: Script | LibraryFunction;
 }
 
@@ -125,7 +125,7 @@ export type Beginning =
   | { readonly kind: 'done'; readonly reply: Reply };
 
 export class Interpreter {
-  readonly book: ScriptBook;
+  readonly scriptCache: ScriptCache;
   readonly rest: Rest;
   readonly long: LongScripts;
   readonly undone: UndoneScripts;
@@ -155,7 +155,7 @@ export class Interpreter {
 
   constructor(options: InterpreterOptions) {
     this.#options = options;
-    this.book = options.book ?? new ScriptBook();
+    this.scriptCache = options.scriptCache ?? new ScriptCache();
     this.rest = new Rest(options.clock);
     this.long = new LongScripts(options.clock);
     this.undone = new UndoneScripts(options.clock, (text) => options.log(WARNING, text));
@@ -269,7 +269,7 @@ export class Interpreter {
     const own = writeSet.begin();
     own.limitTo(isTimeOver);
     const observer = this.observerOf(args, writeSet.user, onKeys !== undefined);
-    const calls = new Calls(own, {
+    const calls = new CallRunner(own, {
       observer,
       server: this.server,
       names: this.#namesFor(writeSet),
@@ -295,7 +295,7 @@ export class Interpreter {
     return reply;
   }
 
-  #call({ code, keys, args }: Called, calls: Calls, isOver: () => boolean): Ending {
+  #call({ code, keys, args }: Called, calls: CallRunner, isOver: () => boolean): Ending {
     const meter = this.#meter(isOver);
     this.#runs += 1;
     return code.run({
@@ -345,12 +345,14 @@ export class Interpreter {
   }
 
   #scriptIn(args: readonly Buffer[]): Called | Failure {
-    const words = scriptWordsIn(args);
-    if (words instanceof Failure) return words;
+    const parsed = scriptArgsIn(args);
+    if (parsed instanceof Failure) return parsed;
     const sha = shaIn(args);
     const code =
-      sha === undefined ? this.book.scriptOf(args[1] ?? EMPTY) : (this.book.scriptNamed(sha) ?? noScript);
-    return code instanceof Failure ? code : called(args, words, code);
+      sha === undefined
+        ? this.scriptCache.scriptOf(args[1] ?? EMPTY)
+        : (this.scriptCache.scriptNamed(sha) ?? noScript);
+    return code instanceof Failure ? code : called(args, parsed, code);
   }
 
   #functionIn(args: readonly Buffer[]): Called | Failure {
@@ -358,9 +360,9 @@ export class Interpreter {
     if (this.libraries.functionNamed(name) === undefined) this.libraries = compiledAgain(this.libraries);
     const code = this.libraries.functionNamed(name);
     if (code === undefined) return notFound;
-    const words = functionWordsIn(args);
-    if (words instanceof Failure) return words;
-    return called(args, words, code);
+    const parsed = functionArgsIn(args);
+    if (parsed instanceof Failure) return parsed;
+    return called(args, parsed, code);
   }
 
   #meter(isOver: () => boolean): Meter {
@@ -392,7 +394,7 @@ function measuredAllowance(): () => number {
 /** Code that declares flags must have `no-writes` to be called by an `_RO` command. */
 function called(
   command: readonly Buffer[],
-  { keys, args }: ScriptWords,
+  { keys, args }: ScriptArgs,
   code: Called['code'],
 ): Called | Failure {
   const onlyReads = code.flags?.includes('no-writes');
@@ -408,7 +410,7 @@ const kindOf = (code: Called['code']): ScriptKind => ('sha' in code ? 'script' :
 const nameOf = (code: Called['code']): string => ('sha' in code ? code.sha : code.name);
 
 const shownOf = (args: readonly Buffer[]): readonly string[] =>
-  args.slice(0, SHOWN.words).map((word) => word.toString('latin1', 0, SHOWN.bytes));
+  args.slice(0, SHOWN.words).map((arg) => arg.toString('latin1', 0, SHOWN.bytes));
 
 const declaresWrites = ({ flags }: Called['code']): boolean => flags?.includes('no-writes') === false;
 

@@ -172,13 +172,13 @@ export function libraryNameIn(text: string): string | Failure {
   if (!text.startsWith('#!')) return new Failure('ERR Missing library metadata');
   const split = text.includes('\n') && splitInline(Buffer.from(text.slice(0, text.indexOf('\n')), 'latin1'));
   if (split === false || split.kind === 'broken') return new Failure('ERR Invalid library metadata');
-  const [engine = '', ...words] = split.args.map((word) => word.toString('latin1'));
-  const strange = words.find((word, place) => !/^name=/i.test(word) || place > 0);
+  const [engine = '', ...args] = split.args.map((arg) => arg.toString('latin1'));
+  const strange = args.find((arg, place) => !/^name=/i.test(arg) || place > 0);
   if (strange !== undefined)
     return /^name=/i.test(strange)
       ? new Failure('ERR Invalid metadata value, name argument was given multiple times')
       : echoing(`ERR Invalid metadata value given: ${strange}`);
-  const name = words[0]?.slice('name='.length);
+  const name = args[0]?.slice('name='.length);
   if (name === undefined) return new Failure('ERR Library name was not given');
   if (!isName(name)) return new Failure(`ERR ${badName('Library')}`);
   return engine.toLowerCase() === '#!lua' ? name : echoing(`ERR Engine '${engine.slice(2)}' not found`);

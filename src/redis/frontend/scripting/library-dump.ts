@@ -5,7 +5,7 @@
  *     u16 version of the format │ CRC-64 of all before it        the lowest byte first
  */
 import { Failure } from '../../../common/reply.ts';
-import { Arrivals, type Reading } from '../../rdb/arrivals.ts';
+import { DumpInput, type Reading } from '../../rdb/dump-input.ts';
 import { Crc64 } from '../../rdb/crc64.ts';
 import { DumpError } from '../../rdb/dump-error.ts';
 import { contentOf, isIntact } from '../../dumps/payload.ts';
@@ -37,12 +37,12 @@ const noText = new Failure('ERR Failed loading library payload');
 /** The texts of the libraries, or the error that Redis gives. */
 export function textsIn(dump: Buffer): readonly string[] | Failure {
   if (!isIntact(dump)) return broken;
-  const arrivals = new Arrivals();
-  arrivals.push(contentOf(dump));
+  const input = new DumpInput();
+  input.push(contentOf(dump));
   const texts: string[] = [];
-  while (!arrivals.isEmpty) {
-    if (taken(arrivals.byte()) !== LIBRARY) return noFunction;
-    const text = textFrom(arrivals);
+  while (!input.isEmpty) {
+    if (taken(input.byte()) !== LIBRARY) return noFunction;
+    const text = textFrom(input);
     if (!Buffer.isBuffer(text)) return noText;
     texts.push(text.toString('latin1'));
   }
@@ -55,9 +55,9 @@ function taken<T>(reading: Reading<T>): T | undefined {
   return done === true ? value : undefined;
 }
 
-function textFrom(arrivals: Arrivals): Buffer | number | undefined {
+function textFrom(input: DumpInput): Buffer | number | undefined {
   try {
-    return taken(readString(arrivals, LIBRARIES_BYTES_MAX));
+    return taken(readString(input, LIBRARIES_BYTES_MAX));
   } catch (error) {
     if (error instanceof DumpError) return undefined;
     throw error;

@@ -8,11 +8,11 @@ import { type Reply, Failure } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import type { Ticket } from '../../resp/answer-queue.ts';
+import type { Ticket } from '../../resp/reply-queue.ts';
 import { requestOf } from '../../resp/request.ts';
 import { decodeReply } from '../../resp/scanner.ts';
 import { type Interim, interimIn, isStepped, QUEUED, withStep } from '../../search/steps.ts';
-import { keptWords } from '../../resp/kept-words.ts';
+import { keptArgs } from '../../resp/kept-args.ts';
 import { SIGN } from '../../resp/sign.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
@@ -69,7 +69,7 @@ export class Stepping<C extends { readonly connection: BlockingClient; readonly 
    */
   takes(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     if (!isStepped(spec) || client.isServer) return false;
-    this.#begin(client, spec, keptWords(args));
+    this.#begin(client, spec, keptArgs(args));
     return true;
   }
 

@@ -196,7 +196,7 @@ export class SentinelHandler {
     const { spec } = checked;
     const refusal = this.#refusalOf(connection, spec, args);
     if (refusal !== undefined) return connection.reply(refusal);
-    if (this.#aclGuard.brakes({ connection }, spec, args)) return;
+    if (this.#aclGuard.throttles({ connection }, spec, args)) return;
     connection.lastCommand = nameOf(spec, args);
     if (this.#isHeld(connection, spec) || this.#failsOver(connection, args)) return;
     if (spec.kind !== 'pubsub') return connection.reply(this.#replyTo(connection, spec, args));

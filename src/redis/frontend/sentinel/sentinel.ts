@@ -73,7 +73,7 @@ export class Sentinel {
   }
 
   /**
-   * Publishes what has changed, and returns the topology. Called whenever it may have changed, and before every answer.
+   * Publishes what has changed, and returns the topology. Called whenever it may have changed, and before every reply.
    */
   refresh(): Topology | undefined {
     const before = this.#known;
@@ -93,8 +93,8 @@ export class Sentinel {
   }
 
   /** `SENTINEL subcommand [name]`, which has passed `checkCommand`. */
-  answer([, word = EMPTY, given]: readonly Buffer[], client: AclClient): Reply {
-    const subcommand = word.toString('latin1').toLowerCase();
+  answer([, arg = EMPTY, given]: readonly Buffer[], client: AclClient): Reply {
+    const subcommand = arg.toString('latin1').toLowerCase();
     const name = given?.toString('latin1');
     const dialled = dialledAddressOf(client);
     if (subcommand === 'help') return sentinelHelp;

@@ -3,7 +3,7 @@ import { beginsWith } from '../../../common/fault.ts';
 import type { Accounts } from '../../acl/accounts.ts';
 import { denialOf, denialOfAbsent, denialText } from '../../acl/permission.ts';
 import type { Place } from '../../acl/databases.ts';
-import { CATEGORIES, powersIn } from '../../acl/powers.ts';
+import { CATEGORIES, commandsIn } from '../../acl/acl-categories.ts';
 import type { Selector, User } from '../../keyspace/rights.ts';
 import { databasesText, patternText, shownLine } from '../../acl/user.ts';
 import { linesOf } from '../../acl/users.ts';
@@ -40,13 +40,13 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
 const WITH_OPTION: ReadonlySet<string> = new Set(['cat', 'genpass', 'log']);
 
 export const acl: SessionCommand = (args, session, deps) => {
-  const word = nameIn(args[1]).toLowerCase();
-  if (WITH_OPTION.has(word) && args.length > 3) return tooMany(args[1]);
-  return subcommands[word]?.(args, session, deps);
+  const arg = nameIn(args[1]).toLowerCase();
+  if (WITH_OPTION.has(arg) && args.length > 3) return tooMany(args[1]);
+  return subcommands[arg]?.(args, session, deps);
 };
 
-const tooMany = (word: Buffer | undefined): Failure =>
-  echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try ACL HELP.`);
+const tooMany = (arg: Buffer | undefined): Failure =>
+  echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(arg)}'. Try ACL HELP.`);
 
 /**
  * The reply to ACL GETUSER. Unlike in Valkey, `databases` comes last, because node-redis would mistake it for
@@ -83,7 +83,7 @@ function databasesShown(databases: Selector['databases']): string {
 function categories(name: Buffer | undefined): Reply {
   if (name === undefined) return CATEGORIES.map(bytesOf);
   const wanted = nameIn(name).toLowerCase();
-  if (CATEGORIES.some((category) => category === wanted)) return powersIn(wanted).map(bytesOf);
+  if (CATEGORIES.some((category) => category === wanted)) return commandsIn(wanted).map(bytesOf);
   return echoing(`ERR Unknown category '${textOf(name).slice(0, 128)}'`);
 }
 
@@ -103,21 +103,21 @@ function dryRun({ users, names }: Accounts, [, , name, ...given]: readonly Buffe
   const user = users.get(nameIn(name));
   if (user === undefined) return echoing(`ERR User '${textOf(name)}' not found`);
   const notFound = echoing(`ERR Command '${textOf(given[0])}' not found`);
-  const words = names.realOf(given);
-  if (words === undefined) return notFound;
-  const checked = checkCommand(words);
+  const args = names.realOf(given);
+  if (args === undefined) return notFound;
+  const checked = checkCommand(args);
   const isKnown = !(checked instanceof Failure);
-  const denial = isKnown ? denialOf(user, checked.spec, words, place) : denialOfAbsent(user, words);
+  const denial = isKnown ? denialOf(user, checked.spec, args, place) : denialOfAbsent(user, args);
   if (denial !== undefined) return bytesOf(denialText(user.name, denial, true));
   if (isKnown) return OK;
   return beginsWith(checked, 'ERR unknown') ? notFound : checked;
 }
 
-/** The words after `ACL` that change users, and so go to the coordination server. */
+/** The subcommands of `ACL` that change users, and so go to the coordination server. */
 const CHANGES: ReadonlySet<string> = new Set(['setuser', 'deluser', 'load', 'save']);
 
-export const isUsersChange = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
-  name === 'acl' && CHANGES.has(nameIn(word).toLowerCase());
+export const isUsersChange = ({ name }: CommandSpec, [, arg = EMPTY]: readonly Buffer[]): boolean =>
+  name === 'acl' && CHANGES.has(nameIn(arg).toLowerCase());
 
 const help: Reply = [
   'ACL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',

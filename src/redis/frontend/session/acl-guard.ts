@@ -9,11 +9,11 @@ import type { User } from '../../keyspace/rights.ts';
 import { SERVER } from '../../acl/user.ts';
 import { type Denial, denialOfAbsent, denialOfOurs } from '../../acl/permission.ts';
 import { hostIn } from '../../../common/address.ts';
-import { carriedBy } from '../../resp/piazza/carried.ts';
+import { carriedBy } from '../../resp/piazza/wrapped.ts';
 import { checkCommand } from '../../commands/check.ts';
 import { databaseFrom } from '../../keyspace/database.ts';
 import { type CommandSpec, nameOf, specIn } from '../../commands/registry.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
@@ -35,7 +35,7 @@ const QUEUED_LOG_INS_MAX = 4;
 
 const manyLogIns = new Failure(`ERR a transaction can log in at most ${QUEUED_LOG_INS_MAX} times`);
 
-const isAuth = (word: Buffer): boolean => isWord(word, 'auth');
+const isAuth = (arg: Buffer): boolean => isKeyword(arg, 'auth');
 
 const isLogIn = ({ name }: CommandSpec, args: readonly Buffer[]): boolean =>
   name === 'auth' || (name === 'hello' && args.some(isAuth));
@@ -50,7 +50,7 @@ export class AclGuard {
   readonly #clock: Clock;
   readonly #server: Server;
   /** Connections whose pending login has already been delayed, so that it is not delayed again when it is retried. */
-  readonly #braked = new Set<Session>();
+  readonly #throttled = new Set<Session>();
 
   constructor(accounts: Accounts, dataset: DatasetState, clock: Clock, server: Server) {
     this.#accounts = accounts;
@@ -60,14 +60,14 @@ export class AclGuard {
   }
 
   /** Delays the command if it is a login from a host with too many failed logins. Returns whether it was delayed. */
-  brakes(
+  throttles(
     { connection, transaction }: Pick<GuardedClient, 'connection'> & Partial<GuardedClient>,
     spec: CommandSpec,
     args: readonly Buffer[],
   ): boolean {
     const logsIn =
       spec.name === 'exec' ? transaction?.queued.some(isQueuedLogIn) === true : isLogIn(spec, args);
-    return logsIn && this.#brakes(connection);
+    return logsIn && this.#throttles(connection);
   }
 
   /**
@@ -83,11 +83,11 @@ export class AclGuard {
     return transaction.queued.filter(isQueuedLogIn).length >= QUEUED_LOG_INS_MAX ? manyLogIns : undefined;
   }
 
-  #brakes(connection: GuardedClient['connection']): boolean {
-    if (this.#braked.delete(connection)) return false;
-    const waitMs = this.#accounts.brake.waitMsOf(hostIn(connection.remoteAddress), this.#clock.wall());
+  #throttles(connection: GuardedClient['connection']): boolean {
+    if (this.#throttled.delete(connection)) return false;
+    const waitMs = this.#accounts.throttle.waitMsOf(hostIn(connection.remoteAddress), this.#clock.wall());
     if (waitMs === 0) return false;
-    this.#braked.add(connection);
+    this.#throttled.add(connection);
     const command = suspend(connection);
     this.#clock.after(waitMs, () => command.resume());
     return true;
@@ -99,7 +99,7 @@ export class AclGuard {
   }
 
   forget(connection: Session): void {
-    this.#braked.delete(connection);
+    this.#throttled.delete(connection);
   }
 
   /**
@@ -168,18 +168,18 @@ export class AclGuard {
     return this.#errorFor(client, user && denialOfAbsent(user, args));
   }
 
-  /** The error if the client may not run `PIAZZA word …`. */
-  refusalOfOurs(client: GuardedClient, word: Buffer, args: readonly Buffer[]): Failure | undefined {
+  /** The error if the client may not run `PIAZZA subcommand …`. */
+  refusalOfOurs(client: GuardedClient, arg: Buffer, args: readonly Buffer[]): Failure | undefined {
     const { user } = client.connection;
     const isFree = user?.mayDoAll === true && !this.#dataset.isLoading && this.#dataset.move === undefined;
     // Server handshakes are let through here; their handler verifies that the sender is a server.
-    if (isFree || piazzaSubcommandOf(word)?.isGreeting === true) return undefined;
+    if (isFree || piazzaSubcommandOf(arg)?.isGreeting === true) return undefined;
     if (user === undefined) return this.#accounts.whyNobody();
-    const carried = carriedBy(word, args);
+    const carried = carriedBy(arg, args);
     if (carried === undefined)
       return this.#errorFor(
         client,
-        denialOfOurs(user, `piazza|${word.toString('latin1').toLowerCase()}`, this.#placeOf(client)),
+        denialOfOurs(user, `piazza|${arg.toString('latin1').toLowerCase()}`, this.#placeOf(client)),
       );
     const checked = checkCommand(carried);
     // An invalid wrapped command gets its error where it is run.

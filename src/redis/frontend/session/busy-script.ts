@@ -1,8 +1,8 @@
 /** BUSY errors and the KILL subcommands, for scripts that run longer than `busy-reply-threshold` (protocol, L11). */
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { type CommandSpec, nameOf, specIn } from '../../commands/registry.ts';
-import type { Ticket } from '../../resp/answer-queue.ts';
+import type { Ticket } from '../../resp/reply-queue.ts';
 import type { RunningScripts } from '../pubsub/running-scripts.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { LongScript, ScriptKind } from '../scripting/long-scripts.ts';
@@ -51,7 +51,7 @@ export function refusalWhileBusy(
   return isAllowed ? undefined : busy[script.kind];
 }
 
-const isAbrupt = (shutdown: readonly Buffer[]): boolean => shutdown.some((word) => isWord(word, 'nosave'));
+const isAbrupt = (shutdown: readonly Buffer[]): boolean => shutdown.some((arg) => isKeyword(arg, 'nosave'));
 
 const KILLS: ReadonlyMap<string, ScriptKind> = new Map([
   ['script|kill', 'script'],

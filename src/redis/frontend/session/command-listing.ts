@@ -10,11 +10,11 @@ import { Failure, Members, Pairs, type Reply, Simple } from '../../../common/rep
 import { foundBy, hasArity } from '../../commands/check.ts';
 import { type CommandNames, REAL_NAMES } from '../../commands/command-names.ts';
 import { syntaxError } from '../../resp/errors.ts';
-import { type Facts, isNoKey, type KeySearch } from '../../commands/facts.ts';
+import { type CommandMetadata, isNoKey, type KeySearch } from '../../commands/command-metadata.ts';
 import { matchesGlob } from '../../../common/glob/glob.ts';
 import { commandOf, commands, type CommandSpec, specIn, subcommandOf } from '../../commands/registry.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { moduleNameOf } from './modules.ts';
 import type { SessionCommand } from './session.ts';
 
@@ -79,8 +79,8 @@ function specOf(name: Buffer, known: Specs): CommandSpec | undefined {
   return bar === -1 ? container : subcommandOf(container, name.subarray(bar + 1));
 }
 
-interface Listed extends Facts {
-  readonly subcommands?: readonly Facts[] | undefined;
+interface Listed extends CommandMetadata {
+  readonly subcommands?: readonly CommandMetadata[] | undefined;
 }
 
 /** The ten elements, in the order of Redis. */
@@ -127,7 +127,7 @@ const typed = (type: string, spec: Readonly<Record<string, Reply>>): Reply =>
 
 const unsaid = typed('unknown', {});
 
-const simples = (words: readonly string[]): Reply => new Members(words.map((word) => new Simple(word)));
+const simples = (args: readonly string[]): Reply => new Members(args.map((arg) => new Simple(arg)));
 
 /** Unknown names are left out, as in Redis. */
 function docs(names: readonly Buffer[], known: Specs): Reply {
@@ -159,7 +159,7 @@ function list(options: readonly Buffer[], known: Specs): Reply {
 function filterOf(options: readonly Buffer[]): ((spec: CommandSpec) => boolean) | Failure {
   if (options.length === 0) return () => true;
   const [filterBy = EMPTY, kind = EMPTY, value = EMPTY] = options;
-  if (options.length !== 3 || !isWord(filterBy, 'filterby')) return syntaxError;
+  if (options.length !== 3 || !isKeyword(filterBy, 'filterby')) return syntaxError;
   const text = value.toString('latin1');
   switch (kind.toString('latin1').toLowerCase()) {
     case 'module':
@@ -200,7 +200,7 @@ function getKeys(args: readonly Buffer[], shown: (name: Buffer, flags: readonly 
  * report the widest.
  */
 function flagsOf({ flags }: KeySearch, { name }: CommandSpec, args: readonly Buffer[]): readonly string[] {
-  if (name === 'set' && !args.slice(3).some((word) => isWord(word, 'get'))) return ['OW', 'update'];
+  if (name === 'set' && !args.slice(3).some((arg) => isKeyword(arg, 'get'))) return ['OW', 'update'];
   return flags.filter((flag) => flag !== 'variable_flags');
 }
 

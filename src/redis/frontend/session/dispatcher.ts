@@ -20,7 +20,7 @@ import { checkCommandAt } from '../../commands/check.ts';
 import { type Listed, scatterGatherOf } from '../../commands/key-listing.ts';
 import type { ScatterGather } from '../../commands/scatter-gather.ts';
 import { type CommandSpec, isKeyless, nameOf } from '../../commands/registry.ts';
-import { ScanBook } from '../../keyspace/scan-book.ts';
+import { CursorTable } from '../../keyspace/cursor-table.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { Migrations } from '../migrate/migrations.ts';
@@ -28,7 +28,7 @@ import { type Request, requestOf } from '../../resp/request.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
 import { isShared, type PubSub } from '../pubsub/pubsub.ts';
 import type { Libraries } from '../scripting/libraries.ts';
-import type { ScriptBook } from '../scripting/script-book.ts';
+import type { ScriptCache } from '../scripting/script-cache.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
 import { Subscribers } from '../pubsub/subscribers.ts';
 import { block } from '../blocking/blocking-command.ts';
@@ -36,7 +36,7 @@ import { ClientPause } from '../client/client-pause.ts';
 import { OtherClients } from '../client/other-clients.ts';
 import { MonitorFeed } from '../client/monitor-feed.ts';
 import { isUsersChange } from './acl-command.ts';
-import { CommandFigures } from '../info/command-figures.ts';
+import { CommandStats } from '../info/command-stats.ts';
 import { dispatcherSections } from '../info/dispatcher-sections.ts';
 import type { OtherReports } from '../info/other-reports.ts';
 import { awaitsEarlierCommands } from '../info/reporting-commands.ts';
@@ -65,7 +65,7 @@ import { Queueing } from '../transactions/queueing.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
 import { Stepping } from '../search/stepping.ts';
-import { standingOf } from '../client/standing.ts';
+import { standingOf } from '../client/client-state.ts';
 import { RetryQueue } from '../../resp/suspension/retry-queue.ts';
 import { BUILD_DEADLINE } from '../search/build-wait.ts';
 import { reviewUser } from '../client/user-review.ts';
@@ -77,7 +77,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly settings: Settings;
   readonly slowLog = new SlowLog();
   readonly latencyMonitor = new LatencyMonitor();
-  readonly figures = new CommandFigures();
+  readonly stats = new CommandStats();
   readonly pause: ClientPause;
   /** The searches and transactions that wait for an index at the owner. */
   readonly indexWaiters: RetryQueue;
@@ -85,10 +85,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly subscribers: Subscribers;
   readonly accounts: Accounts;
   readonly dataset: DatasetState;
-  readonly scripts: ScriptBook;
+  readonly scripts: ScriptCache;
   readonly #role: RoleCommands<C>;
   readonly #options: DispatcherOptions;
-  readonly scanBook: ScanBook;
+  readonly cursorTable: CursorTable;
   readonly #aclGuard: AclGuard;
   readonly #clients = new Map<number, C>();
   readonly #resting: RestingClients;
@@ -106,15 +106,15 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.version = version;
     this.settings = configuration;
     configuration.follow(({ percentiles, aclLogEntriesMax }) => {
-      this.figures.percentiles = percentiles;
+      this.stats.percentiles = percentiles;
       accounts.log.entriesMax = aclLogEntriesMax;
     });
     this.accounts = accounts;
     this.dataset = dataset;
-    this.scripts = scripts.book;
+    this.scripts = scripts.scriptCache;
     this.#role = role;
     this.#options = options;
-    this.scanBook = new ScanBook(1 + Math.floor(random() * 2 ** 31));
+    this.cursorTable = new CursorTable(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
     this.#migrations = options.migrating && new Migrations(role, { clock, ...options.migrating });
     this.indexWaiters = new RetryQueue(clock, BUILD_DEADLINE);
@@ -145,7 +145,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { monitors } = this.subscribers;
     this.#monitorFeed = new MonitorFeed({
       monitors,
-      figures: this.figures,
+      stats: this.stats,
       clock,
       databases: () => this.databases,
     });
@@ -205,8 +205,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   info(): readonly InfoSection[] {
-    const commands = this.#commands + this.figures.callsOfScripts;
-    return this.figures.counts.shown(this.#options.info(commands, dispatcherSections(this)));
+    const commands = this.#commands + this.stats.callsOfScripts;
+    return this.stats.counts.shown(this.#options.info(commands, dispatcherSections(this)));
   }
 
   get saving(): Saving | undefined {
@@ -246,7 +246,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return scatterGatherOf(name, args, {
       database,
       isVisible,
-      book: this.scanBook,
+      cursorTable: this.cursorTable,
       random: this.#options.random(),
       ...ring,
     });
@@ -266,7 +266,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   opened(connection: C['connection']): void {
     connection.user = this.accounts.firstUserOf(connection);
-    connection.figures = this.figures;
+    connection.stats = this.stats;
     const client = this.#role.clientOf(connection);
     connection.onOversized = () => client.transaction.spoil();
     this.#clients.set(connection.id, client);
@@ -389,7 +389,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       refusalWhileBusy(client.connection, spec, args, this) ??
       refusalOfKept(spec, args);
     if (denial !== undefined) refuseCommand(client, spec, denial);
-    if (denial !== undefined || this.#aclGuard.brakes(client, spec, args)) return true;
+    if (denial !== undefined || this.#aclGuard.throttles(client, spec, args)) return true;
     if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);
     return this.#holds(client, spec, args);
   }

@@ -7,7 +7,7 @@ import { Failure, Members, OK, Pairs, type Reply, Simple } from '../../../common
 import { echoing, textOf } from '../../resp/errors.ts';
 import { matcherOf } from '../../../common/glob/glob.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { LibraryFunction } from '../../lua/library.ts';
 import {
   type Libraries,
@@ -24,12 +24,12 @@ import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 
 /** The FUNCTION command. The name is plural because `function` is a reserved word. */
 export const functions: SessionCommand = (args, _, { libraries }) => {
-  const [, word = EMPTY, ...more] = args;
-  if (isWord(word, 'list')) return listOf(libraries, more);
-  if (isWord(word, 'stats')) return statsOf(libraries);
-  if (isWord(word, 'dump')) return dumpOf(libraries.texts);
-  if (isWord(word, 'kill')) return notBusy;
-  return isWord(word, 'help') ? help : answerElsewhere(args, libraries);
+  const [, arg = EMPTY, ...more] = args;
+  if (isKeyword(arg, 'list')) return listOf(libraries, more);
+  if (isKeyword(arg, 'stats')) return statsOf(libraries);
+  if (isKeyword(arg, 'dump')) return dumpOf(libraries.texts);
+  if (isKeyword(arg, 'kill')) return notBusy;
+  return isKeyword(arg, 'help') ? help : answerElsewhere(args, libraries);
 };
 
 /** `[LIBRARYNAME pattern] [WITHCODE]`, each once and in any order */
@@ -91,28 +91,28 @@ export const statsOf = ({ all, functionCount }: Libraries, running?: LongScript)
     ],
   ]);
 
-/** The words after `FUNCTION` that change the libraries, and so go to the coordination server. */
+/** The subcommands of `FUNCTION` that change the libraries, and so go to the coordination server. */
 const CHANGES: ReadonlySet<string> = new Set(['load', 'delete', 'flush', 'restore']);
 
-export const isLibrariesChange = ({ name }: CommandSpec, [, word]: readonly Buffer[]): boolean =>
-  name === 'function' && CHANGES.has(textOf(word).toLowerCase());
+export const isLibrariesChange = ({ name }: CommandSpec, [, arg]: readonly Buffer[]): boolean =>
+  name === 'function' && CHANGES.has(textOf(arg).toLowerCase());
 
 const notHere = new Failure('ERR functions can only be changed at the coordination server');
 
 export interface LibrariesOrder {
   readonly change: LibrariesChange;
-  /** The answer once all servers have the change. */
+  /** The reply once all servers have the change. */
   readonly reply: Reply;
 }
 
 /** Parses `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE` into a change request. */
-export function librariesOrderIn([, word = EMPTY, ...more]: readonly Buffer[]): LibrariesOrder | Failure {
+export function librariesOrderIn([, arg = EMPTY, ...more]: readonly Buffer[]): LibrariesOrder | Failure {
   const [first = EMPTY] = more;
-  if (isWord(word, 'load')) return loadIn(more);
-  if (isWord(word, 'delete'))
+  if (isKeyword(arg, 'load')) return loadIn(more);
+  if (isKeyword(arg, 'delete'))
     return { change: { kind: 'delete', name: first.toString('latin1') }, reply: OK };
-  if (more.length > 1 && (isWord(word, 'flush') || more.length > 2)) return wrongCount(word);
-  if (isWord(word, 'restore')) return restoreIn(more);
+  if (more.length > 1 && (isKeyword(arg, 'flush') || more.length > 2)) return wrongCount(arg);
+  if (isKeyword(arg, 'restore')) return restoreIn(more);
   return isFlushMode(more) ? { change: { kind: 'flush' }, reply: OK } : badFlush;
 }
 
@@ -127,11 +127,11 @@ export function answerElsewhere(args: readonly Buffer[], { all }: Libraries): Re
 }
 
 /** `[REPLACE] text` */
-function loadIn(words: readonly Buffer[]): LibrariesOrder | Failure {
-  const options = words.slice(0, -1);
-  const strange = options.find((option) => !isWord(option, 'replace'));
+function loadIn(args: readonly Buffer[]): LibrariesOrder | Failure {
+  const options = args.slice(0, -1);
+  const strange = options.find((option) => !isKeyword(option, 'replace'));
   if (strange !== undefined) return echoing(`ERR Unknown option given: ${textOf(strange)}`);
-  const text = (words.at(-1) ?? EMPTY).toString('latin1');
+  const text = (args.at(-1) ?? EMPTY).toString('latin1');
   const name = libraryNameIn(text);
   if (name instanceof Failure) return name;
   return { change: { kind: 'load', text, isReplacing: options.length > 0 }, reply: bytesOf(name) };
@@ -140,15 +140,15 @@ function loadIn(words: readonly Buffer[]): LibrariesOrder | Failure {
 const POLICIES = ['append', 'replace', 'flush'] as const satisfies readonly Policy[];
 
 /** `dump [APPEND|REPLACE|FLUSH]` */
-function restoreIn([dump = EMPTY, word]: readonly Buffer[]): LibrariesOrder | Failure {
-  const policy = word === undefined ? 'append' : POLICIES.find((known) => isWord(word, known));
+function restoreIn([dump = EMPTY, arg]: readonly Buffer[]): LibrariesOrder | Failure {
+  const policy = arg === undefined ? 'append' : POLICIES.find((known) => isKeyword(arg, known));
   if (policy === undefined) return badPolicy;
   const texts = textsIn(dump);
   return texts instanceof Failure ? texts : { change: { kind: 'restore', texts, policy }, reply: OK };
 }
 
-const wrongCount = (word: Buffer): Failure =>
-  echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try FUNCTION HELP.`);
+const wrongCount = (arg: Buffer): Failure =>
+  echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(arg)}'. Try FUNCTION HELP.`);
 
 const badFlush = new Failure('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
 const noLibraryName = new Failure('ERR library name argument was not given');

@@ -8,11 +8,11 @@ import type { Reply } from '../../../common/reply.ts';
 import type { Input, Output } from '../../../common/wire/in-place.ts';
 import type { Command, Wait } from '../blocking/wait.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import type { Ticket } from '../../resp/answer-queue.ts';
+import type { Ticket } from '../../resp/reply-queue.ts';
 import type { Request } from '../../resp/request.ts';
 import type { Protocol } from '../../resp/writer.ts';
 import type { User } from '../../keyspace/rights.ts';
-import type { CommandFigures } from '../info/command-figures.ts';
+import type { CommandStats } from '../info/command-stats.ts';
 import type { OwnerStep } from '../transactions/transaction.ts';
 import type { Suspendable } from '../../resp/suspension/suspended-command.ts';
 
@@ -32,7 +32,7 @@ export interface Answering {
   readonly protocol: Protocol;
   readonly open?: { isForMany: boolean };
   /** The number of the current command on this connection. */
-  readonly nextAnswer: number;
+  readonly nextReply: number;
   /** Called before a large reply to a read. Returns true if the command is held back instead, to run again later. */
   awaitsRoom?(bytes: number): boolean;
   reply(reply: Reply): void;
@@ -74,7 +74,7 @@ export interface LocalSlave {
   /** Holds the client back and returns true if keys of this batch must first be read from disk. */
   awaitsDisk?(connection: ColdClient, requests: readonly Request[]): boolean;
   clientOf(connection: Answering): LocalClient;
-  readsFor(figures: CommandFigures): LocalReads;
+  readsFor(stats: CommandStats): LocalReads;
   /** Turns key change notifications (`onChanges`) on or off. */
   listen(isWanted: boolean): void;
   /** Receives the key changes while `listen` is on. Set by the gateway. */

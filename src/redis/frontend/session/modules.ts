@@ -6,7 +6,7 @@
  */
 import { Pairs, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import type { Facts } from '../../commands/facts.ts';
+import type { CommandMetadata } from '../../commands/command-metadata.ts';
 import type { Module } from '../../datatypes/data-type.ts';
 import { TYPE_MODULES } from '../../datatypes/table.ts';
 
@@ -20,7 +20,7 @@ const modulesOf = ({ hasSearch = false }: Server): readonly Module[] =>
   MODULES.filter(({ group }) => hasSearch || group !== 'search');
 
 /** The name of the module that provides a command; undefined for a core Redis command. */
-export const moduleNameOf = ({ group }: Facts): string | undefined =>
+export const moduleNameOf = ({ group }: CommandMetadata): string | undefined =>
   MODULES.find((module) => module.group === group)?.name;
 
 /** The modules for `MODULE LIST` and `HELLO`. As in Redis, a built-in module has an empty path. */

@@ -2,7 +2,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { CommandNames } from '../../commands/command-names.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { innermostAt, piazzaSubcommandOf } from '../../resp/piazza/subcommands.ts';
 import { neverHeardOf } from '../../commands/unknown.ts';
 import { type Request, requestOf } from '../../resp/request.ts';
@@ -45,10 +45,10 @@ export function realRequestOf(client: Client, request: Request, names: CommandNa
  * Whether this is the login of the server's own client, which ignores renames. Only this process knows its password.
  */
 const isOwnLogin = (args: readonly Buffer[]): boolean =>
-  args.length === 3 && isWord(args[0] ?? EMPTY, 'auth') && isWord(args[1] ?? EMPTY, SERVER.name);
+  args.length === 3 && isKeyword(args[0] ?? EMPTY, 'auth') && isKeyword(args[1] ?? EMPTY, SERVER.name);
 
 function refusalOfEquivalent(args: readonly Buffer[], names: CommandNames): Failure | undefined {
-  for (let at = 0; isWord(args[at] ?? EMPTY, 'piazza');) {
+  for (let at = 0; isKeyword(args[at] ?? EMPTY, 'piazza');) {
     const row = piazzaSubcommandOf(args[at + 1] ?? EMPTY);
     const commands = row && EQUIVALENTS[row.name];
     // PIAZZA MOVE without arguments only shows the status, so it stays allowed.

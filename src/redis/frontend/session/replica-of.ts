@@ -2,7 +2,7 @@
 import { Failure, OK, Simple } from '../../../common/reply.ts';
 import { textOf } from '../../resp/errors.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { SessionCommand } from './session.ts';
 
@@ -20,9 +20,9 @@ const noReplication = new Failure(
 
 export const replicaof: SessionCommand = (args, { isForReads }, { standalone }) => {
   const host = argument(args, 1);
-  const word = argument(args, 2);
-  if (isWord(host, 'no') && isWord(word, 'one')) return isForReads ? staysReplica : OK;
-  const port = integerOf(word);
+  const arg = argument(args, 2);
+  if (isKeyword(host, 'no') && isKeyword(arg, 'one')) return isForReads ? staysReplica : OK;
+  const port = integerOf(arg);
   if (port === undefined || port < 0 || port > PORT_MAX) return badPort;
   const master = isForReads ? standalone?.master : undefined;
   const isMaster = master?.port === port && master.host.toLowerCase() === textOf(host).toLowerCase();

@@ -1,7 +1,7 @@
 /**
  * Assembles a large reply that is fetched in parts: by a gateway from a slave, or by a slave from its own data.
  *
- *     part from 0 ─► reserve memory ─► part from 4,096 ─► … ─► the client's answer
+ *     part from 0 ─► reserve memory ─► part from 4,096 ─► … ─► the client's reply
  *                                         └── an error, or the memory limit: the client gets an error
  */
 import { isCrowded } from '../../../common/memory/account.ts';
@@ -9,17 +9,17 @@ import { hasRoom, memoryFailure } from '../../../common/memory/drawing.ts';
 import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
 import { fault, shortage } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';
-import type { Ticket } from '../../resp/answer-queue.ts';
+import type { Ticket } from '../../resp/reply-queue.ts';
 import { JoinedLists } from '../../resp/joined-lists.ts';
 
-/** The memory limit for all answers that are being gathered. */
+/** The memory limit for all replies that are being gathered. */
 const BYTES_MAX = 512 << 20;
 
 const SHARE = `large replies take at most 512 MiB together ${OR_LESS}: read this collection in parts`;
 const tooLarge = fault('LIMIT', SHARE);
 const noRoom = shortage(`${SHARE}, or ask again later`);
 
-/** A part of an answer. */
+/** A part of a reply. */
 export interface ListPart<List = Buffer> {
   /** The index of the next part's first element. `total` is the number of elements in the whole reply. */
   readonly next: number;

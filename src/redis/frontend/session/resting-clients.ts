@@ -13,7 +13,7 @@ import type { Clock } from '../../../common/runner.ts';
 import { commandOf } from '../../commands/registry.ts';
 import type { Request } from '../../resp/request.ts';
 import { type Rest, takeInTurn } from '../scripting/rest.ts';
-import { isScript } from '../scripting/script-words.ts';
+import { isScript } from '../scripting/script-args.ts';
 import type { Suspendable } from '../../resp/suspension/suspended-command.ts';
 import { WaitQueue } from '../../resp/suspension/wait-queue.ts';
 

@@ -8,7 +8,7 @@ import type { Clock } from '../../../common/runner.ts';
 import type { WaveLimits } from '../../../common/wave.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import type { Migrating } from '../migrate/migrations.ts';
-import type { Diversion } from '../connections/diversion.ts';
+import type { ReplyCapture } from '../connections/reply-capture.ts';
 import type { Request } from '../../resp/request.ts';
 import type { AcceptedLink, LinkConnection } from '../pubsub/accepted-link.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
@@ -17,7 +17,7 @@ import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Accounts } from '../../acl/accounts.ts';
 import type { Spectator } from '../pubsub/subscribers.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
-import type { CommandFigures } from '../info/command-figures.ts';
+import type { CommandStats } from '../info/command-stats.ts';
 import type { InfoSection } from '../info/info.ts';
 import type { Settings } from '../../settings/settings.ts';
 import type { Stoppable, StoppingClient } from './shutdown.ts';
@@ -31,13 +31,13 @@ export interface DispatcherConnection extends Spectator, BlockingClient, LinkCon
   /** The memory that the client's state takes between commands. A client that exceeds its limit is disconnected. */
   keptBytes: number;
   /** Set while the commands of a transaction run one by one. */
-  diversion?: Diversion | undefined;
+  replyCapture?: ReplyCapture | undefined;
   /** Called before a large reply to a read. Returns true if the command is held back instead, to run again later. */
   awaitsRoom?(bytes: number): boolean;
   /** From now on, the other end is told which errors a user has worded. */
   tellOrigins?(): void;
   /** Where the client's commands are counted when they are answered. */
-  figures?: CommandFigures | undefined;
+  stats?: CommandStats | undefined;
   /** Called for a command that is refused before it gets here, because it is too large. */
   onOversized?: (() => void) | undefined;
 }
@@ -111,8 +111,8 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   /** Commands on all keys, such as SCAN and FLUSHALL. */
   onAllKeys(client: C, spec: CommandSpec, args: readonly Buffer[]): void;
   onTransaction(client: C, step: OwnerStep, finish: Finish | undefined): void;
-  /** `PIAZZA word …` */
-  onPiazza(client: C, word: Buffer, args: readonly Buffer[]): void;
+  /** `PIAZZA subcommand …` */
+  onPiazza(client: C, arg: Buffer, args: readonly Buffer[]): void;
   clusterReply(client: Asking, spec: CommandSpec, args: readonly Buffer[]): Reply;
   /** `ACL SETUSER`, `DELUSER`, `LOAD` or `SAVE` */
   onUsersChange(client: C, args: readonly Buffer[]): void;

@@ -5,8 +5,8 @@
  */
 import { Failure, type Reply, Simple } from '../../../common/reply.ts';
 import { syntaxError } from '../../resp/errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
-import type { Ticket } from '../../resp/answer-queue.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
+import type { Ticket } from '../../resp/reply-queue.ts';
 import type { InfoField } from '../info/info.ts';
 import { type Suspendable, suspendUntilReply } from '../../resp/suspension/suspended-command.ts';
 
@@ -66,11 +66,11 @@ export function save(
 }
 
 /** `BGSAVE [SCHEDULE | CANCEL]`. SCHEDULE has no effect, because only another dump can block a BGSAVE here. */
-export const bgsave: DumpCommand = ([, word, ...more], _, { saving }) => {
+export const bgsave: DumpCommand = ([, arg, ...more], _, { saving }) => {
   if (saving === undefined) return notHere('bgsave');
   if (more.length > 0) return syntaxError;
-  if (word === undefined || isWord(word, 'schedule')) return saving.saveInBackground();
-  return isWord(word, 'cancel') ? saving.cancel() : syntaxError;
+  if (arg === undefined || isKeyword(arg, 'schedule')) return saving.saveInBackground();
+  return isKeyword(arg, 'cancel') ? saving.cancel() : syntaxError;
 };
 
 export const bgrewriteaof: DumpCommand = (_, __, { saving }) => saving?.rewrite() ?? notHere('bgrewriteaof');

@@ -4,7 +4,7 @@
  * Commands are recorded where the script runs. The script's client is known there only if it is connected to this
  * process, and is not in a transaction.
  */
-import { isPassedOn } from '../scripting/endings.ts';
+import { isPassedOn } from '../scripting/outcomes.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -15,7 +15,7 @@ import type { User } from '../../keyspace/rights.ts';
 import { describe, describeUnknown } from '../client/client-line.ts';
 import type { Monitors } from '../client/monitors.ts';
 import type { Session, SessionDeps } from './session.ts';
-import { placeOf } from '../info/command-figures.ts';
+import { placeOf } from '../info/command-stats.ts';
 import { bytesIn, FROM_SCRIPT, monitorLines, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
 
 /** Timing every call would slow scripts down. So after a command's first 64 calls, only every 16th call is timed. */
@@ -49,8 +49,8 @@ export class ScriptCalls {
   }
 
   sent(client: Session, { group }: CommandSpec, args: readonly Buffer[]): void {
-    const word = group === 'scripting' ? args[2] : undefined;
-    if (word !== undefined) this.#clients.set(word, client);
+    const arg = group === 'scripting' ? args[2] : undefined;
+    if (arg !== undefined) this.#clients.set(arg, client);
   }
 
   /**
@@ -59,7 +59,7 @@ export class ScriptCalls {
    */
   observerOf(args: readonly Buffer[], user: User | undefined, mayBeginAnew: boolean): RunObserver {
     const client = this.#clients.get(args[2] ?? EMPTY);
-    return new Run(this.#deps, { args, user, client }, mayBeginAnew);
+    return new ObservedRun(this.#deps, { args, user, client }, mayBeginAnew);
   }
 }
 
@@ -72,7 +72,7 @@ interface Script {
 const passesOn = (reply: Reply, error: Failure | undefined): boolean =>
   error !== undefined && reply instanceof Failure && isPassedOn(error, reply.text);
 
-class Run implements RunObserver {
+class ObservedRun implements RunObserver {
   readonly #deps: ScriptCallsDeps;
   readonly #script: Script;
   /** The updates of statistics and logs that are applied only if the run finishes on this server. */
@@ -94,8 +94,8 @@ class Run implements RunObserver {
 
   /** How many calls the time of this sampled call represents; 0 if it is not timed. */
   #weightOf({ spec, args }: Call): number {
-    const { figures, settings } = this.#deps.server;
-    const calls = figures.callsAt(spec.subcommands === undefined ? spec.index : placeOf(args));
+    const { stats, settings } = this.#deps.server;
+    const calls = stats.callsAt(spec.subcommands === undefined ? spec.index : placeOf(args));
     if (calls < TIMED_FIRST || settings.tuning.slowLog.slowMs < ALL_TIMED_MS) return 1;
     return calls % TIMED_EVERY === 0 ? TIMED_EVERY : 0;
   }
@@ -117,7 +117,7 @@ class Run implements RunObserver {
 
   refused(args: readonly Buffer[], refusal: Failure): void {
     this.#note(() => {
-      this.#deps.server.figures.addRefusalInScript(args);
+      this.#deps.server.stats.addRefusalInScript(args);
       this.#replaceError(refusal);
     });
   }
@@ -138,7 +138,7 @@ class Run implements RunObserver {
 
   /** Counts the previous error as caught, since the script went on after it, and remembers the next one. */
   #replaceError(next: Failure | undefined): void {
-    if (this.#lastError !== undefined) this.#deps.server.figures.addCaughtError(this.#lastError);
+    if (this.#lastError !== undefined) this.#deps.server.stats.addCaughtError(this.#lastError);
     this.#lastError = next;
   }
 
@@ -146,11 +146,11 @@ class Run implements RunObserver {
     const { server } = this.#deps;
     const { client } = this.#script;
     const place = spec.subcommands === undefined ? spec.index : placeOf(args);
-    server.figures.addCallOfScript(place, reply);
+    server.stats.addCallOfScript(place, reply);
     if (reply instanceof Failure) this.#replaceError(reply);
     if (client !== undefined) client.commandCount += 1;
     if (weight === 0) return;
-    server.figures.addTime(place, tookMs * weight, weight);
+    server.stats.addTime(place, tookMs * weight, weight);
     const { slowMs, entriesMax } = server.settings.tuning.slowLog;
     if (tookMs >= slowMs)
       server.slowLog.note({ args, tookMs, client: client ?? NO_CLIENT, nowMs: server.nowMs }, entriesMax);

@@ -2,16 +2,16 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { textOf } from '../../resp/errors.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { SessionCommand } from './session.ts';
 
-export const script: SessionCommand = ([, word = EMPTY, ...more], _, { scripts }) => {
-  if (isWord(word, 'load')) return loaded(scripts.load(more[0] ?? EMPTY));
-  if (isWord(word, 'exists')) return more.map((sha) => Number(scripts.has(textOf(sha).toLowerCase())));
-  if (isWord(word, 'show')) return shown(scripts.textNamed(textOf(more[0]).toLowerCase())?.text);
-  if (isWord(word, 'kill')) return notBusy;
-  if (isWord(word, 'debug')) return debug(more[0] ?? EMPTY);
-  if (!isWord(word, 'flush')) return scriptHelp;
+export const script: SessionCommand = ([, arg = EMPTY, ...more], _, { scripts }) => {
+  if (isKeyword(arg, 'load')) return loaded(scripts.load(more[0] ?? EMPTY));
+  if (isKeyword(arg, 'exists')) return more.map((sha) => Number(scripts.has(textOf(sha).toLowerCase())));
+  if (isKeyword(arg, 'show')) return shown(scripts.textNamed(textOf(more[0]).toLowerCase())?.text);
+  if (isKeyword(arg, 'kill')) return notBusy;
+  if (isKeyword(arg, 'debug')) return debug(more[0] ?? EMPTY);
+  if (!isKeyword(arg, 'flush')) return scriptHelp;
   if (!isFlushMode(more)) return badScriptFlush;
   scripts.flush();
   return OK;
@@ -21,8 +21,8 @@ const noDebugger = new Failure('ERR there is no debugger: use redis.log instead'
 const badDebugMode = new Failure('ERR Use SCRIPT DEBUG YES/SYNC/NO');
 
 function debug(mode: Buffer): Reply {
-  if (isWord(mode, 'no')) return OK;
-  return isWord(mode, 'yes') || isWord(mode, 'sync') ? noDebugger : badDebugMode;
+  if (isKeyword(mode, 'no')) return OK;
+  return isKeyword(mode, 'yes') || isKeyword(mode, 'sync') ? noDebugger : badDebugMode;
 }
 
 const noScript = new Failure('NOSCRIPT No matching script.');
@@ -34,7 +34,7 @@ const loaded = (sha: string | Failure): Reply => (sha instanceof Failure ? sha :
 
 /** `[ASYNC|SYNC]` */
 export const isFlushMode = ([mode, ...more]: readonly Buffer[]): boolean =>
-  mode === undefined || (more.length === 0 && (isWord(mode, 'async') || isWord(mode, 'sync')));
+  mode === undefined || (more.length === 0 && (isKeyword(mode, 'async') || isKeyword(mode, 'sync')));
 
 export const notBusy = new Failure('NOTBUSY No scripts in execution right now.');
 const badScriptFlush = new Failure('ERR SCRIPT FLUSH only support SYNC|ASYNC option');

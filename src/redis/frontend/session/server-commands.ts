@@ -2,7 +2,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Double, Failure, OK, Pairs, type Reply } from '../../../common/reply.ts';
 import { helpOf as helpOfKeyed } from '../../commands/help.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { type CommandSpec, nameOf } from '../../commands/registry.ts';
 import { REDIS_VERSION } from '../../../common/redis-version.ts';
 import { histogramsReply } from '../info/latency-monitor.ts';
@@ -22,9 +22,9 @@ export const role: SessionCommand = (_, { isForReads }, { standalone }) =>
   standalone === undefined ? [Buffer.from('master'), 0, []] : roleOf(standalone, isForReads);
 
 export const latency: SessionCommand = (args, _, deps) => {
-  const [, word = EMPTY, ...more] = args;
-  if (isWord(word, 'histogram')) return histogramsReply(histogramsOf(deps), more);
-  if (isWord(word, 'help')) return latencyHelp;
+  const [, arg = EMPTY, ...more] = args;
+  if (isKeyword(arg, 'histogram')) return histogramsReply(histogramsOf(deps), more);
+  if (isKeyword(arg, 'help')) return latencyHelp;
   const elsewhere = deps.otherReports?.details.flatMap(({ spikes }) => spikes);
   return deps.latencyMonitor.answer(args, deps.settings.tuning.spikeMs < Infinity, elsewhere);
 };
@@ -44,8 +44,8 @@ const latencyHelp = helpOf('LATENCY', [
   '    Forget the samples of these events (default: of all).',
 ]);
 
-export const modules: SessionCommand = ([, word = EMPTY], _, server) =>
-  isWord(word, 'help')
+export const modules: SessionCommand = ([, arg = EMPTY], _, server) =>
+  isKeyword(arg, 'help')
     ? helpOf('MODULE', ['LIST', '    Return the modules, which are built in.'])
     : moduleListOf(server);
 
@@ -55,10 +55,10 @@ export const lolwut: SessionCommand = (_, __, { version }) =>
 const badLog = new Failure('ERR type should be one of the following: slow, large-request, large-reply');
 
 /** `COMMANDLOG GET count type`, `LEN type`, `RESET type` */
-export const commandlog: SessionCommand = (args, _, { slowLog, figures }) => {
+export const commandlog: SessionCommand = (args, _, { slowLog, stats }) => {
   if (args.length === 2) return commandlogHelp;
-  const logs = { slow: slowLog, 'large-request': figures.largeRequests, 'large-reply': figures.largeReplies };
-  const found = Object.entries(logs).find(([type]) => isWord(args.at(-1) ?? EMPTY, type));
+  const logs = { slow: slowLog, 'large-request': stats.largeRequests, 'large-reply': stats.largeReplies };
+  const found = Object.entries(logs).find(([type]) => isKeyword(args.at(-1) ?? EMPTY, type));
   return found === undefined ? badLog : found[1].answer(args.slice(0, -1));
 };
 

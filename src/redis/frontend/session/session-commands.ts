@@ -20,7 +20,7 @@ import { wholeInfo } from '../info/whole-info.ts';
 import { REDIS_VERSION } from '../../../common/redis-version.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { commands, type CommandSpec } from '../../commands/registry.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { sentinelHelp } from '../sentinel/sentinel.ts';
 import { functions } from './functions.ts';
 import { moduleListOf } from './modules.ts';
@@ -96,7 +96,7 @@ export function auth(args: readonly Buffer[], session: Session, deps: Entrance):
 
 /** Logs in with `[command, name, password]`. Returns an error if that is refused. */
 function logIn(
-  [word, name = EMPTY, password = EMPTY]: readonly (Buffer | undefined)[],
+  [arg, name = EMPTY, password = EMPTY]: readonly (Buffer | undefined)[],
   session: Session,
   deps: Entrance,
 ): Failure | undefined {
@@ -105,7 +105,7 @@ function logIn(
   const outcome = accounts.logIn(session, user, password.toString('latin1'), nowMs);
   if (outcome !== 'wrong') return outcome === 'protected' ? accounts.whyNobody() : undefined;
   const [client, context] = [describe(session, deps.standingOf(session), nowMs), 'toplevel'] as const;
-  accounts.log.note({ reason: 'auth', context, object: textOf(word), user, client, nowMs });
+  accounts.log.note({ reason: 'auth', context, object: textOf(arg), user, client, nowMs });
   return wrongPassword;
 }
 
@@ -200,7 +200,7 @@ export const info = (
 const slowlog: SessionCommand = (args, _, { slowLog }) => slowLog.answer(args);
 
 const sentinel: SessionCommand = (args, session, deps) =>
-  isWord(args[1] ?? EMPTY, 'help') ? sentinelHelp : (deps.sentinel?.answer(args, session) ?? noSentinel);
+  isKeyword(args[1] ?? EMPTY, 'help') ? sentinelHelp : (deps.sentinel?.answer(args, session) ?? noSentinel);
 
 /** The command handlers, by command name. */
 export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(

@@ -8,11 +8,11 @@
 import type { Accounts, AclClient } from '../../acl/accounts.ts';
 import type { Reply } from '../../../common/reply.ts';
 import type { Libraries } from '../scripting/libraries.ts';
-import type { ScriptBook } from '../scripting/script-book.ts';
+import type { ScriptCache } from '../scripting/script-cache.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
-import type { Client as TrackingClient } from '../tracking/outbox.ts';
+import type { Client as InvalidationClient } from '../tracking/invalidation-queue.ts';
 import type { ClientPause } from '../client/client-pause.ts';
-import type { CommandFigures } from '../info/command-figures.ts';
+import type { CommandStats } from '../info/command-stats.ts';
 import type { InfoSection, Traffic } from '../info/info.ts';
 import type { Settings } from '../../settings/settings.ts';
 import type { LatencyMonitor } from '../info/latency-monitor.ts';
@@ -24,7 +24,7 @@ import type { Tracking } from '../tracking/tracking.ts';
 import type { BlockedClients } from '../blocking/blocked-clients.ts';
 
 /** The connection of a client, as far as commands can see and change it. */
-export interface Session extends TrackingClient, AclClient {
+export interface Session extends InvalidationClient, AclClient {
   readonly id: number;
   /** The version of RESP for the client's replies. */
   protocol: 2 | 3;
@@ -45,7 +45,7 @@ export interface Session extends TrackingClient, AclClient {
   /** The canonical name of the client's last command; empty before the first command. */
   lastCommand: string;
   commandCount: number;
-  /** How many of the client's commands have no answer yet. */
+  /** How many of the client's commands have no reply yet. */
   readonly pending: number;
   /** The bytes read from the client and written to it. */
   readonly traffic: Traffic;
@@ -63,11 +63,11 @@ export interface Session extends TrackingClient, AclClient {
   subscriptions: number;
   /** How many of the next replies are not to be sent (CLIENT REPLY). */
   muted: number;
-  /** Whether the connection takes no more commands, and will end once its answers are sent. */
+  /** Whether the connection takes no more commands, and will end once its replies are sent. */
   readonly isClosing: boolean;
-  /** Closes the connection after all answers so far have been sent. */
+  /** Closes the connection after all replies so far have been sent. */
   closeAfterReplies(): void;
-  /** Closes the connection after the answer to the current command has been sent. */
+  /** Closes the connection after the reply to the current command has been sent. */
   closeAfterThis(): void;
 }
 
@@ -120,14 +120,14 @@ export interface SessionDeps {
   /** Absent on servers that do not write dumps. */
   readonly saving?: Saving | undefined;
   readonly settings: Settings;
-  readonly figures: CommandFigures;
+  readonly stats: CommandStats;
   readonly slowLog: SlowLog;
   readonly latencyMonitor: LatencyMonitor;
   readonly pause: ClientPause;
   readonly tracking: Tracking;
   readonly blocked: BlockedClients;
   readonly accounts: Accounts;
-  readonly scripts: ScriptBook;
+  readonly scripts: ScriptCache;
   readonly libraries: Libraries;
 }
 

@@ -11,7 +11,7 @@ import type { Session } from './session.ts';
 import { awaitsReplies, suspend, type Suspendable } from '../../resp/suspension/suspended-command.ts';
 
 export interface StoppingClient extends Suspendable, Pick<Session, 'user' | 'remoteAddress'> {
-  /** How many of the client's commands have no answer yet. */
+  /** How many of the client's commands have no reply yet. */
   readonly pending: number;
   reply(reply: Reply): void;
 }
@@ -23,7 +23,7 @@ export interface Stoppable {
   readonly saving?: Saving | undefined;
 }
 
-const WORDS: ReadonlySet<string> = new Set(['save', 'nosave', 'now', 'force']);
+const ARGS: ReadonlySet<string> = new Set(['save', 'nosave', 'now', 'force']);
 
 const notHere = new Failure(
   "ERR unknown command 'shutdown': only piazza-server takes it, so send SIGTERM instead",
@@ -34,20 +34,20 @@ const nothingToAbort = new Failure('ERR No shutdown in progress.');
 /** Clients whose final dump failed. Their held-back SHUTDOWN is dispatched again, and then gets the error. */
 const failed = new WeakSet<StoppingClient>();
 
-/** As in Redis, success has no answer: the connection ends with the server. */
+/** As in Redis, success has no reply: the connection ends with the server. */
 export function shutdown(
   client: StoppingClient,
   args: readonly Buffer[],
   { shutDown, saving }: Stoppable,
 ): void {
   if (shutDown === undefined) return client.reply(notHere);
-  const words = new Set(args.slice(1).map((word) => textOf(word).toLowerCase()));
-  const refusal = refusalOf(words) ?? (failed.delete(client) ? unsaved : undefined);
+  const texts = new Set(args.slice(1).map((arg) => textOf(arg).toLowerCase()));
+  const refusal = refusalOf(texts) ?? (failed.delete(client) ? unsaved : undefined);
   if (refusal !== undefined) return client.reply(refusal);
   if (awaitsReplies(client)) return;
   const command = suspend(client);
   const stop = (isSaved: boolean): void => {
-    if (isSaved || words.has('force'))
+    if (isSaved || texts.has('force'))
       return shutDown(`SHUTDOWN by ${client.user?.name ?? 'nobody'} at ${client.remoteAddress}`);
     failed.add(client);
     command.resume();
@@ -55,13 +55,13 @@ export function shutdown(
   if (saving === undefined) stop(true);
   else
     saving.beforeShutdown(
-      (['save', 'nosave'] as const).find((word) => words.has(word)),
+      (['save', 'nosave'] as const).find((arg) => texts.has(arg)),
       stop,
     );
 }
 
-function refusalOf(words: ReadonlySet<string>): Failure | undefined {
-  if (words.size === 1 && words.has('abort')) return nothingToAbort;
-  const isKnown = [...words].every((word) => WORDS.has(word));
-  return isKnown && !(words.has('save') && words.has('nosave')) ? undefined : syntaxError;
+function refusalOf(args: ReadonlySet<string>): Failure | undefined {
+  if (args.size === 1 && args.has('abort')) return nothingToAbort;
+  const isKnown = [...args].every((arg) => ARGS.has(arg));
+  return isKnown && !(args.has('save') && args.has('nosave')) ? undefined : syntaxError;
 }

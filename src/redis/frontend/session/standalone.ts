@@ -23,7 +23,7 @@ const NOWHERE: Address = { host: '?', port: 0 };
 const bulk = (value: string | number): Buffer => Buffer.from(`${value}`);
 
 /**
- * The answer to ROLE. All replication offsets are 0: no write is acknowledged before the replicas have it, so there is
+ * The reply to ROLE. All replication offsets are 0: no write is acknowledged before the replicas have it, so there is
  * no lag to report.
  */
 export function roleOf({ master, replicas }: Standalone, isForReads: boolean): Reply {

@@ -3,10 +3,10 @@ import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../resp/piazza/
 import type { Accounts } from '../../acl/accounts.ts';
 import { SERVER } from '../../acl/user.ts';
 import { inDatabase } from '../../keyspace/database.ts';
-import { carriedIn, notInside, selectionOf } from '../../commands/piazza/elsewhere.ts';
+import { carriedIn, notInside, selectionOf } from '../../commands/piazza/in-database.ts';
 import { textOf, wrongArity } from '../../resp/errors.ts';
 import { piazzaHelp } from '../../commands/help.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Request } from '../../resp/request.ts';
@@ -46,19 +46,19 @@ export class UnknownCommands<C extends Client> {
   /** `failure` is the reply if the command is not PIAZZA. */
   take(client: C, args: readonly Buffer[], failure: Failure): void {
     const { connection } = client;
-    const [name, word] = args;
-    if (name === undefined || !isWord(name, 'piazza'))
+    const [name, arg] = args;
+    if (name === undefined || !isKeyword(name, 'piazza'))
       return refuse(client, this.#deps.aclGuard.refusalOfAbsent(client, args) ?? failure);
     connection.lastCommand = 'piazza';
     if (!client.isServer) connection.mark = undefined;
-    if (word === undefined) return connection.reply(wrongArity('piazza'));
-    const row = piazzaSubcommandOf(word);
+    if (arg === undefined) return connection.reply(wrongArity('piazza'));
+    const row = piazzaSubcommandOf(arg);
     if (isHandledAt(row, 'session')) return this.#piazza[row.name](client, args);
     if (isMeshGreeting(args)) return this.#greet(client, args);
-    const denial = client.isServer ? undefined : this.#deps.aclGuard.refusalOfOurs(client, word, args);
+    const denial = client.isServer ? undefined : this.#deps.aclGuard.refusalOfOurs(client, arg, args);
     if (denial !== undefined) connection.reply(denial);
     else if (client.isServer || !this.#deps.server.pause.holdsCarried(connection, args))
-      this.#deps.role.onPiazza(client, word, args);
+      this.#deps.role.onPiazza(client, arg, args);
   }
 
   #help({ connection }: C, args: readonly Buffer[]): Reply {
@@ -72,7 +72,7 @@ export class UnknownCommands<C extends Client> {
     if (client.link === undefined) return;
     client.isServer = true;
     client.connection.user = SERVER;
-    client.connection.figures = undefined;
+    client.connection.stats = undefined;
   }
 
   /** `PIAZZA IN database command …`: this one command runs in that database. */

@@ -14,7 +14,7 @@ import { encodeReply } from '../../resp/writer.ts';
 import { type Item, itemOf } from '../../mesh/frames.ts';
 import type { Machines } from '../../mesh/machines.ts';
 import type { Session } from '../session/session.ts';
-import { redirectTo, type RemoteTarget } from './outbox.ts';
+import { redirectTo, type RemoteTarget } from './invalidation-queue.ts';
 import type { Tracking } from './tracking.ts';
 
 export class Redirects {

@@ -22,15 +22,15 @@ export interface TrackingOptions {
 const SWITCHES = ['bcast', 'optin', 'optout', 'noloop'] as const;
 type Switch = (typeof SWITCHES)[number];
 
-/** `words` are those after ON or OFF. `exists` tells whether there is a client with this id. */
+/** `args` are those after ON or OFF. `exists` tells whether there is a client with this id. */
 export function trackingOptionsOf(
-  words: readonly Buffer[],
+  args: readonly Buffer[],
   exists: (id: number) => boolean,
 ): TrackingOptions | Failure {
   const switches = new Set<Switch>();
   const prefixes: string[] = [];
   let redirect = 0;
-  const parser = new ArgumentParser(words);
+  const parser = new ArgumentParser(args);
   while (parser.hasMore) {
     const found = parser.takeOneOf(SWITCHES);
     if (found !== undefined) switches.add(found);
@@ -45,8 +45,8 @@ export function trackingOptionsOf(
 }
 
 /** The id after REDIRECT; undefined if there is none, or the options are wrong. */
-export function redirectIn(words: readonly Buffer[]): number | undefined {
-  const options = trackingOptionsOf(words, () => true);
+export function redirectIn(args: readonly Buffer[]): number | undefined {
+  const options = trackingOptionsOf(args, () => true);
   return options instanceof Failure || options.redirect <= 0 ? undefined : options.redirect;
 }
 

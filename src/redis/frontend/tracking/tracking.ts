@@ -5,7 +5,7 @@
  *
  * A command is tagged with an id (its "mark"). The slave that runs it reports reads and changes under that mark, in
  * execution order, so they can be processed here just as in Redis. If a command cannot be marked, its key arguments are
- * tracked from the moment it arrives. A `Follower` is a client with tracking on.
+ * tracked from the moment it arrives. A `TrackingClient` is a client with tracking on.
  *
  * Invariant: no stale value stays cached after its invalidation. If changes may have been missed, clients are told to
  * flush their caches.
@@ -17,10 +17,10 @@ import { noteProgress } from '../../../common/progress.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import { isSwap } from '../../keyspace/database-map.ts';
 import { isFlush } from '../../commands/generic/flush.ts';
-import { bytesOf, type Follower } from './follower.ts';
-import { Followers } from './followers.ts';
-import type { Client, Names } from './outbox.ts';
-import { Sources } from './sources.ts';
+import { bytesOf, type TrackingClient } from './tracking-client.ts';
+import { TrackingClients } from './tracking-clients.ts';
+import type { Client, Names } from './invalidation-queue.ts';
+import { ReportSources } from './report-sources.ts';
 import { TrackedKeys } from './tracked-keys.ts';
 
 /** What tracking needs from the slave or the gateway. */
@@ -42,31 +42,31 @@ export interface Origin {
 export const HERE: Origin = { source: '', areFollowersRead: true };
 
 /** Whether a command gets a mark: all writes do, and so do the reads of a client that tracks. */
-const isMarked = ({ kind, name }: CommandSpec, follower: Follower | undefined): boolean =>
-  kind === 'write' || name === 'exec' || (follower !== undefined && kind === 'read');
+const isMarked = ({ kind, name }: CommandSpec, trackingClient: TrackingClient | undefined): boolean =>
+  kind === 'write' || name === 'exec' || (trackingClient !== undefined && kind === 'read');
 
 export class Tracking {
   host: TrackingHost = { name: () => undefined, listen: () => undefined };
-  readonly followers = new Followers((count) => {
+  readonly trackingClients = new TrackingClients((count) => {
     // With no tracking clients, changes are not reported, so entries would never leave the table.
     if (count === 0) this.#table.clear();
     this.host.listen();
   });
   readonly #table = new TrackedKeys();
-  readonly #sources = new Sources();
-  /** The followers that have invalidations to send. */
-  readonly #told = new Set<Follower>();
+  readonly #sources = new ReportSources();
+  /** The tracking clients that have invalidations to send. */
+  readonly #told = new Set<TrackingClient>();
   /** The number of the latest command. */
   #commands = 0;
 
   /** Whether any client wants to know about changes. */
   get isFollowed(): boolean {
-    return this.followers.size > 0;
+    return this.trackingClients.size > 0;
   }
 
   /** The numbers of tracked keys, of their readers, and of BCAST prefixes, for INFO. */
   get totals(): { readonly keys: number; readonly items: number; readonly prefixes: number } {
-    return { keys: this.#table.size, items: this.#table.items, prefixes: this.followers.prefixes };
+    return { keys: this.#table.size, items: this.#table.items, prefixes: this.trackingClients.prefixes };
   }
 
   /** `tracking-table-max-keys` */
@@ -83,18 +83,20 @@ export class Tracking {
     this.#evict();
     const number = (this.#commands += 1);
     const server = isByName ? undefined : this.host.name();
-    const follower = this.followers.get(client.id);
-    const named = follower?.take(spec, args);
+    const trackingClient = this.trackingClients.get(client.id);
+    const named = trackingClient?.take(spec, args);
     const isTracked = named !== undefined;
-    follower?.outbox.begin(number, server === undefined && isTracked);
+    trackingClient?.outbox.begin(number, server === undefined && isTracked);
     if (server === undefined) {
       this.#noteNamed(client.id, named);
       return undefined;
     }
     // Slaves do not see FLUSHALL or FLUSHDB as one command, so treat it as run now. The client's later commands wait
     // until it is answered.
-    if (isFlush(spec)) follower?.outbox.ran(number);
-    return isMarked(spec, follower) ? markOf({ server, client: client.id, number, isTracked }) : undefined;
+    if (isFlush(spec)) trackingClient?.outbox.ran(number);
+    return isMarked(spec, trackingClient)
+      ? markOf({ server, client: client.id, number, isTracked })
+      : undefined;
   }
 
   #noteNamed(id: number, named: (() => readonly Key[]) | undefined): void {
@@ -123,10 +125,10 @@ export class Tracking {
    */
   unreported(mark: Mark): void {
     const { client, number, isTracked } = markedBy(mark);
-    const follower = isTracked ? this.followers.get(client) : undefined;
-    if (follower === undefined) return;
-    follower.outbox.ran(number);
-    this.#tell(follower, undefined);
+    const trackingClient = isTracked ? this.trackingClients.get(client) : undefined;
+    if (trackingClient === undefined) return;
+    trackingClient.outbox.ran(number);
+    this.#tell(trackingClient, undefined);
     this.#send();
   }
 
@@ -138,51 +140,51 @@ export class Tracking {
 
   /** Handles the loss of a redirect target at another machine. Invalidations for it may have been lost. */
   loseTarget(id: number): void {
-    for (const follower of this.followers.loseTarget(id)) this.#tell(follower, undefined);
+    for (const trackingClient of this.trackingClients.loseTarget(id)) this.#tell(trackingClient, undefined);
     this.#send();
   }
 
   #onReport({ key, events: [event] }: KeyChange, marked: Marked, origin: Origin): void {
-    const follower = this.followers.get(marked.client);
+    const trackingClient = this.trackingClients.get(marked.client);
     if (event === READ[0]) this.#onRead(nameOf(key), marked, origin);
-    else if (event === RAN[0]) follower?.ran(marked.number);
-    else if (follower !== undefined) follower.lastBlocked = marked.number;
+    else if (event === RAN[0]) trackingClient?.ran(marked.number);
+    else if (trackingClient !== undefined) trackingClient.lastBlocked = marked.number;
   }
 
   #onRead(key: Key, { client, number }: Marked, { source }: Origin): void {
-    const follower = this.followers.get(client);
-    if (follower !== undefined && this.#sources.mayBeOvertaken(key, source, number))
-      this.#tell(follower, [bytesOf(key)]);
+    const trackingClient = this.trackingClients.get(client);
+    if (trackingClient !== undefined && this.#sources.mayBeOvertaken(key, source, number))
+      this.#tell(trackingClient, [bytesOf(key)]);
     else this.#note(client, key);
   }
 
   #note(id: number, key: Key): void {
     noteProgress();
-    const mode = this.followers.get(id)?.mode;
+    const mode = this.trackingClients.get(id)?.mode;
     if (mode !== undefined && mode !== 'bcast') this.#table.note(key, id);
   }
 
   #onChange(change: KeyChange, marked: Marked | undefined, { source }: Origin): void {
     if (isSwap(change)) return this.#forgetAll();
     const key = nameOf(change.key);
-    const writer = marked && this.followers.get(marked.client);
+    const writer = marked && this.trackingClients.get(marked.client);
     const spared = writer?.isNoLoop === true ? writer : undefined;
     this.#sources.noteChange(key, source, this.#commands);
     this.#invalidate(key, spared);
     // As in Valkey, BCAST with NOLOOP does not suppress invalidations for the writes of a client's own scripts.
     const author = isScriptMark(change.by) ? undefined : spared;
-    for (const follower of this.followers.broadcast) {
-      if (follower === author) follower.spare(key);
-      else if (follower.gather(key)) this.#told.add(follower);
+    for (const trackingClient of this.trackingClients.broadcast) {
+      if (trackingClient === author) trackingClient.spare(key);
+      else if (trackingClient.gather(key)) this.#told.add(trackingClient);
     }
   }
 
-  #invalidate(key: Key, spared?: Follower): void {
+  #invalidate(key: Key, spared?: TrackingClient): void {
     for (const id of this.#table.take(key)) {
-      const follower = this.followers.get(id);
+      const trackingClient = this.trackingClients.get(id);
       // A client that has since switched to `bcast` is told only of keys with its prefixes.
-      if (follower !== undefined && follower !== spared && follower.mode !== 'bcast')
-        this.#tell(follower, [bytesOf(key)]);
+      if (trackingClient !== undefined && trackingClient !== spared && trackingClient.mode !== 'bcast')
+        this.#tell(trackingClient, [bytesOf(key)]);
     }
   }
 
@@ -200,18 +202,18 @@ export class Tracking {
 
   #forgetAll(): void {
     this.#table.clear();
-    for (const follower of this.followers.all()) this.#tell(follower, undefined);
+    for (const trackingClient of this.trackingClients.all()) this.#tell(trackingClient, undefined);
   }
 
-  #tell(follower: Follower, names: Names): void {
-    follower.outbox.add(names);
-    this.#told.add(follower);
+  #tell(trackingClient: TrackingClient, names: Names): void {
+    trackingClient.outbox.add(names);
+    this.#told.add(trackingClient);
   }
 
   #send(): void {
     if (this.#told.size === 0) return;
     const told = [...this.#told];
     this.#told.clear();
-    for (const follower of told) follower.send();
+    for (const trackingClient of told) trackingClient.send();
   }
 }

@@ -17,11 +17,11 @@ import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { textOf } from '../../resp/errors.ts';
 import { matchesExactly } from '../../../common/glob/glob.ts';
-import { isWord } from '../../resp/parse/word.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 import { commandOf, nameOf } from '../../commands/registry.ts';
 import { EarlySubscription } from '../pubsub/early-subscription.ts';
 import { type Subscribers, SUBSCRIPTIONS_MAX } from '../pubsub/subscribers.ts';
-import { isScript } from '../scripting/script-words.ts';
+import { isScript } from '../scripting/script-args.ts';
 import type { Settings } from '../../settings/settings.ts';
 import type { DispatcherConnection } from '../session/role.ts';
 import type { ExecPlan } from './exec-plan.ts';
@@ -47,10 +47,10 @@ const KINDS: ReadonlyMap<string, Listening> = new Map([
   ['psubscribe', 'pattern'],
 ]);
 
-function commandWith(name: string, ...words: readonly string[]): Queued {
+function commandWith(name: string, ...args: readonly string[]): Queued {
   const spec = commandOf(Buffer.from(name));
   invariant(spec !== undefined, 'these are commands');
-  return { spec, args: [name, ...words].map((word) => Buffer.from(word, 'latin1')) };
+  return { spec, args: [name, ...args].map((arg) => Buffer.from(arg, 'latin1')) };
 }
 
 export class EarlyEffects {
@@ -130,7 +130,7 @@ export class EarlyEffects {
       if (command.spec.name !== 'config') continue;
       const names = command.args
         .slice(2)
-        .flatMap((word, at) => (at % 2 === 0 ? textOf(word).toLowerCase() : []));
+        .flatMap((arg, at) => (at % 2 === 0 ? textOf(arg).toLowerCase() : []));
       if (name !== 'config|set' || !names.every((one) => ON_KEYS.test(one))) return;
       // While `notify-keyspace-events` is unset, all events are sent. No CONFIG SET can restore that state, so the
       // change could not be undone.
@@ -172,7 +172,10 @@ export class EarlyEffects {
 
   #beginsTracking({ args }: Queued): boolean {
     const { connection, subscribers } = this.#deps;
-    return isWord(args[2] ?? EMPTY, 'on') && subscribers.tracking.followers.get(connection.id) === undefined;
+    return (
+      isKeyword(args[2] ?? EMPTY, 'on') &&
+      subscribers.tracking.trackingClients.get(connection.id) === undefined
+    );
   }
 
   #noticeKeys(from: number, to: number): void {
@@ -197,7 +200,7 @@ export class EarlyEffects {
       if (name === 'publish') published.add((args[1] ?? EMPTY).toString('latin1'));
       if (kind === undefined) continue;
       if (this.#listened.size + args.length > SUBSCRIPTIONS_MAX) return;
-      const texts = args.slice(1).map((word) => word.toString('latin1'));
+      const texts = args.slice(1).map((arg) => arg.toString('latin1'));
       const isPublished = (text: string): boolean =>
         kind === 'channel' ? published.has(text) : matchesAny(text, published);
       this.#listen(

@@ -16,13 +16,13 @@ import { commandOf, nameOf } from '../../commands/registry.ts';
 import { compile } from '../../lua/script.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 import type { Protocol } from '../../resp/writer.ts';
-import type { ScriptBook } from '../scripting/script-book.ts';
-import { functionIn, isScript, noScript, shaIn, withText } from '../scripting/script-words.ts';
+import type { ScriptCache } from '../scripting/script-cache.ts';
+import { functionIn, isScript, noScript, shaIn, withText } from '../scripting/script-args.ts';
 import type { Accounts } from '../../acl/accounts.ts';
 import { changedUsers, usersRequestIn } from '../../acl/change.ts';
 import { refusalOf } from '../../acl/permission.ts';
 import type { User } from '../../keyspace/rights.ts';
-import { Mistake } from '../../acl/rules.ts';
+import { RuleProblem } from '../../acl/rules.ts';
 import { isLibrariesChange } from '../session/functions.ts';
 import { isFlushMode } from '../session/scripting.ts';
 import type { Session } from '../session/session.ts';
@@ -40,7 +40,7 @@ export type Source =
 /** The state of the client's server before the transaction runs. */
 export interface Known {
   readonly accounts: Accounts;
-  readonly book: ScriptBook;
+  readonly scriptCache: ScriptCache;
   readonly databases: number | undefined;
   /** Whether the user has lost permission for a command since it was queued. */
   readonly hasDenied: boolean;
@@ -116,7 +116,7 @@ export class ExecPlan {
   #named(command: Queued, sha: string): Queued | Failure {
     const { args, database = 0 } = command;
     const text = this.#texts.get(sha);
-    if (text === undefined) return this.#isFlushed || !this.#known.book.has(sha) ? noScript : command;
+    if (text === undefined) return this.#isFlushed || !this.#known.scriptCache.has(sha) ? noScript : command;
     const spelled = withText(args, text);
     return { spec: commandOf(spelled[0] ?? EMPTY) ?? command.spec, args: spelled, database };
   }
@@ -154,6 +154,6 @@ export class ExecPlan {
     const request = usersRequestIn(args, this.#known.accounts);
     if (request instanceof Failure || request.kind !== 'set') return;
     const users = changedUsers(new Map([[user.name, user]]), request);
-    if (!(users instanceof Mistake)) this.#user = users.get(user.name);
+    if (!(users instanceof RuleProblem)) this.#user = users.get(user.name);
   }
 }

@@ -5,7 +5,7 @@
  */
 import { hasRoom, MEASURED_BYTES, memoryFailure } from '../../../common/memory/drawing.ts';
 import type { Failure } from '../../../common/reply.ts';
-import { answerBytesMax, TOO_LONG_AN_ANSWER } from '../../keyspace/gathering.ts';
+import { replyBytesMax, REPLY_TOO_LONG } from '../../keyspace/result-budget.ts';
 
 /** A reply up to this size is always kept, since the error would be about as long. */
 const SHORT_BYTES = 256;
@@ -19,7 +19,7 @@ export class KeylessReplies {
   failureFor(bytes: number): Failure | undefined {
     if (bytes <= SHORT_BYTES) return undefined;
     this.#bytes += bytes;
-    if (this.#bytes > answerBytesMax()) this.#failure ??= TOO_LONG_AN_ANSWER.failure;
+    if (this.#bytes > replyBytesMax()) this.#failure ??= REPLY_TOO_LONG.failure;
     // A reply's objects can take many times its encoded size, so the memory is measured often.
     if (this.#failure === undefined && this.#bytes - this.#measuredBytes > MEASURED_BYTES / 16) {
       this.#measuredBytes = this.#bytes;

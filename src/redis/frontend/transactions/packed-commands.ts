@@ -1,10 +1,10 @@
 /**
  * A compact encoding of a transaction's commands. Each `Buffer` has about 100 bytes of overhead, and a transaction may
- * have millions of arguments ("words"). So a command is packed when it is queued, sent to the owner in packed form, and
+ * have millions of arguments. So a command is packed when it is queued, sent to the owner in packed form, and
  * unpacked only while it runs.
  *
- *     command   u16 database │ u32 words │ word …
- *     word      u32 length │ bytes
+ *     command   u16 database │ u32 count │ arg …
+ *     arg       u32 length │ bytes
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -31,7 +31,7 @@ interface ByteRange {
   readonly to: number;
 }
 
-export class Packed implements Part, ByteRange {
+export class PackedCommand implements Part, ByteRange {
   readonly spec: CommandSpec;
   readonly bytes: Buffer;
   readonly from: number;
@@ -50,31 +50,31 @@ export class Packed implements Part, ByteRange {
 
   /** The arguments, which are sliced from the buffer again at every access. */
   get args(): readonly Buffer[] {
-    return wordsAt(this);
+    return argsAt(this);
   }
 }
 
 export const packedBytesOf = (args: readonly Buffer[]): number =>
   args.reduce((sum, { length }) => sum + LENGTH_BYTES + length, HEAD_BYTES);
 
-export class Packer {
+export class CommandPacker {
   #room = EMPTY;
   #at = 0;
 
   /** Packs a command. The result does not keep the original argument buffers alive. */
-  pack(command: Part): Packed {
-    if (command instanceof Packed) return command;
+  pack(command: Part): PackedCommand {
+    if (command instanceof PackedCommand) return command;
     const { spec, args, database = 0 } = command;
     this.#reserve(packedBytesOf(args));
     const bytes = this.#room;
     const from = this.#at;
     let to = bytes.writeUInt32BE(args.length, bytes.writeUInt16BE(database, from));
-    for (const word of args) {
+    for (const arg of args) {
       noteWork();
-      to = putBytes(bytes, bytes.writeUInt32BE(word.length, to), word);
+      to = putBytes(bytes, bytes.writeUInt32BE(arg.length, to), arg);
     }
     this.#at = to;
-    return new Packed(spec, { bytes, from, to });
+    return new PackedCommand(spec, { bytes, from, to });
   }
 
   #reserve(length: number): void {
@@ -87,7 +87,7 @@ export class Packer {
 
 /** The packed commands, split into pieces small enough to send as arguments. Already packed commands are not copied. */
 export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
-  const packer = new Packer();
+  const packer = new CommandPacker();
   const pieces: Buffer[] = [];
   const run = { bytes: EMPTY, from: 0, to: 0 };
   const endRun = (): void => {
@@ -111,18 +111,18 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
 /** A client's command that has not been validated or packed. */
 export interface Unpacked {
   readonly database: number;
-  readonly words: readonly (Buffer | string)[];
+  readonly args: readonly (Buffer | string)[];
 }
 
 /**
  * Like `piecesOf`, but copies into as few pieces as possible. For commands that are scattered in memory, or unchecked.
  */
-export function packedPieces(commands: readonly (Packed | Unpacked)[]): readonly Buffer[] {
+export function packedPieces(commands: readonly (PackedCommand | Unpacked)[]): readonly Buffer[] {
   const bytes = Buffer.alloc(commands.reduce((sum, command) => sum + lengthOf(command), 0));
   let at = 0;
   for (const command of commands)
     at =
-      command instanceof Packed
+      command instanceof PackedCommand
         ? at + command.bytes.copy(bytes, at, command.from, command.to)
         : putUnpacked(bytes, at, command);
   return Array.from({ length: Math.ceil(bytes.length / PART_BYTES_MAX) }, (_, index) =>
@@ -130,16 +130,16 @@ export function packedPieces(commands: readonly (Packed | Unpacked)[]): readonly
   );
 }
 
-const lengthOf = (command: Packed | Unpacked): number =>
-  command instanceof Packed
+const lengthOf = (command: PackedCommand | Unpacked): number =>
+  command instanceof PackedCommand
     ? command.to - command.from
-    : command.words.reduce((sum: number, word) => sum + LENGTH_BYTES + Buffer.byteLength(word), HEAD_BYTES);
+    : command.args.reduce((sum: number, arg) => sum + LENGTH_BYTES + Buffer.byteLength(arg), HEAD_BYTES);
 
-function putUnpacked(bytes: Buffer, from: number, { database, words }: Unpacked): number {
-  let at = bytes.writeUInt32BE(words.length, bytes.writeUInt16BE(database, from));
-  for (const word of words) {
-    at = bytes.writeUInt32BE(Buffer.byteLength(word), at);
-    at = typeof word === 'string' ? at + bytes.write(word, at) : putBytes(bytes, at, word);
+function putUnpacked(bytes: Buffer, from: number, { database, args }: Unpacked): number {
+  let at = bytes.writeUInt32BE(args.length, bytes.writeUInt16BE(database, from));
+  for (const arg of args) {
+    at = bytes.writeUInt32BE(Buffer.byteLength(arg), at);
+    at = typeof arg === 'string' ? at + bytes.write(arg, at) : putBytes(bytes, at, arg);
   }
   return at;
 }
@@ -152,9 +152,9 @@ export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefin
     const to = endOf(bytes, from);
     if (to > bytes.length || bytes.readUInt16BE(from) >= DATABASES_MAX) return undefined;
     const place = { bytes, from, to };
-    const checked = checkCommand(wordsAt(place));
+    const checked = checkCommand(argsAt(place));
     if (checked instanceof Failure) return undefined;
-    commands.push(new Packed(checked.spec, place));
+    commands.push(new PackedCommand(checked.spec, place));
     from = to;
   }
   return commands;
@@ -170,7 +170,7 @@ export function uncheckedIn(pieces: readonly Buffer[]): readonly Unchecked[] | u
   for (let from = 0; from < bytes.length;) {
     const to = endOf(bytes, from);
     if (to > bytes.length) return undefined;
-    commands.push({ args: wordsAt({ bytes, from, to }), database: bytes.readUInt16BE(from) });
+    commands.push({ args: argsAt({ bytes, from, to }), database: bytes.readUInt16BE(from) });
     from = to;
   }
   return commands;
@@ -187,13 +187,13 @@ function endOf(bytes: Buffer, from: number): number {
   return at;
 }
 
-function wordsAt({ bytes, from, to }: ByteRange): readonly Buffer[] {
-  const words: Buffer[] = [];
+function argsAt({ bytes, from, to }: ByteRange): readonly Buffer[] {
+  const args: Buffer[] = [];
   for (let at = from + HEAD_BYTES; at < to;) {
     noteWork();
     const start = at + LENGTH_BYTES;
     at = start + bytes.readUInt32BE(at);
-    words.push(bytes.subarray(start, at));
+    args.push(bytes.subarray(start, at));
   }
-  return words;
+  return args;
 }

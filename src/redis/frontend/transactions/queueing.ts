@@ -4,10 +4,10 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { WriteSet } from '../../keyspace/write-set.ts';
-import { nowhere } from '../../commands/nowhere.ts';
+import { nowhere } from '../../commands/empty-view.ts';
 import { type Request, requestOf } from '../../resp/request.ts';
 import { isPublish, withMessagesInOrder } from '../pubsub/transactions.ts';
-import { isScript } from '../scripting/script-words.ts';
+import { isScript } from '../scripting/script-args.ts';
 import { asksForChanges, type Subscribers } from '../pubsub/subscribers.ts';
 import { denialOf } from '../../acl/permission.ts';
 import type {
@@ -115,7 +115,7 @@ export class Queueing<C extends Client> {
       connection,
       accounts,
       settings,
-      book: scripts.book,
+      scriptCache: scripts.scriptCache,
       databases: this.#role.databases(),
       hasDenied,
       clock: this.#options.clock,

@@ -9,14 +9,14 @@
  *
  * A transaction with a search runs in steps too, so that it can be sent again while its index is being built (Q12).
  *
- * Each step runs as if the client had sent it, but its reply is captured (`frontend/connections/diversion.ts`).
+ * Each step runs as if the client had sent it, but its reply is captured (`frontend/connections/reply-capture.ts`).
  * Meanwhile the client's later commands wait, and push messages for it are queued behind the EXEC reply.
  */
 import { KeylessReplies } from './keyless-replies.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { isList, NO_LIST, type Reply, OK } from '../../../common/reply.ts';
 import { type CommandSpec, nameOf } from '../../commands/registry.ts';
-import { type Answer, Diversion, type Steps } from '../connections/diversion.ts';
+import { type CapturedReply, ReplyCapture, type Steps } from '../connections/reply-capture.ts';
 import { withEncodedElements } from '../../resp/encoded-elements.ts';
 import { encodeReply } from '../../resp/writer.ts';
 import { asQueued } from '../session/saving.ts';
@@ -86,17 +86,17 @@ export class StepwiseExec {
     this.#early.begin(this.#step.kind === 'execute' && this.#step.watches.length > 0);
     const ticket = connection.defer();
     const exec = suspend(connection);
-    const diversion = (connection.diversion = new Diversion());
-    diversion.runAll(this.#steps(), (answer) => {
-      connection.diversion = undefined;
-      if ('raw' in answer) ticket.answerRaw(answer.raw);
-      else ticket.answer(answer.reply);
-      if (diversion.isLast) connection.closeAfterReplies();
+    const replyCapture = (connection.replyCapture = new ReplyCapture());
+    replyCapture.runAll(this.#steps(), (reply) => {
+      connection.replyCapture = undefined;
+      if ('raw' in reply) ticket.answerRaw(reply.raw);
+      else ticket.answer(reply.reply);
+      if (replyCapture.isLast) connection.closeAfterReplies();
       exec.resume();
     });
   }
 
-  *#steps(): Steps<Answer> {
+  *#steps(): Steps<CapturedReply> {
     const { connection, subscribers } = this.#deps;
     if (this.#early.areShared)
       yield () => {
@@ -113,13 +113,13 @@ export class StepwiseExec {
     const keyless = new KeylessReplies();
     for (const [place, command] of this.#plan.all.entries()) {
       noteProgress();
-      const answer = yield* this.#answerTo(command, place, theirs);
+      const reply = yield* this.#replyTo(command, place, theirs);
       // Each reply is encoded in the version of RESP that the commands so far have chosen.
-      const raw = 'raw' in answer ? answer.raw : encodeReply(answer.reply, connection.protocol);
+      const raw = 'raw' in reply ? reply.raw : encodeReply(reply.reply, connection.protocol);
       const failure = this.#plan.sources[place]?.kind === 'here' ? keyless.failureFor(raw.length) : undefined;
       parts.push(failure === undefined ? raw : encodeReply(failure, connection.protocol));
     }
-    for (const text of this.#plan.textsBehindFlush) this.#deps.book.note(text);
+    for (const text of this.#plan.textsBehindFlush) this.#deps.scriptCache.note(text);
     return { raw: Buffer.concat(parts) };
   }
 
@@ -153,26 +153,26 @@ export class StepwiseExec {
     const { connection } = this.#deps;
     const { protocol } = connection;
     const { forOwner: commands, ownersProtocol } = this.#plan;
-    const answer = yield () => {
+    const reply = yield () => {
       connection.protocol = ownersProtocol;
       this.#deps.send({ kind: 'execute', slot: step.slot, watches: step.watches, commands });
       connection.protocol = protocol;
     };
-    return 'raw' in answer ? withEncodedElements(answer.raw, ownersProtocol) : answer.reply;
+    return 'raw' in reply ? withEncodedElements(reply.raw, ownersProtocol) : reply.reply;
   }
 
-  *#answerTo(command: Queued, place: number, theirs: readonly Reply[]): Steps<Answer> {
+  *#replyTo(command: Queued, place: number, theirs: readonly Reply[]): Steps<CapturedReply> {
     const source = this.#plan.sources[place];
     if (source?.kind === 'owner') return { reply: theirs[source.index] };
     if (source?.kind === 'known') return { reply: source.reply };
     if (this.#early.replies.has(place)) return { reply: this.#early.replies.get(place) };
     const { connection } = this.#deps;
-    const answer = yield () => {
+    const reply = yield () => {
       const before = connection.subscriptions;
       if (connection.isClosing && OF_CONNECTION.test(nameIn(command))) connection.reply(undefined);
       else this.#deps.run(command);
       this.#early.passed(place, connection.subscriptions > before);
     };
-    return 'raw' in answer ? answer : { reply: asQueued(command.spec.name, answer.reply) };
+    return 'raw' in reply ? reply : { reply: asQueued(command.spec.name, reply.reply) };
   }
 }

@@ -22,7 +22,7 @@ import type { Part } from '../../commands/part.ts';
 import { type CommandSpec, isKeyless, nameOf, runOf, specIn } from '../../commands/registry.ts';
 import { areTogether, slotOf } from '../../../common/slot.ts';
 import { notInTransaction } from './exec-errors.ts';
-import { packedBytesOf, Packer } from './packed-commands.ts';
+import { packedBytesOf, CommandPacker } from './packed-commands.ts';
 import { Watching } from './watching.ts';
 
 export type Queued = Part;
@@ -94,8 +94,8 @@ export const TRANSACTION_LIMITS: TransactionLimits = {
 };
 
 /**
- * The limits below feature version 4 of the cluster, where each word of a transaction goes to the owner as a separate
- * argument.
+ * The limits below feature version 4 of the cluster, where each argument of a transaction goes to the owner as a
+ * separate argument.
  */
 export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
   commands: 16_384,
@@ -120,7 +120,7 @@ export class Transaction {
   readonly #partitions: () => number;
   readonly #limits: () => TransactionLimits;
   #commands: Queued[] | undefined;
-  #packer = new Packer();
+  #packer = new CommandPacker();
   #bytes = 0;
   /** The error, once the transaction has exceeded its limits. Its commands are then dropped. */
   #tooLong: Failure | undefined;
@@ -257,7 +257,7 @@ export class Transaction {
 
   #drop(instead: Queued[] | undefined): void {
     this.#commands = instead;
-    this.#packer = new Packer();
+    this.#packer = new CommandPacker();
     this.#bytes = 0;
   }
 
@@ -335,16 +335,12 @@ export function isOnKeys(command: Queued): boolean {
  * The reply to an EXEC that includes keyless commands. `theirs` has the owner's replies to the commands on keys. The
  * keyless commands run now, and their replies are interleaved. If the owner aborted the transaction, they are skipped.
  */
-export function answerOfAll(
-  all: readonly Queued[],
-  theirs: Reply,
-  answer: (command: Queued) => Reply,
-): Reply {
+export function replyOfAll(all: readonly Queued[], theirs: Reply, answer: (command: Queued) => Reply): Reply {
   if (!isList(theirs)) return theirs;
-  const answers = theirs.values();
+  const replies = theirs.values();
   const keyless = new KeylessReplies();
   return all.map((command) => {
-    if (isOnKeys(command)) return answers.next().value;
+    if (isOnKeys(command)) return replies.next().value;
     const own = command.spec.name === 'unwatch' ? OK : answer(command);
     return keyless.failureFor(weightOf(own)) ?? own;
   });

@@ -3,8 +3,8 @@
  * `Items`.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { answerBytesMax, Gathering, TOO_LONG_AN_ANSWER } from '../gathering.ts';
-import type { Packed } from '../packed.ts';
+import { replyBytesMax, ResultBudget, REPLY_TOO_LONG } from '../result-budget.ts';
+import type { PackedElements } from '../packed.ts';
 import { checksumsOf } from './names.ts';
 import type { Span, Tree, Visit } from './tree.ts';
 
@@ -14,7 +14,7 @@ export interface Items<Item> {
   at(index: number): Item | undefined;
   /**
    * Like `Array.slice`: negative ends count from the end, and the default is all items.
-   * @throws Refusal if the items are too large for a reply.
+   * @throws CommandError if the items are too large for a reply.
    */
   slice(from?: number, to?: number): readonly Item[];
   /**
@@ -34,7 +34,7 @@ export interface Part<Item> {
 /** Anything whose elements can be visited page by page: a tree, or a single record treated as one page. */
 export type Visited = Pick<Tree, 'size' | 'visit'>;
 
-export const asOnePage = (record: Packed): Visited => ({
+export const asOnePage = (record: PackedElements): Visited => ({
   size: record.size,
   visit({ from, to }: Span, visit: Visit): void {
     if (from < to) visit(record, from, Math.min(to, record.size), 0);
@@ -43,12 +43,12 @@ export const asOnePage = (record: Packed): Visited => ({
 
 /** Consecutive elements on one page; `to` is exclusive. */
 export interface Run {
-  readonly page: Packed;
+  readonly page: PackedElements;
   readonly from: number;
   readonly to: number;
 }
 
-export type ItemAt<Item> = (elements: Packed, place: number) => Item;
+export type ItemAt<Item> = (elements: PackedElements, place: number) => Item;
 
 /** Resolves `from` and `to` to positions, as `Array.slice` does. */
 export function boundsOf(length: number, from = 0, to = length): readonly [from: number, to: number] {
@@ -56,7 +56,7 @@ export function boundsOf(length: number, from = 0, to = length): readonly [from:
   return [place(from), place(to)];
 }
 
-export class ItemsOn<Item> implements Items<Item> {
+export class PagedItems<Item> implements Items<Item> {
   readonly length: number;
   readonly itemAt: ItemAt<Item>;
   /** The length of the checksum or score that a page stores before each field or member. 0 if there is none. */
@@ -78,14 +78,14 @@ export class ItemsOn<Item> implements Items<Item> {
   slice(first?: number, last?: number): readonly Item[] {
     const [from, to] = boundsOf(this.length, first, last);
     const found: Item[] = [];
-    const gathering = new Gathering(Math.max(0, to - from));
+    const budget = new ResultBudget(Math.max(0, to - from));
     let isWeighed = false;
     this.#elements.visit({ from, to }, (elements, start, end) => {
-      gathering.add(elements.startOf(end) - elements.startOf(start));
+      budget.add(elements.startOf(end) - elements.startOf(start));
       for (let place = start; place < end; place += 1) found.push(this.itemAt(elements, place));
-      if (isWeighed || gathering.bytes < UNWEIGHED_BYTES_MAX) return true;
+      if (isWeighed || budget.bytes < UNWEIGHED_BYTES_MAX) return true;
       isWeighed = true;
-      if (isHeavier(this.#elements, { from, to }, answerBytesMax())) throw TOO_LONG_AN_ANSWER;
+      if (isHeavier(this.#elements, { from, to }, replyBytesMax())) throw REPLY_TOO_LONG;
       return true;
     });
     return found;
@@ -155,14 +155,21 @@ export function partOn<Item>(tree: Tree, { from, count }: Scan, itemAt: ItemAt<I
   let end = start + count;
   const checksumAt = (place: number): number => tree.at(place)?.[0]?.readUInt32BE() ?? 0;
   while (end < tree.size && checksumAt(end) === checksumAt(end - 1)) end += 1;
-  return { next: end < tree.size ? checksumAt(end) : 0, items: new ItemsOn(tree, itemAt).slice(start, end) };
+  return {
+    next: end < tree.size ? checksumAt(end) : 0,
+    items: new PagedItems(tree, itemAt).slice(start, end),
+  };
 }
 
 /**
  * Like `partOn`, for a small collection in a single record. Both use the same cursors, because the collection may grow
  * into a tree during a scan.
  */
-export function partIn<Item>(record: Packed, { from, count }: Scan, itemAt: ItemAt<Item>): Part<Item> {
+export function partIn<Item>(
+  record: PackedElements,
+  { from, count }: Scan,
+  itemAt: ItemAt<Item>,
+): Part<Item> {
   const sums = checksumsOf(record);
   const left = sums.filter((sum) => sum >= from).sort();
   const last = left[count - 1] ?? Infinity;

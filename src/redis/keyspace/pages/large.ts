@@ -20,8 +20,8 @@ import type { Pages } from './open-pages.ts';
 import { PAGE_ID_BYTES, type PageId } from './page.ts';
 import { type Lifetime, TimeIndex } from './time-index.ts';
 import { Tree } from './tree.ts';
-import type { Packed } from '../packed.ts';
-import { DAMAGED } from '../refusal.ts';
+import type { PackedElements } from '../packed.ts';
+import { DAMAGED } from '../command-error.ts';
 
 const ON_PAGES = 1;
 
@@ -73,11 +73,11 @@ export interface Large extends Trees {
   readonly type: StoredType;
   isTable: boolean;
   readonly version: number;
-  /** The insertion number for the next new element, cached once it has been computed (`arrivals.ts`). */
+  /** The insertion number for the next new element, cached once it has been computed (`insertion-order.ts`). */
   nextArrival: number | undefined;
 }
 
-/** @throws Refusal if the collection is damaged, or its type is unknown. */
+/** @throws CommandError if the collection is damaged, or its type is unknown. */
 export function largeIn(type: StoredType | undefined, record: Buffer, pages: Pages): Large {
   if (type === undefined || (hasTimes(record) && type.hasTimes !== true)) throw DAMAGED;
   const form = type.pages;
@@ -107,12 +107,12 @@ export const listedTreeOf = ({ type, elements, index }: Large): Tree =>
 /** A collection's elements in the order in which clients see them. */
 export const listedOf = (large: Large): Visited => large.type.pages.listedOf?.(large) ?? listedTreeOf(large);
 
-/** The index of insertion order (`arrivals.ts`). Only some hashes and sets have one. */
+/** The index of insertion order (`insertion-order.ts`). Only some hashes and sets have one. */
 export const arrivalsOf = ({ type, index }: Large): Tree | undefined =>
   type.keepsArrivals === undefined ? undefined : index;
 
 /** Converts a collection from a single record to B+ tree pages. Nothing is written until `save`. */
-export function planted(type: StoredType, record: Packed, pages: Pages, hasIndex = true): Large {
+export function planted(type: StoredType, record: PackedElements, pages: Pages, hasIndex = true): Large {
   const { elements, index } = type.pages;
   return {
     type,

@@ -7,7 +7,7 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
-import type { Element, Packed } from '../packed.ts';
+import type { Element, PackedElements } from '../packed.ts';
 
 export const CHECKSUM_BYTES = 4;
 
@@ -22,7 +22,7 @@ export function namedKey(name: Buffer): Buffer {
 export const nameIn = (key: Buffer): Buffer => key.subarray(CHECKSUM_BYTES);
 
 /** The checksums of the names in a record, which is a small collection packed into one buffer instead of a tree. */
-export function checksumsOf(record: Packed): Uint32Array {
+export function checksumsOf(record: PackedElements): Uint32Array {
   const sums = new Uint32Array(record.size);
   for (let place = 0; place < record.size; place += 1) {
     noteWork();
@@ -32,7 +32,7 @@ export function checksumsOf(record: Packed): Uint32Array {
 }
 
 /** The positions of a record's elements, sorted as in a tree of names. */
-export function placesByName(record: Packed): readonly number[] {
+export function placesByName(record: PackedElements): readonly number[] {
   // Sort by the numeric checksums, which is faster than comparing whole keys.
   const sums = checksumsOf(record);
   return Array.from(sums.keys()).sort((one, other) => {
@@ -45,7 +45,7 @@ export function placesByName(record: Packed): readonly number[] {
  * Converts a record's elements to those of a tree of names, in order. `valueAt` gives each element's second text, if it
  * has one.
  */
-export function* byName(record: Packed, valueAt?: (place: number) => Buffer): Iterable<Element> {
+export function* byName(record: PackedElements, valueAt?: (place: number) => Buffer): Iterable<Element> {
   for (const place of placesByName(record)) {
     const name = namedKey(record.textAt(place));
     yield valueAt === undefined ? [name] : [name, valueAt(place)];

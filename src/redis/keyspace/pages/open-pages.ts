@@ -5,7 +5,7 @@
  * height of some sorted sets overflow its byte, and without the check their branches would be read as elements.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { DAMAGED } from '../refusal.ts';
+import { DAMAGED } from '../command-error.ts';
 import { countAt, countIn, emptyPage, idAt, leadsTo, type Page, type PageId, pageIn } from './page.ts';
 
 /** Where pages are kept. */
@@ -38,12 +38,12 @@ export class OpenPages {
     this.#width = width;
   }
 
-  /** @throws Refusal if the root does not have `count` elements below it. */
+  /** @throws CommandError if the root does not have `count` elements below it. */
   root(id: PageId, count: number): Page {
     return this.#known.get(id) ?? this.#keep(this.#read(id, count), Infinity);
   }
 
-  /** The child page at a branch. @throws Refusal if the child's height or count does not match the branch. */
+  /** The child page at a branch. @throws CommandError if the child's height or count does not match the branch. */
   below(above: Page, place: number, keptBytesMax = KEPT_BYTES_MAX): Page {
     const { height, items } = above;
     const last = above.open?.[place];

@@ -9,7 +9,7 @@
  */
 import { invariant } from '../../../common/invariant.ts';
 import { putText } from '../../../common/util/short-copy.ts';
-import { Packed } from '../packed.ts';
+import { PackedElements } from '../packed.ts';
 import type { Layout } from '../record.ts';
 
 /** An eight-byte id, as a latin1 string. */
@@ -45,7 +45,7 @@ export interface Page {
   readonly id: PageId;
   /** 0 for a leaf, which has elements. Higher pages have branches. */
   readonly height: number;
-  items: Packed;
+  items: PackedElements;
   /** Whether the page needs to be written (`open-pages.ts`). */
   isChanged: boolean;
   /** A cache of the child page last found at each position. Branches move, so a hit must be checked with `leadsTo`. */
@@ -74,7 +74,7 @@ export function emptyPage(id: PageId, height: number, width: number): Page {
   return {
     id,
     height,
-    items: Packed.empty(Buffer.of(height), layoutOf(height, width)),
+    items: PackedElements.empty(Buffer.of(height), layoutOf(height, width)),
     isChanged: false,
     open: undefined,
   };
@@ -83,7 +83,7 @@ export function emptyPage(id: PageId, height: number, width: number): Page {
 /** Returns undefined if the bytes are not a valid page. */
 export function pageIn(id: PageId, bytes: Buffer, width: number): Page | undefined {
   const height = heightOf(bytes);
-  const items = Packed.of(bytes, layoutOf(height, width));
+  const items = PackedElements.of(bytes, layoutOf(height, width));
   return items && { id, height, items, isChanged: false, open: undefined };
 }
 
@@ -97,7 +97,7 @@ export function isOverfull(height: number, size: number, bytes: number): boolean
 export const isSparse = ({ height, items }: Page): boolean =>
   items.length <= PAGE_BYTES_MIN || (height > 0 && items.size <= HALF_MIN);
 
-export function idAt(branches: Packed, place: number): PageId {
+export function idAt(branches: PackedElements, place: number): PageId {
   const { bytes } = branches;
   const at = branches.startOf(place);
   const byte = (index: number): number => bytes[at + index] ?? 0;
@@ -106,7 +106,7 @@ export function idAt(branches: Packed, place: number): PageId {
 }
 
 /** Whether a branch points to the page `id`. This avoids creating a string, and hashing it for a map. */
-export function leadsTo(branches: Packed, place: number, id: PageId): boolean {
+export function leadsTo(branches: PackedElements, place: number, id: PageId): boolean {
   const { bytes } = branches;
   const at = branches.startOf(place);
   for (let index = 0; index < PAGE_ID_BYTES; index += 1)
@@ -115,7 +115,7 @@ export function leadsTo(branches: Packed, place: number, id: PageId): boolean {
 }
 
 /** How many elements are below this branch. */
-export function countAt(branches: Packed, place: number): number {
+export function countAt(branches: PackedElements, place: number): number {
   const { bytes } = branches;
   const at = branches.startOf(place) + PAGE_ID_BYTES;
   const low = ((bytes[at + 1] ?? 0) << 16) | ((bytes[at + 2] ?? 0) << 8) | (bytes[at + 3] ?? 0);
@@ -123,7 +123,7 @@ export function countAt(branches: Packed, place: number): number {
 }
 
 /** How many elements are below the branches before this one. */
-export function countBefore(branches: Packed, place: number): number {
+export function countBefore(branches: PackedElements, place: number): number {
   let count = 0;
   for (let before = 0; before < place; before += 1) count += countAt(branches, before);
   return count;
@@ -132,22 +132,22 @@ export function countBefore(branches: Packed, place: number): number {
 export const countIn = ({ height, items }: Page): number =>
   height === 0 ? items.size : countBefore(items, items.size);
 
-export function setCount(branches: Packed, place: number, count: number): void {
+export function setCount(branches: PackedElements, place: number, count: number): void {
   branches.writable().writeUInt32BE(count, branches.startOf(place) + PAGE_ID_BYTES);
 }
 
-export function setId(branches: Packed, place: number, id: PageId): void {
+export function setId(branches: PackedElements, place: number, id: PageId): void {
   putText(branches.writable(), branches.startOf(place), id);
 }
 
 /** Inserts before the branch that is now at `place`. */
-export function insertBranch(branches: Packed, place: number, { id, count, low }: Branch): void {
+export function insertBranch(branches: PackedElements, place: number, { id, count, low }: Branch): void {
   branches.put(place, place, [low]);
   setId(branches, place, id);
   setCount(branches, place, count);
 }
 
-export function setLow(branches: Packed, place: number, low: Buffer): void {
+export function setLow(branches: PackedElements, place: number, low: Buffer): void {
   const branch = { id: idAt(branches, place), count: countAt(branches, place), low };
   branches.cut(place, place + 1);
   insertBranch(branches, place, branch);
@@ -157,7 +157,7 @@ export function setLow(branches: Packed, place: number, low: Buffer): void {
  * Parses a page as branches, whatever its height, and returns their page ids. Empty if it does not parse as branches.
  */
 export function idsIn(bytes: Buffer): readonly PageId[] {
-  const branches = Packed.of(bytes, BRANCHES);
+  const branches = PackedElements.of(bytes, BRANCHES);
   return branches ? Array.from({ length: branches.size }, (_, place) => idAt(branches, place)) : [];
 }
 

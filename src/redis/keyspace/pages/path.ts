@@ -1,6 +1,6 @@
 /** The path from the root of a tree (`tree.ts`) down to an element. */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { countWhile, type Packed } from '../packed.ts';
+import { countWhile, type PackedElements } from '../packed.ts';
 import type { OpenPages } from './open-pages.ts';
 import { countAt, countBefore, type Page } from './page.ts';
 
@@ -57,8 +57,8 @@ export function placeAt({ place, above }: Step): number {
 }
 
 /** The last branch whose separator key (`low`) is not above `key`. */
-const branchFor = (branches: Packed, key: Buffer): number =>
+const branchFor = (branches: PackedElements, key: Buffer): number =>
   countWhile(branches.size - 1, (place) => branches.compareAt(place + 1, key) <= 0);
 
-const countBelow = (elements: Packed, key: Buffer): number =>
+const countBelow = (elements: PackedElements, key: Buffer): number =>
   countWhile(elements.size, (place) => elements.compareAt(place, key) < 0);

@@ -1,6 +1,6 @@
 /** A view of the elements of a tree or record in an order other than their storage order. */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import type { Packed } from '../packed.ts';
+import type { PackedElements } from '../packed.ts';
 import type { Visited } from './items.ts';
 import type { Visit } from './tree.ts';
 
@@ -33,7 +33,7 @@ export function reordered(elements: Visited, placesOf: () => readonly number[]):
 
 /** Visits all elements in the new order, after locating them in a single pass. */
 function visitAll(elements: Visited, places: readonly number[], visit: Visit): void {
-  const pages: Packed[] = [];
+  const pages: PackedElements[] = [];
   const onPage: number[] = [];
   elements.visit({ from: 0, to: elements.size }, (page, from, to) => {
     for (let place = from; place < to; place += 1) {
@@ -44,7 +44,7 @@ function visitAll(elements: Visited, places: readonly number[], visit: Visit): v
   });
   places.every((stored, at) => {
     const place = onPage[stored] as number; // In bounds.
-    return visit(pages[stored] as Packed, place, place + 1, at - place);
+    return visit(pages[stored] as PackedElements, place, place + 1, at - place);
   });
 }
 

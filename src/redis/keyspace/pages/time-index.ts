@@ -8,7 +8,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
-import type { Element, Packed } from '../packed.ts';
+import type { Element, PackedElements } from '../packed.ts';
 import { NEVER, TIME_BYTES, timeInRecord } from '../time.ts';
 import { byName } from './names.ts';
 import type { Tree } from './tree.ts';
@@ -45,7 +45,7 @@ function bytesOf(time: number): Buffer {
 }
 
 /** The sorted index rows for the expiring fields of a hash that is stored as a single record. */
-export function* timeRowsOf(record: Packed): Iterable<Element> {
+export function* timeRowsOf(record: PackedElements): Iterable<Element> {
   const later: Buffer[] = [];
   for (const [key = EMPTY, bytes = EMPTY] of byName(record, (at) => bytesOf(timeInRecord(record, at)))) {
     const time = bytes.readDoubleBE();

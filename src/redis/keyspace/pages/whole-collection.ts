@@ -4,11 +4,11 @@ import { invariant } from '../../../common/invariant.ts';
 import { prng } from '../../../common/util/prng.ts';
 import type { Failure } from '../../../common/reply.ts';
 import type { Entry } from '../entry.ts';
-import { Refusal, TOO_MUCH } from '../refusal.ts';
+import { CommandError, TOO_MUCH } from '../command-error.ts';
 import type { TypeOfRecord } from '../stored-type.ts';
 import { isPagedString } from '../strings/pieces.ts';
 import { pagesOf } from './write-set-pages.ts';
-import { isHeavier, ItemsOn } from './items.ts';
+import { isHeavier, PagedItems } from './items.ts';
 import { isLargeEntry, type Large, largeIn, listedOf, recordOf, timesOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';
 import { encodeContents } from '../record.ts';
@@ -17,7 +17,7 @@ import { pagedStringIn } from '../strings/paged-string.ts';
 
 /**
  * Encodes a range of a large collection, by default all of it, in the single-record format of small collections.
- * @throws Refusal if the elements are too large for a reply.
+ * @throws CommandError if the elements are too large for a reply.
  */
 export function asRecord(large: Large, from = 0, to = large.elements.size): Buffer {
   const { type } = large;
@@ -25,7 +25,7 @@ export function asRecord(large: Large, from = 0, to = large.elements.size): Buff
   const texts: Buffer[] = [];
   const scores: number[] = [];
   const times = timesOf(large);
-  new ItemsOn(listedOf(large), (page, place) => {
+  new PagedItems(listedOf(large), (page, place) => {
     decode(page, place, texts, scores);
     if (times !== undefined) scores.push(times.timeOf(page.textAt(place)));
   }).slice(from, to);
@@ -34,7 +34,7 @@ export function asRecord(large: Large, from = 0, to = large.elements.size): Buff
 
 /**
  * Copies all pages of a collection, and returns the value for the copy's key.
- * @throws Refusal if the pages have more than `bytesMax` bytes.
+ * @throws CommandError if the pages have more than `bytesMax` bytes.
  */
 export function copyOf(large: Large, pages: Pages, bytesMax: number): Buffer {
   const trees = treesOf(large);
@@ -73,7 +73,7 @@ export function partOfEntry(...asked: Parameters<typeof wholePartOf>): EntryPart
   try {
     return wholePartOf(...asked);
   } catch (error) {
-    if (error instanceof Refusal) return error.failure;
+    if (error instanceof CommandError) return error.failure;
     throw error;
   }
 }

@@ -9,7 +9,7 @@ import { wholeBytesMax } from '../../../common/limits.ts';
 import type { Entry } from '../entry.ts';
 import { type Large, largeIn } from '../pages/large.ts';
 import type { Pages } from '../pages/open-pages.ts';
-import { TOO_LITTLE_MEMORY } from '../refusal.ts';
+import { TOO_LITTLE_MEMORY } from '../command-error.ts';
 import { STRING_PIECES, isPagedString, isZeros, offsetOfPiece, PIECE_BYTES, pieceKeyOf } from './pieces.ts';
 import type { WritableString } from './string-bytes.ts';
 
@@ -25,7 +25,7 @@ export class PagedString implements WritableString {
     this.length = pieceKey === undefined ? 0 : offsetOfPiece(pieceKey) + last.length;
   }
 
-  /** @throws Refusal if the slice is longer than `bytesMax`. */
+  /** @throws CommandError if the slice is longer than `bytesMax`. */
   slice(from: number, to: number, bytesMax = wholeBytesMax()): Buffer {
     const end = Math.min(to, this.length);
     if (end <= from) return EMPTY;
@@ -81,13 +81,13 @@ export class PagedString implements WritableString {
   }
 }
 
-/** @throws Refusal if the stored string is damaged. */
+/** @throws CommandError if the stored string is damaged. */
 export const pagedStringIn = ({ value }: Entry, pages: Pages): PagedString =>
   new PagedString(largeIn(STRING_PIECES, value, pages));
 
 /**
  * Reassembles a paged string into an ordinary string entry.
- * @throws Refusal if the string is too long for this server's memory.
+ * @throws CommandError if the string is too long for this server's memory.
  */
 export const joined = (entry: Entry, pages: Pages): Entry => ({
   value: pagedStringIn(entry, pages).slice(0, Infinity),
@@ -97,7 +97,7 @@ export const joined = (entry: Entry, pages: Pages): Entry => ({
 
 /**
  * The string in an entry, for commands such as MGET that treat other types as absent.
- * @throws Refusal if the string is too long for this server's memory.
+ * @throws CommandError if the string is too long for this server's memory.
  */
 export function stringIn(entry: Entry | undefined, data: { readonly pages: Pages }): Buffer | undefined {
   if (entry?.isCollection !== true) return entry?.value;

@@ -21,24 +21,24 @@ const NO_ARGUMENT = 'Command arguments must be strings or integers';
 /** The minimum that calling a command is charged to the script's meter. */
 const CALL_STEPS = 20;
 
-/** Converts Lua arguments to the words of a command, or returns an error message. */
-function wordsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
+/** Converts Lua arguments to those of a command, or returns an error message. */
+function argsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
   if (args.length === 0) return NOTHING_CALLED;
-  const words: Buffer[] = [];
+  const argv: Buffer[] = [];
   run.meter.spend(CALL_STEPS);
   for (const arg of args) {
     // Adding 0 turns -0 into 0.
     const text = typeof arg === 'number' ? doubleText(arg + 0) : arg;
     if (typeof text !== 'string') return NO_ARGUMENT;
     run.meter.take(text.length);
-    words.push(run.words.of(text));
+    argv.push(run.argConverter.of(text));
   }
-  return words;
+  return argv;
 }
 
 function called(run: Run, args: readonly Value[]): Reply {
-  const words = wordsOf(run, args);
-  return typeof words === 'string' ? new Failure(`ERR ${words}`) : run.host.call(words, run.protocol);
+  const argv = argsOf(run, args);
+  return typeof argv === 'string' ? new Failure(`ERR ${argv}`) : run.host.call(argv, run.protocol);
 }
 
 const call: LuaFunction = (run, ...args) => {
@@ -77,9 +77,9 @@ const log: LuaFunction = (run, ...args) => {
   if (numberOf(args[0]) === undefined) refuse('First argument must be a number (log level).');
   const level = wholeAt(run, args, 1);
   if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse('Invalid log level.');
-  const words = args.slice(1).flatMap((value) => textOf(value) ?? []);
-  run.meter.takeString(words.reduce((sum, word) => sum + word.length + 1, 0));
-  run.host.log(level, words.join(' '));
+  const argv = args.slice(1).flatMap((value) => textOf(value) ?? []);
+  run.meter.takeString(argv.reduce((sum, arg) => sum + arg.length + 1, 0));
+  run.host.log(level, argv.join(' '));
   return NONE;
 };
 
@@ -104,9 +104,9 @@ const setRepl: LuaFunction = (_run, ...args) => {
 };
 
 const mayCall: LuaFunction = (run, ...args) => {
-  const words = wordsOf(run, args);
-  if (typeof words === 'string') return refuse(words);
-  return run.host.mayCall(words) ?? refuse('Invalid command passed to server.acl_check_cmd()');
+  const argv = argsOf(run, args);
+  if (typeof argv === 'string') return refuse(argv);
+  return run.host.mayCall(argv) ?? refuse('Invalid command passed to server.acl_check_cmd()');
 };
 
 /** The fields that are also available while a function library is being loaded. */

@@ -4,7 +4,7 @@
  * The parser knows no run-time values, and its only limit is the nesting depth of the text.
  */
 import { FunctionScope } from './scope.ts';
-import type { Tokens } from './tokens.ts';
+import type { LuaTokens } from './tokens.ts';
 import type {
   Call,
   Constant,
@@ -59,14 +59,14 @@ function argOf({ arg, usesArg, usesVarargs }: FunctionScope): readonly Statement
 }
 
 export class ExpressionParser {
-  readonly #tokens: Tokens;
+  readonly #tokens: LuaTokens;
   readonly #block: () => readonly Statement[];
   scope = new FunctionScope(undefined);
   /** The functions parsed so far, by index. */
   readonly functions: FunctionNode[] = [];
   #levels = 0;
 
-  constructor(tokens: Tokens, block: () => readonly Statement[]) {
+  constructor(tokens: LuaTokens, block: () => readonly Statement[]) {
     this.#tokens = tokens;
     this.#block = block;
   }

@@ -1,6 +1,6 @@
 /** Parses the text of a script into its syntax tree, in one pass. */
 import { ExpressionParser } from './expression-parser.ts';
-import { Tokens } from './tokens.ts';
+import { LuaTokens } from './tokens.ts';
 import {
   type Expression,
   type FunctionNode,
@@ -17,12 +17,12 @@ interface Parsed {
   readonly functions: readonly FunctionNode[];
 }
 
-class Parser {
-  readonly #tokens: Tokens;
+class LuaParser {
+  readonly #tokens: LuaTokens;
   readonly #expressions: ExpressionParser;
 
   constructor(source: string, chunk: string) {
-    this.#tokens = new Tokens(source, chunk);
+    this.#tokens = new LuaTokens(source, chunk);
     this.#expressions = new ExpressionParser(this.#tokens, () => this.#block());
   }
 
@@ -216,4 +216,4 @@ class Parser {
 }
 
 /** Throws a `SyntaxFaultError` if the text is not valid Lua. */
-export const parse = (source: string, chunk: string): Parsed => new Parser(source, chunk).text();
+export const parse = (source: string, chunk: string): Parsed => new LuaParser(source, chunk).text();

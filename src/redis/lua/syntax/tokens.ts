@@ -56,7 +56,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 
 const END = '<eof>';
 
-export class Tokens {
+export class LuaTokens {
   readonly #source: string;
   readonly #chunk: string;
   #at = 0;

@@ -3,14 +3,14 @@
  *
  *     count │ 0, or 1 and the index of the last insertion │ index, kind, element …
  */
-import type { Arrivals, Reading } from '../arrivals.ts';
+import type { DumpInput, Reading } from '../dump-input.ts';
 import { nonsense, readLength, skipString } from '../strings.ts';
 import { type Encodings, fixed, type Skip, skipLength } from './encoding.ts';
 
 /** How to skip an element, indexed by its kind: string, integer, double, short string. */
 const elements: readonly Skip[] = [skipString, fixed(8), fixed(8), skipString];
 
-function* skipArray(bytes: Arrivals): Reading<void> {
+function* skipArray(bytes: DumpInput): Reading<void> {
   const count = yield* readLength(bytes);
   if ((yield* readLength(bytes)) > 0) yield* skipLength(bytes);
   for (let left = count; left > 0; left -= 1) {

@@ -4,37 +4,39 @@
  * The encodings of the types that Piazza stores are in `rdb.ts` of each type's folder. The encodings of other types,
  * which are only skipped, are in this folder.
  */
-import type { Arrivals, Reading } from '../arrivals.ts';
+import type { DumpInput, Reading } from '../dump-input.ts';
 import { damaged } from '../dump-error.ts';
 import type { Unpack } from '../packed/unpack.ts';
 import { readLength, readString, shortStrings } from '../strings.ts';
-import type { Items } from './items.ts';
+import type { ItemCollector } from './items.ts';
 
-export type Read = (bytes: Arrivals, items: Items) => Reading<void>;
+export type Read = (bytes: DumpInput, items: ItemCollector) => Reading<void>;
 
-export type Skip = (bytes: Arrivals) => Reading<void>;
+export type Skip = (bytes: DumpInput) => Reading<void>;
 
-export type Encodings<Way = Read> = readonly (readonly [number, Way])[];
+export type Encodings<EncodingReader = Read> = readonly (readonly [number, EncodingReader])[];
 
-type Way<Into extends readonly unknown[]> = (bytes: Arrivals, ...into: Into) => Reading<void>;
+type EncodingReader<Into extends readonly unknown[]> = (bytes: DumpInput, ...into: Into) => Reading<void>;
 
 /**
  * Reads a count, then calls `readOne` that often. Each call takes at least a byte, so even a corrupt count stops at the
  * end of the dump.
  */
-export const many = <Into extends readonly unknown[]>(readOne: Way<Into>): Way<Into> =>
+export const many = <Into extends readonly unknown[]>(readOne: EncodingReader<Into>): EncodingReader<Into> =>
   function* readAll(bytes, ...into) {
     for (let left = yield* readLength(bytes); left > 0; left -= 1) yield* readOne(bytes, ...into);
   };
 
 /** Runs several readers in sequence. */
-export const row = <Into extends readonly unknown[]>(...parts: readonly Way<Into>[]): Way<Into> =>
+export const row = <Into extends readonly unknown[]>(
+  ...parts: readonly EncodingReader<Into>[]
+): EncodingReader<Into> =>
   function* readRow(bytes, ...into) {
     for (const part of parts) yield* part(bytes, ...into);
   };
 
 /** Skips a number that we do not need. */
-export function* skipLength(bytes: Arrivals): Reading<void> {
+export function* skipLength(bytes: DumpInput): Reading<void> {
   yield* readLength(bytes);
 }
 
@@ -44,7 +46,7 @@ export const fixed =
   (bytes) =>
     bytes.skip(count);
 
-export function* text(bytes: Arrivals, items: Items): Reading<void> {
+export function* text(bytes: DumpInput, items: ItemCollector): Reading<void> {
   const string = yield* readString(bytes, items.room);
   if (typeof string === 'number') items.giveUp();
   else items.add(string);
@@ -72,6 +74,6 @@ export const packed = (unpack: Unpack, add = addText): Read =>
   };
 
 const addText =
-  (items: Items) =>
+  (items: ItemCollector) =>
   (item: Buffer): void =>
     items.add(item);

@@ -21,7 +21,7 @@ import { withSpare } from '../../../common/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import { Templates } from '../templates.ts';
-import { hasTwice } from './twice.ts';
+import { hasTwice } from './duplicates.ts';
 
 const FIRST_BYTES = 256;
 
@@ -49,7 +49,7 @@ export interface Parts {
   readonly take: (record: Buffer | string) => void;
 }
 
-export class Items {
+export class ItemCollector {
   /** The maximum length of one text. Defaults to the record's size limit. */
   textBytesMax: number;
   /** The maximum number of texts, if the collection cannot be split into parts. */

@@ -5,7 +5,7 @@
  *
  * Each part is tagged with its kind, so a value can be skipped without the module.
  */
-import type { Arrivals, Reading } from '../arrivals.ts';
+import type { DumpInput, Reading } from '../dump-input.ts';
 import { nonsense, readExactLength, readLength, readString, skipString } from '../strings.ts';
 import { fixed, many, row, type Skip, skipLength } from './encoding.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -34,7 +34,7 @@ const parts: ReadonlyMap<number, Skip> = new Map<number, Skip>([
   [PART_KIND.string, skipString],
 ]);
 
-export function* skipParts(bytes: Arrivals): Reading<void> {
+export function* skipParts(bytes: DumpInput): Reading<void> {
   for (let kind = yield* readLength(bytes); kind !== PART_KIND.end; kind = yield* readLength(bytes)) {
     const skip = parts.get(kind);
     if (skip === undefined) throw nonsense(bytes);
@@ -51,7 +51,7 @@ const PART_WEIGHT = 16;
  * Reads all parts up to the end marker. `parts` is undefined if they would take more than `weightMax` bytes of memory.
  */
 export function* readParts(
-  bytes: Arrivals,
+  bytes: DumpInput,
   weightMax: number,
 ): Reading<{ readonly parts: readonly ModulePart[] | undefined; readonly weight: number }> {
   const found: ModulePart[] = [];
@@ -68,7 +68,7 @@ export function* readParts(
   return { parts: found, weight };
 }
 
-function* readPart(kind: number, bytes: Arrivals, bytesMax: number): Reading<ModulePart | undefined> {
+function* readPart(kind: number, bytes: DumpInput, bytesMax: number): Reading<ModulePart | undefined> {
   if (kind === PART_KIND.signed || kind === PART_KIND.unsigned) return yield* readLength(bytes);
   if (kind === PART_KIND.float) return (yield* bytes.take(4)).readFloatLE();
   if (kind === PART_KIND.double) return (yield* bytes.take(8)).readDoubleLE();
@@ -78,19 +78,19 @@ function* readPart(kind: number, bytes: Arrivals, bytesMax: number): Reading<Mod
 }
 
 /** Reads a string part. Like `readString`, returns only the length if it exceeds `bytesMax`. */
-export function* readStringPart(bytes: Arrivals, bytesMax: number): Reading<Buffer | number> {
+export function* readStringPart(bytes: DumpInput, bytesMax: number): Reading<Buffer | number> {
   if ((yield* readLength(bytes)) !== PART_KIND.string) throw nonsense(bytes);
   return yield* readString(bytes, bytesMax);
 }
 
 /** Reads a signed integer. Either tag is accepted, because Redis also tags signed integers as unsigned. */
-export function* readIntegerPart(bytes: Arrivals): Reading<bigint> {
+export function* readIntegerPart(bytes: DumpInput): Reading<bigint> {
   const kind = yield* readLength(bytes);
   if (kind !== PART_KIND.signed && kind !== PART_KIND.unsigned) throw nonsense(bytes);
   return BigInt.asIntN(64, yield* readExactLength(bytes));
 }
 
-export function* readDoublePart(bytes: Arrivals): Reading<number> {
+export function* readDoublePart(bytes: DumpInput): Reading<number> {
   if ((yield* readLength(bytes)) !== PART_KIND.double) throw nonsense(bytes);
   return (yield* bytes.take(8)).readDoubleLE();
 }

@@ -15,7 +15,7 @@ import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { notAnInteger, syntaxError } from '../errors.ts';
 import { integerOf } from './integer.ts';
-import { isWord } from './word.ts';
+import { isKeyword } from './keyword.ts';
 
 export class ArgumentParser {
   readonly #args: readonly Buffer[];
@@ -53,7 +53,7 @@ export class ArgumentParser {
    * follow it.
    */
   take(option: string, values = 0): boolean {
-    const isNext = this.remaining > values && isWord(this.#args[this.#at] ?? EMPTY, option);
+    const isNext = this.remaining > values && isKeyword(this.#args[this.#at] ?? EMPTY, option);
     if (isNext) this.#at += 1;
     return isNext;
   }

@@ -25,21 +25,21 @@ const COUNT = 10;
 export const scanOptionsOf = (args: readonly Buffer[], types: readonly string[]): ScanOptions | Failure =>
   optionsOf(args.slice(1), 'scan', types);
 
-/** Parses the options of HSCAN, SSCAN or ZSCAN. `words` begins with the cursor. */
-export const elementScanOptionsOf = (name: Buffer, words: readonly Buffer[]): ScanOptions | Failure =>
-  optionsOf(words, name.toString('latin1').toLowerCase());
+/** Parses the options of HSCAN, SSCAN or ZSCAN. `args` begins with the cursor. */
+export const elementScanOptionsOf = (name: Buffer, args: readonly Buffer[]): ScanOptions | Failure =>
+  optionsOf(args, name.toString('latin1').toLowerCase());
 
 /** Maps each option to the only command that accepts it. */
 const NAMES_ONLY = { novalues: 'hscan', noscores: 'zscan' } as const;
 
 function takeNamesOnly(parser: ArgumentParser, command: string): boolean {
-  const word = parser.takeOneOf(['novalues', 'noscores']);
-  if (word === undefined) parser.fail();
-  else if (NAMES_ONLY[word] !== command)
+  const arg = parser.takeOneOf(['novalues', 'noscores']);
+  if (arg === undefined) parser.fail();
+  else if (NAMES_ONLY[arg] !== command)
     parser.fail(
-      new Failure(`ERR ${word.toUpperCase()} option can only be used in ${NAMES_ONLY[word].toUpperCase()}`),
+      new Failure(`ERR ${arg.toUpperCase()} option can only be used in ${NAMES_ONLY[arg].toUpperCase()}`),
     );
-  return word !== undefined;
+  return arg !== undefined;
 }
 
 /** Returns the name as TYPE spells it. */
@@ -52,11 +52,11 @@ function takeType(parser: ArgumentParser, types: readonly string[]): string {
 }
 
 function optionsOf(
-  words: readonly Buffer[],
+  args: readonly Buffer[],
   command: string,
   types: readonly string[] = [],
 ): ScanOptions | Failure {
-  const parser = new ArgumentParser(words);
+  const parser = new ArgumentParser(args);
   const cursor = parser.text();
   if (!/^\d{1,20}$/.test(cursor) || BigInt(cursor) >= 2n ** 64n) return invalidCursor;
   let count: number = COUNT;

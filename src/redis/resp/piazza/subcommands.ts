@@ -6,7 +6,7 @@
  * validate their own arguments.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../parse/word.ts';
+import { isKeyword } from '../parse/keyword.ts';
 
 /**
  * The components that can handle a subcommand.
@@ -199,12 +199,12 @@ export const piazzaSubcommands: readonly PiazzaSubcommand[] = Object.entries(row
 const byName = new Map(piazzaSubcommands.map((row) => [row.name.toUpperCase(), row]));
 
 /** Longer than any subcommand name, so that a huge argument is refused without being copied. */
-const WORD_LENGTH_MAX = 32;
+const ARG_LENGTH_MAX = 32;
 
 /** Looks up a subcommand by name, ignoring case. */
-export function piazzaSubcommandOf(word: Buffer | string): PiazzaSubcommand | undefined {
-  if (word.length > WORD_LENGTH_MAX) return undefined;
-  return byName.get((typeof word === 'string' ? word : word.toString('latin1')).toUpperCase());
+export function piazzaSubcommandOf(arg: Buffer | string): PiazzaSubcommand | undefined {
+  if (arg.length > ARG_LENGTH_MAX) return undefined;
+  return byName.get((typeof arg === 'string' ? arg : arg.toString('latin1')).toUpperCase());
 }
 
 export const isHandledAt = <H extends Handler>(
@@ -221,7 +221,7 @@ export const usageOf = ({ name, syntax }: PiazzaSubcommand): string =>
 /** Where the command inside `PIAZZA IN …` and the like begins; 0 if nothing wraps it. */
 export function innermostAt(args: readonly Buffer[]): number {
   let at = 0;
-  while (isWord(args[at] ?? EMPTY, 'piazza')) {
+  while (isKeyword(args[at] ?? EMPTY, 'piazza')) {
     const from = piazzaSubcommandOf(args[at + 1] ?? EMPTY)?.wrapsFrom;
     if (from === undefined) break;
     at += from;

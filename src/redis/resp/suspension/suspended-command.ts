@@ -9,7 +9,7 @@
  */
 import type { Clock } from '../../../common/runner.ts';
 import { afterTimeout } from '../../../common/util/long-timer.ts';
-import type { Ticket } from '../answer-queue.ts';
+import type { Ticket } from '../reply-queue.ts';
 
 /** What can happen to the client of a suspended command. */
 export type Interruption =

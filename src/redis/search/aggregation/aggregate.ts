@@ -18,16 +18,16 @@ export type { Aggregated } from './aggregated.ts';
 export { type AggregateRequest, parseAggregate } from './request.ts';
 
 export function* aggregate(request: AggregateRequest, snapshot: Snapshot, random: Prng): Work<Aggregated> {
-  const { memory, definition, settings } = snapshot;
+  const { memory, schema, settings } = snapshot;
   const resources = { memory, random, pacer: new Pacer(memory) };
   const pipeline = new Pipeline(request, snapshot, resources);
   if (request.cursor === undefined) pipeline.lastStage.limit(0, settings.maxAggregateResults);
   const matches = yield* match(request.query, request.matchOptions, snapshot);
-  const output = new Aggregated(request, pipeline.properties.names, definition, resources);
+  const output = new Aggregated(request, pipeline.properties.names, schema, resources);
   output.warnings = matches.warnings;
   const resultAt = yield* matchReader(request, matches, pipeline, snapshot);
   const source: Source = {
-    length: matches.rows.length,
+    length: matches.docIds.length,
     resultAt: (place) => {
       output.total += 1;
       return resultAt(place);
@@ -56,14 +56,16 @@ function* run({ stages, lastStage }: Pipeline, documents: Source, output: Aggreg
   yield* lastStage.run(source, output);
 }
 
-/** Returns a function that builds the result at a position. KNN matches are ordered by distance, all others by row. */
+/**
+ * Returns a function that builds the result at a position. KNN matches are ordered by distance, all others by doc id.
+ */
 function* matchReader(
   { flags, query, distanceNames }: AggregateRequest,
   matches: Matches,
   { firstProperties }: Pipeline,
   { memory }: Snapshot,
 ): Work<Source['resultAt']> {
-  const { rows, distances } = matches;
+  const { docIds, distances } = matches;
   const scores = flags.has('ADDSCORES') || flags.has('WITHSCORES') ? yield* matches.scores() : undefined;
   const columns = distanceNames.map((name) => distances.get(name));
   if (flags.has('ADDSCORES')) columns.push((place) => scores?.[place]);
@@ -71,14 +73,14 @@ function* matchReader(
   const order =
     nearness &&
     (yield* sortedPlaces(
-      rows.length,
-      rows.length,
+      docIds.length,
+      docIds.length,
       (a, b) => compareSortKeys(nearness(a), nearness(b), 1),
       memory,
     ));
   return (place) => {
     const at = order?.[place] ?? place;
-    const result = new Result(rows[at] ?? 0, firstProperties.names.length);
+    const result = new Result(docIds[at] ?? 0, firstProperties.names.length);
     if (scores !== undefined) result.score = scores[at] ?? 0;
     for (let slot = 0; slot < columns.length; slot += 1) result.values[slot] = columns[slot]?.(at);
     return result;
@@ -86,6 +88,6 @@ function* matchReader(
 }
 
 function* addTerms(result: Result, matches: Matches): Work {
-  const terms = yield* matches.termsOf(result.row);
+  const terms = yield* matches.termsOf(result.docId);
   result.terms = terms.map(({ text, isStem }) => (isStem ? `+${text}` : text));
 }

@@ -9,7 +9,7 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { IndexSchema } from '../schema/index-schema.ts';
 import { isArray, replyOf, type Value, weightOf } from '../expressions/value.ts';
 import { isHidden } from '../results/loading.ts';
 import type { Limit } from '../results/query-options.ts';
@@ -36,19 +36,19 @@ export class Aggregated {
   readonly #request: Pick<AggregateRequest, 'flags' | 'isExpanded'>;
   /** With WITHOUTCOUNT, the reported total is clipped to this offset and count. */
   readonly #counted: Limit = { offset: 0, count: Infinity };
-  readonly #definition: Definition;
+  readonly #schema: IndexSchema;
   readonly #resources: Resources;
 
   constructor(
     { flags, isExpanded, isCounted, steps }: AggregateRequest,
     names: readonly string[],
-    definition: Definition,
+    schema: IndexSchema,
     resources: Resources,
   ) {
     resources.memory.take(weightOf(names));
-    this.#names = names.map((name) => (isHidden(definition, name) ? undefined : bytesOfText(name)));
+    this.#names = names.map((name) => (isHidden(schema, name) ? undefined : bytesOfText(name)));
     this.#request = { flags, isExpanded };
-    this.#definition = definition;
+    this.#schema = schema;
     this.#resources = resources;
     const last = lastArrangementOf(steps);
     const sortSlot = names.findIndex((name) => name === last?.keys?.[0]?.name);
@@ -116,7 +116,7 @@ export class Aggregated {
     }
     for (const [name, value] of others) {
       noteWork();
-      if (!isHidden(this.#definition, name)) attributes.push(bytesOfText(name), this.#replyOf(value));
+      if (!isHidden(this.#schema, name)) attributes.push(bytesOfText(name), this.#replyOf(value));
     }
     return attributes;
   }

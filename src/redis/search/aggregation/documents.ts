@@ -2,7 +2,7 @@
  * Loads document fields into FT.AGGREGATE results: the fields that LOAD names, and those that other pipeline steps may
  * use without LOAD.
  */
-import { type Field, fieldNamed } from '../definition/definition.ts';
+import { type Field, fieldNamed } from '../schema/index-schema.ts';
 import type { SearchDocument } from '../document.ts';
 import type { Pacer } from '../expressions/pacer.ts';
 import { MultiValue, numberOf, type Value, weightOf } from '../expressions/value.ts';
@@ -43,10 +43,10 @@ export class Documents {
    * load a non-SORTABLE field.
    */
   provide(name: string, mayLoad: boolean): number | undefined {
-    const { definition } = this.#snapshot;
-    const field = fieldNamed(definition, name);
+    const { schema } = this.#snapshot;
+    const field = fieldNamed(schema, name);
     if (field === undefined) return undefined;
-    const isLoaded = this.#hasLoadedAll && definition.keyType === 'HASH';
+    const isLoaded = this.#hasLoadedAll && schema.keyType === 'HASH';
     const isSortable = field.flags.has('SORTABLE');
     if (!isSortable && !isLoaded && !mayLoad) return undefined;
     const slot = this.properties.add(name);
@@ -87,7 +87,7 @@ export class Documents {
    * otherwise sort before "9".
    */
   prepareSorting(slot: number): void {
-    const field = fieldNamed(this.#snapshot.definition, this.properties.names[slot] ?? '');
+    const field = fieldNamed(this.#snapshot.schema, this.properties.names[slot] ?? '');
     if (!this.#hasLoadedAll || field?.kind !== 'NUMERIC' || this.properties.applied.has(slot)) return;
     this.#fill(slot, ({ values }) => {
       const value = values[slot];
@@ -108,18 +108,19 @@ export class Documents {
 
   #loader(source: string): Reader {
     const snapshot = this.#snapshot;
-    if (source === '__key') return ({ row }) => this.#pacer.loaded(snapshot.keyOf(row).toString('latin1'));
-    const field = fieldNamed(snapshot.definition, source);
-    if (field !== undefined && snapshot.definition.keyType === 'HASH' && isKeptUnchanged(field))
+    if (source === '__key')
+      return ({ docId }) => this.#pacer.loaded(snapshot.keyOf(docId).toString('latin1'));
+    const field = fieldNamed(snapshot.schema, source);
+    if (field !== undefined && snapshot.schema.keyType === 'HASH' && isKeptUnchanged(field))
       return this.#sortValueReader(field);
     const load = loaderOf(source, snapshot, this.#isMultiValued);
-    return (result) => this.#pacer.loaded(load(this.#documentOf(result), result.row));
+    return (result) => this.#pacer.loaded(load(this.#documentOf(result), result.docId));
   }
 
   #sortValueReader(field: Field): Reader {
     const { fields } = this.#snapshot;
-    return ({ row }) => {
-      const value = fields.sortValueOf(field, row);
+    return ({ docId }) => {
+      const value = fields.sortValueOf(field, docId);
       this.#pacer.spend(weightOf(value));
       return value;
     };
@@ -127,7 +128,7 @@ export class Documents {
 
   #documentOf(result: Result): SearchDocument {
     this.#pacer.endStep();
-    return (result.document ??= this.#snapshot.documentOf(result.row));
+    return (result.document ??= this.#snapshot.documentOf(result.docId));
   }
 }
 

@@ -2,18 +2,18 @@
 import { OPERATION_BYTES } from '../expressions/pacer.ts';
 import { isArray, NULL, type Value, weightOf } from '../expressions/value.ts';
 import type { Work } from '../work.ts';
-import { Numbering } from './numbering.ts';
+import { ValueIds } from './value-ids.ts';
 import { checkListLength, type Reducer } from './reducers/reducer.ts';
 import { type Resources, Result, type Source } from './stage.ts';
 
 interface Key {
   readonly slot: number;
-  readonly values: Numbering;
+  readonly values: ValueIds;
   /**
    * Assigns an id to each combination of this key's value with the values of the preceding keys. Undefined for the
    * first key.
    */
-  readonly combinations: Numbering | undefined;
+  readonly combinations: ValueIds | undefined;
   readonly valuesByGroup: Value[];
 }
 
@@ -28,8 +28,8 @@ export class Grouping {
   constructor(slots: readonly number[], reducers: readonly Reducer[], resources: Resources) {
     this.#keys = slots.map((slot, at) => ({
       slot,
-      values: new Numbering(resources),
-      combinations: at === 0 ? undefined : new Numbering(resources),
+      values: new ValueIds(resources),
+      combinations: at === 0 ? undefined : new ValueIds(resources),
       valuesByGroup: [],
     }));
     this.#reducers = reducers;

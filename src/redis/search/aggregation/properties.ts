@@ -15,7 +15,7 @@ export class Properties {
     return this.#slots.get(name);
   }
 
-  /** @throws Refusal if the property exists. */
+  /** @throws CommandError if the property exists. */
   add(name: string): number {
     if (this.#slots.has(name)) throw searchError(`Property \`${name}\` specified more than once`);
     this.#slots.set(name, this.names.length);

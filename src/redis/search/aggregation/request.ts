@@ -1,6 +1,6 @@
 /** The arguments of FT.AGGREGATE. The names of properties and the arguments of reducers are checked when the pipeline is built. */
 import type { SearchSettings } from '../../keyspace/configured.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { IndexSchema } from '../schema/index-schema.ts';
 import { searchError, searchLimit, unsupported } from '../errors.ts';
 import { asciiLowerCaseOf } from '../expressions/functions/strings.ts';
 import { checkExpressionBytes } from '../expressions/parser.ts';
@@ -75,7 +75,7 @@ const STEP_ARGUMENTS_MAX = 16_384;
 
 export function parseAggregate(
   argv: readonly Buffer[],
-  definition: Definition,
+  schema: IndexSchema,
   settings: SearchSettings,
 ): AggregateRequest {
   const args = new Arguments(argv.slice(2));
@@ -88,7 +88,7 @@ export function parseAggregate(
   // DIALECT 4 implies WITHOUTCOUNT only if it comes before the pipeline steps.
   options.isCounted ??= (options.dialect ?? settings.defaultDialect) < 4;
   readSteps(args, plan, options, settings);
-  return Object.assign(plan, queryRequestOf(options, definition, settings));
+  return Object.assign(plan, queryRequestOf(options, schema, settings));
 }
 
 function readSteps(args: Arguments, plan: Plan, options: QueryOptions, settings: SearchSettings): void {
@@ -148,12 +148,11 @@ function readSortBy(args: Arguments, arrangement: Arrangement): void {
   if (arrangement.keys !== undefined)
     throw searchError('Multiple SORTBY steps are not allowed. Sort multiple fields in a single step');
   const keys: SortKey[] = [];
-  for (const word of args.list('SORTBY').texts()) {
+  for (const arg of args.list('SORTBY').texts()) {
     const last = keys.at(-1);
-    if (word.startsWith('@')) keys.push({ name: word.slice(1), isDescending: false });
-    else if (!/^(?:ASC|DESC)$/i.test(word))
-      throw searchError(`MISSING ASC or DESC after sort field (${word})`);
-    else if (last !== undefined) last.isDescending = word.toUpperCase() === 'DESC';
+    if (arg.startsWith('@')) keys.push({ name: arg.slice(1), isDescending: false });
+    else if (!/^(?:ASC|DESC)$/i.test(arg)) throw searchError(`MISSING ASC or DESC after sort field (${arg})`);
+    else if (last !== undefined) last.isDescending = arg.toUpperCase() === 'DESC';
     if (keys.length > SORT_KEYS_MAX) throw searchError(`Cannot sort by more than ${SORT_KEYS_MAX} fields`);
   }
   arrangement.keys = keys;
@@ -179,21 +178,21 @@ function readLoad(args: Arguments): readonly Property[] | 'all' {
 }
 
 function readGroupBy(args: Arguments): GroupBy {
-  const words = args.list('GROUPBY').texts();
-  const bare = words.find((word) => !word.startsWith('@'));
+  const texts = args.list('GROUPBY').texts();
+  const bare = texts.find((arg) => !arg.startsWith('@'));
   if (bare !== undefined)
     throw searchError(`Bad arguments for GROUPBY: Unknown property \`${bare}\`. Did you mean \`@${bare}\`?`);
   const reductions: Reduction[] = [];
   while (reductions.length < STEP_ARGUMENTS_MAX && args.accept('REDUCE'))
     reductions.push(readReduction(args));
-  return { kind: 'group', names: words.map((word) => word.slice(1)), reductions };
+  return { kind: 'group', names: texts.map((arg) => arg.slice(1)), reductions };
 }
 
 function readReduction(args: Arguments): Reduction {
   const reducer = args.text('REDUCE');
-  const words = args.list(reducer).texts();
-  if (args.accept('AS')) return { reducer, args: words, name: args.text('AS') };
-  checkExpressionBytes(words.reduce((sum, word) => sum + word.length, reducer.length));
-  const name = `__generated_alias${reducer}${words.map((word) => word.replace(/^@+/, '')).join(',')}`;
-  return { reducer, args: words, name: asciiLowerCaseOf(name) };
+  const texts = args.list(reducer).texts();
+  if (args.accept('AS')) return { reducer, args: texts, name: args.text('AS') };
+  checkExpressionBytes(texts.reduce((sum, arg) => sum + arg.length, reducer.length));
+  const name = `__generated_alias${reducer}${texts.map((arg) => arg.replace(/^@+/, '')).join(',')}`;
+  return { reducer, args: texts, name: asciiLowerCaseOf(name) };
 }

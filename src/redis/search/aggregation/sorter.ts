@@ -67,7 +67,7 @@ export class Sorter {
     this.#bound = kept.at(-1);
   }
 
-  /** Ties are broken by row number, in the direction of the last sort key. */
+  /** Ties are broken by doc id, in the direction of the last sort key. */
   #compare(a: Result, b: Result): number {
     noteWork();
     let lastSign = 0;
@@ -76,7 +76,7 @@ export class Sorter {
       if (order !== 0) return order;
       lastSign = sign;
     }
-    return lastSign === 0 ? b.score - a.score : lastSign * (a.row - b.row);
+    return lastSign === 0 ? b.score - a.score : lastSign * (a.docId - b.docId);
   }
 
   #remove(place: number): Result {

@@ -19,8 +19,8 @@ const RESULT_BYTES = 160;
 
 /** A document or a group on its way through the pipeline. */
 export class Result {
-  /** The document's row number in the index, or -1 for a group. */
-  readonly row: number;
+  /** The document's doc id in the index, or -1 for a group. */
+  readonly docId: number;
   /** The values of the properties, by their slots. */
   readonly values: (Value | undefined)[];
   score = 0;
@@ -30,8 +30,8 @@ export class Result {
   /** The loaded document, cached for the operations of one stage. */
   document: SearchDocument | undefined;
 
-  constructor(row: number, slots: number) {
-    this.row = row;
+  constructor(docId: number, slots: number) {
+    this.docId = docId;
     this.values = new Array<Value | undefined>(slots);
   }
 

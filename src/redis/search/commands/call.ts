@@ -1,7 +1,7 @@
 /** The context that is passed to the handler of each FT.* command. */
 import type { Reply } from '../../../common/reply.ts';
 import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
-import type { Indexes } from '../index/indexes.ts';
+import type { IndexManager } from '../index/index-manager.ts';
 import type { Step } from '../steps.ts';
 import type { SearchState } from './search-state.ts';
 
@@ -12,7 +12,7 @@ export interface SearchHost {
    * The indexes of the committed data. Undefined if the command's view of the data (`writeSet`) includes an uncommitted
    * flush or SWAPDB, which the indexes do not reflect.
    */
-  indexesFor(writeSet: WriteSet): Indexes | undefined;
+  indexesFor(writeSet: WriteSet): IndexManager | undefined;
   /**
    * Whether the slave may discard the reply and evaluate the command again, for example because the command saw an
    * expiry that is not in the replication log yet.
@@ -41,8 +41,8 @@ export interface Call {
 
 export type SearchCommand = (call: Call) => Reply;
 
-/** The length at which `wordAt` truncates: longer than any name or keyword, and short enough for a record's key. */
-const WORD_BYTES_MAX = 1_010;
+/** The length at which `argAt` truncates: longer than any name or keyword, and short enough for a record's key. */
+const ARG_BYTES_MAX = 1_010;
 
-export const wordAt = ({ args }: Call, index: number): string =>
-  args[index]?.toString('latin1', 0, WORD_BYTES_MAX) ?? '';
+export const argAt = ({ args }: Call, index: number): string =>
+  args[index]?.toString('latin1', 0, ARG_BYTES_MAX) ?? '';

@@ -11,7 +11,7 @@ import { commandIn, SETTINGS_KEY, store } from '../catalog.ts';
 import { searchError, unsupported } from '../errors.ts';
 import { DIALECT_MAX, FIXED_SEARCH_OPTIONS, SEARCH_OPTIONS, UNLIMITED } from '../options.ts';
 import { SEARCH_SETTINGS_PRESET } from '../settings.ts';
-import { type Call, type SearchCommand, wordAt } from './call.ts';
+import { type Call, type SearchCommand, argAt } from './call.ts';
 import { checkAccess } from './target.ts';
 
 const OPTIONS = new Map(SEARCH_OPTIONS.map((one) => [one.option, one]));
@@ -28,18 +28,18 @@ export function settingsOf(writeSet: WriteSet): SearchSettings {
 }
 
 export function storedSettingsIn(record: Buffer | undefined): Partial<SearchSettings> {
-  const words = record === undefined ? [] : commandIn(record);
+  const args = record === undefined ? [] : commandIn(record);
   const stored: Partial<Record<keyof SearchSettings, number>> = {};
-  for (let at = 2; at < words.length; at += 2) {
-    const [setting, value] = parsed(String(words[at]), argument(words, at + 1));
+  for (let at = 2; at < args.length; at += 2) {
+    const [setting, value] = parsed(String(args[at]), argument(args, at + 1));
     stored[setting] = value;
   }
   return stored;
 }
 
 export const ftConfig: SearchCommand = (call) => {
-  const action = wordAt(call, 1).toUpperCase();
-  const name = wordAt(call, 2).toUpperCase();
+  const action = argAt(call, 1).toUpperCase();
+  const name = argAt(call, 2).toUpperCase();
   if (action === 'GET') return get(settingsOf(call.writeSet), name);
   if (action === 'SET') return set(call, name);
   throw unsupported(`FT.CONFIG ${action}`);
@@ -64,22 +64,22 @@ function set(call: Call, name: string): Reply {
   checkAccess(call, { prefixes: [''] }, 'write');
   const fixed = FIXED.get(name);
   if (args.length < 4) throw searchError('Expected an argument, but none provided');
-  if (fixed === wordAt(call, 3).toLowerCase()) return OK;
+  if (fixed === argAt(call, 3).toLowerCase()) return OK;
   if (fixed !== undefined) throw unsupported(`${name} other than ${fixed}`);
   const [changed, wanted] = parsed(name, argument(args, 3));
   const stored = storedSettingsIn(writeSet.find(SETTINGS_KEY)?.value);
   const own = wanted === defaultsOf(writeSet)[changed] ? undefined : wanted;
-  const words = SEARCH_OPTIONS.flatMap(({ option, setting }) => {
+  const argv = SEARCH_OPTIONS.flatMap(({ option, setting }) => {
     const value = setting === changed ? own : stored[setting];
     return value === undefined ? [] : [option, `${value === Infinity ? UNLIMITED : value}`];
   });
-  store(writeSet, SETTINGS_KEY, words.length === 0 ? undefined : ['FT.CONFIG', 'SET', ...words]);
+  store(writeSet, SETTINGS_KEY, argv.length === 0 ? undefined : ['FT.CONFIG', 'SET', ...argv]);
   return args.length > 4 ? new Simple('EXCESSARGS') : OK;
 }
 
-function parsed(name: string, word: Buffer): readonly [setting: keyof SearchSettings, value: number] {
+function parsed(name: string, arg: Buffer): readonly [setting: keyof SearchSettings, value: number] {
   const option = OPTIONS.get(name);
-  const value = integerOf(word);
+  const value = integerOf(arg);
   if (option === undefined) throw searchError('Invalid option');
   if (value === undefined) throw searchError('Could not convert argument to expected type');
   if (value < option.min || value > Number.MAX_SAFE_INTEGER)

@@ -6,9 +6,9 @@
 import { fault, shortage } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { below, type Prng } from '../../../common/util/prng.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import type { Aggregated } from '../aggregation/aggregate.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { IndexSchema } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { CURSORS_MAX } from '../options.ts';
@@ -22,11 +22,11 @@ const ID_HALVES = 2 ** 23;
 
 const TOO_MANY = searchError(`INDEX_CURSOR_LIMIT of ${CURSORS_MAX} has been reached for an index`);
 const ROWS_LIMIT = 'the rows of all cursors may take 512 MiB (less on a small server)';
-const TOO_LARGE = new Refusal(fault('LIMIT', `${ROWS_LIMIT}: LOAD fewer fields`));
-const NO_ROOM = new Refusal(shortage(`${ROWS_LIMIT}: LOAD fewer fields, or close other cursors`));
+const TOO_LARGE = new CommandError(fault('LIMIT', `${ROWS_LIMIT}: LOAD fewer fields`));
+const NO_ROOM = new CommandError(shortage(`${ROWS_LIMIT}: LOAD fewer fields, or close other cursors`));
 
 interface Opening {
-  readonly definition: Definition;
+  readonly schema: IndexSchema;
   readonly rows: Aggregated;
   /** The page size in rows. The first page has already been sent. */
   readonly count: number;
@@ -77,13 +77,13 @@ export class Cursors {
   }
 
   countOf(index: string): number {
-    return [...this.#open.values()].filter(({ definition }) => definition.name === index).length;
+    return [...this.#open.values()].filter(({ schema }) => schema.name === index).length;
   }
 
   /** Returns the cursor's id. The cursor takes over the memory of its query. */
   open(opening: Opening, memory: MemoryAccount, random: Prng): number {
     this.forgetIdle();
-    if (this.countOf(opening.definition.name) >= CURSORS_MAX) throw TOO_MANY;
+    if (this.countOf(opening.schema.name) >= CURSORS_MAX) throw TOO_MANY;
     if ([...this.#open.values()].reduce((sum, one) => sum + one.memory.bytes, memory.bytes) > this.#bytesMax)
       throw memory.bytes > this.#bytesMax ? TOO_LARGE : NO_ROOM;
     let id = 0;

@@ -1,25 +1,25 @@
 /**
- * FT.DROPINDEX and FT.DROP. Documents are deleted in batches, and the definition with the last batch (protocol, Q2). So
+ * FT.DROPINDEX and FT.DROP. Documents are deleted in batches, and the schema with the last batch (protocol, Q2). So
  * if a drop is interrupted, the index still exists and the command can be retried.
  */
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { definiteError } from '../../../common/fault.ts';
 import { key } from '../../../common/ids.ts';
 import { OK, type Reply } from '../../../common/reply.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { wrongArity } from '../../resp/errors.ts';
-import { catalogOf, definitionKeyOf, isAliasKey, store } from '../catalog.ts';
+import { catalogOf, schemaKeyOf, isAliasKey, store } from '../catalog.ts';
 import { searchError } from '../errors.ts';
-import { Moment } from '../index/moment.ts';
+import { SnapshotBuilder } from '../index/snapshot-builder.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { SEARCH_SETTINGS_PRESET } from '../settings.ts';
 import { interimReply } from '../steps.ts';
 import type { Work } from '../work.ts';
-import { type Call, type SearchCommand, wordAt } from './call.ts';
-import { jobOf, momentOf } from './querying.ts';
+import { type Call, type SearchCommand, argAt } from './call.ts';
+import { jobOf, builderOf } from './querying.ts';
 import { runJob } from './running.ts';
 import { aliasedIn, type Target, targetOf } from './target.ts';
-import { isVisible } from '../index/visible-rows.ts';
+import { isVisible } from '../index/visible-docs.ts';
 
 /** A batch must delete more keys than all clients can write in one event-loop turn, or a drop might never end. */
 const BATCH = { keys: 2_048, bytes: 4 << 20 };
@@ -28,33 +28,33 @@ const CHANGED = searchError(
   'ERR the index was changed, or its database swapped, while its documents were being deleted: some of them are gone',
 );
 
-const OTHER_DATABASE = new Refusal(
+const OTHER_DATABASE = new CommandError(
   definiteError('the documents of an index are in database 0: SELECT 0 to delete them'),
 );
 
 export const ftDrop: SearchCommand = (call) => {
   if (call.args.length > 3) return wrongArity(call.name);
-  const target = targetOf(call, wordAt(call, 1), 'write');
+  const target = targetOf(call, argAt(call, 1), 'write');
   if (target !== undefined)
-    return deletesDocuments(call) ? dropWithDocuments(call, target) : dropDefinition(call, target);
+    return deletesDocuments(call) ? dropWithDocuments(call, target) : dropSchema(call, target);
   if (call.name.endsWith('ifx')) return OK;
   throw searchError('Unknown Index name');
 };
 
 /** Some clients send an empty string when there is no option. */
 function deletesDocuments(call: Call): boolean {
-  const option = wordAt(call, 2).toUpperCase();
+  const option = argAt(call, 2).toUpperCase();
   if (option === '') return !call.name.includes('index');
   if (!['DD', 'KEEPDOCS', '_FORCEKEEPDOCS'].includes(option))
-    throw searchError(`Unknown argument \`${wordAt(call, 2)}\``);
+    throw searchError(`Unknown argument \`${argAt(call, 2)}\``);
   return option === 'DD';
 }
 
-function dropDefinition({ writeSet, host }: Call, { definition: { name } }: Target): Reply {
+function dropSchema({ writeSet, host }: Call, { schema: { name } }: Target): Reply {
   host.state.temporaryIndexes.delete(name);
   for (const [record, { value }] of catalogOf(writeSet.allKeys()))
     if (isAliasKey(record) && aliasedIn(value) === name) store(writeSet, record, undefined);
-  store(writeSet, definitionKeyOf(name), undefined);
+  store(writeSet, schemaKeyOf(name), undefined);
   return OK;
 }
 
@@ -65,17 +65,15 @@ function dropWithDocuments(call: Call, target: Target): Reply {
   // then stop, or it would delete the wrong documents.
   const version = `${checksum(target.record)}-${call.writeSet.databaseMap.stored(0)}`;
   if (step !== undefined && step.progress !== '' && step.progress !== version) throw CHANGED;
-  const moment = momentOf(call, target);
-  if (!(moment instanceof Moment)) return moment;
+  const builder = builderOf(call, target);
+  if (!(builder instanceof SnapshotBuilder)) return builder;
   function* query(snapshot: Snapshot): Work<Reply> {
-    return (yield* deleteBatch(call, snapshot))
-      ? dropDefinition(call, target)
-      : interimReply('work', version);
+    return (yield* deleteBatch(call, snapshot)) ? dropSchema(call, target) : interimReply('work', version);
   }
   // A batch is one write, so it is not paused.
   return runJob(
     { ...call, step: undefined },
-    jobOf(host, moment, { settings: SEARCH_SETTINGS_PRESET, query }),
+    jobOf(host, builder, { settings: SEARCH_SETTINGS_PRESET, query }),
   );
 }
 
@@ -83,10 +81,10 @@ function dropWithDocuments(call: Call, target: Target): Reply {
 function* deleteBatch({ writeSet, step }: Call, snapshot: Snapshot): Work<boolean> {
   const { visible, end } = snapshot;
   let deleted = 0;
-  for (let row = 0; row < end; row += visible[row >>> 5] === 0 ? 32 : 1) {
-    if (!isVisible(visible, row)) continue;
+  for (let docId = 0; docId < end; docId += visible[docId >>> 5] === 0 ? 32 : 1) {
+    if (!isVisible(visible, docId)) continue;
     if (step !== undefined && (deleted >= BATCH.keys || writeSet.writtenBytes >= BATCH.bytes)) return false;
-    writeSet.delete(key(snapshot.keyOf(row)));
+    writeSet.delete(key(snapshot.keyOf(docId)));
     deleted += 1;
     yield;
   }

@@ -2,9 +2,9 @@
  * While FT.ALTER builds an index anew, the former index answers the commands that use none of the added fields
  * (protocol, Q10).
  */
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { parseAggregate, type Step } from '../aggregation/request.ts';
-import { type Definition, type Field, isIndexedText } from '../definition/definition.ts';
+import { type IndexSchema, type Field, isIndexedText } from '../schema/index-schema.ts';
 import { propertiesIn } from '../expressions/lexer.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import { childrenOf, type Query } from '../query/query.ts';
@@ -18,20 +18,18 @@ import { encodeCommand } from '../../resp/writer.ts';
 
 const VERDICTS_MAX = 65_536;
 
-/** The index that answers the command. Undefined if there is none for a definition that is not committed yet. */
-export function answeringIndexOf(call: Call, { index, definition }: Target): SearchIndex | undefined {
+/** The index that answers the command. Undefined if there is none for a schema that is not committed yet. */
+export function answeringIndexOf(call: Call, { index, schema }: Target): SearchIndex | undefined {
   const former =
     index === undefined
-      ? call.host.indexesFor(call.writeSet)?.byName.get(definition.name)?.formerFor(definition)
+      ? call.host.indexesFor(call.writeSet)?.byName.get(schema.name)?.formerFor(schema)
       : index.former;
   if (former === undefined) return index;
   try {
-    return usesAny(call, definition, definition.fields.slice(former.definition.fields.length))
-      ? index
-      : former;
+    return usesAny(call, schema, schema.fields.slice(former.schema.fields.length)) ? index : former;
   } catch (error) {
     // A transaction's command is looked at before the transaction begins, and may be valid when its turn comes.
-    if (error instanceof Refusal) return index;
+    if (error instanceof CommandError) return index;
     throw error;
   }
 }
@@ -41,8 +39,8 @@ export function answeringIndexOf(call: Call, { index, definition }: Target): Sea
  * checksums cause no wrong result, since the command chooses its index anew when it runs.
  */
 export function awaitedIndexOf(call: Call, target: Target): SearchIndex | undefined {
-  const { index, definition } = target;
-  if (index?.former === undefined || !mayAccess(call, definition, 'read')) return index;
+  const { index, schema } = target;
+  if (index?.former === undefined || !mayAccess(call, schema, 'read')) return index;
   const { former, answeredByFormer: verdicts } = index;
   const command = checksum(encodeCommand(call.args));
   const isAnswered = verdicts.get(command) ?? answeringIndexOf(call, target) === former;
@@ -51,21 +49,19 @@ export function awaitedIndexOf(call: Call, target: Target): SearchIndex | undefi
   return isAnswered ? former : index;
 }
 
-function usesAny(call: Call, definition: Definition, fields: readonly Field[]): boolean {
+function usesAny(call: Call, schema: IndexSchema, fields: readonly Field[]): boolean {
   const names = new Set<string | undefined>(fields.map(({ name }) => name));
   if (call.name === 'ft.search') {
-    const request = parseSearch(call.args, definition, settingsOf(call.writeSet));
+    const request = parseSearch(call.args, schema, settingsOf(call.writeSet));
     const shown = request.content?.properties.map(({ source }) => source) ?? [];
     return (
-      [request.sortBy?.name, ...shown].some((name) => names.has(name)) ||
-      searchesAny(request, definition, fields)
+      [request.sortBy?.name, ...shown].some((name) => names.has(name)) || searchesAny(request, schema, fields)
     );
   }
   if (call.name === 'ft.aggregate') {
-    const request = parseAggregate(call.args, definition, settingsOf(call.writeSet));
+    const request = parseAggregate(call.args, schema, settingsOf(call.writeSet));
     return (
-      request.steps.flatMap(namesIn).some((name) => names.has(name)) ||
-      searchesAny(request, definition, fields)
+      request.steps.flatMap(namesIn).some((name) => names.has(name)) || searchesAny(request, schema, fields)
     );
   }
   if (call.name === 'ft.tagvals') return names.has(call.args[2]?.toString('latin1'));
@@ -76,7 +72,7 @@ function usesAny(call: Call, definition: Definition, fields: readonly Field[]): 
 /** A word without `@field:` or INFIELDS is searched in all text fields. */
 function searchesAny(
   { query, matchOptions }: QueryRequest,
-  { options }: Definition,
+  { options }: IndexSchema,
   fields: readonly Field[],
 ): boolean {
   const wanted = new Set(fields);
@@ -97,8 +93,5 @@ function namesIn(step: Step): readonly string[] {
   if (step.kind === 'arrange') return step.keys?.map(({ name }) => name) ?? [];
   if (step.kind === 'load')
     return step.properties === 'all' ? [] : step.properties.map(({ source }) => source);
-  return [
-    ...step.names,
-    ...step.reductions.flatMap(({ args }) => args.map((word) => word.replace(/^@/, ''))),
-  ];
+  return [...step.names, ...step.reductions.flatMap(({ args }) => args.map((arg) => arg.replace(/^@/, '')))];
 }

@@ -4,9 +4,9 @@
  * FT.ALTER, when the former index has the count (protocol, Q10).
  */
 import type { Reply } from '../../../common/reply.ts';
-import { infoOf } from '../definition/info.ts';
-import type { Contents } from '../index/contents.ts';
-import { Moment } from '../index/moment.ts';
+import { infoOf } from '../schema/info.ts';
+import type { Segment } from '../index/segment.ts';
+import { SnapshotBuilder } from '../index/snapshot-builder.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Work } from '../work.ts';
@@ -14,7 +14,7 @@ import type { Call, SearchCommand } from './call.ts';
 import { settingsOf } from './config.ts';
 import { CURSORS_MAX } from '../options.ts';
 import { noteUse } from './queries.ts';
-import { jobOf, momentOf } from './querying.ts';
+import { jobOf, builderOf } from './querying.ts';
 import { runJob } from './running.ts';
 import { queried, type Target } from './target.ts';
 import { SLOTS } from '../../../common/ids.ts';
@@ -25,26 +25,26 @@ const LONG_BUILD_DOCUMENTS = 1_000;
 /** The progress of a build that has scanned the table, and still indexes the writes made meanwhile. */
 const CATCHING_UP = 1 - 1 / SLOTS;
 
-const showsProgress = ({ isNew, contents }: SearchIndex): boolean =>
-  isNew && contents.live.count >= LONG_BUILD_DOCUMENTS;
+const showsProgress = ({ isNew, segment }: SearchIndex): boolean =>
+  isNew && segment.live.count >= LONG_BUILD_DOCUMENTS;
 
 export const ftInfo: SearchCommand = (call) => {
   const target = queried(call, 'Unknown index name');
   const { host, writeSet } = call;
   const { index } = target;
-  const moment = momentOf(call, target);
+  const builder = builderOf(call, target);
   const progress = index && host.indexesFor(writeSet)?.progressOf(index);
-  if (!(moment instanceof Moment)) {
-    if (index === undefined || progress === undefined || !showsProgress(index)) return moment;
-    return infoReply(call, target, index.contents, { documents: index.contents.live.count, progress });
+  if (!(builder instanceof SnapshotBuilder)) {
+    if (index === undefined || progress === undefined || !showsProgress(index)) return builder;
+    return infoReply(call, target, index.segment, { documents: index.segment.live.count, progress });
   }
-  const { contents } = moment;
-  const isFormer = contents.isFilled && contents !== index?.contents;
+  const { segment } = builder;
+  const isFormer = segment.isFilled && segment !== index?.segment;
   const reached = index === undefined ? 0 : (progress ?? CATCHING_UP);
   function* query({ count }: Snapshot): Work<Reply> {
-    return infoReply(call, target, contents, { documents: count, progress: isFormer ? reached : undefined });
+    return infoReply(call, target, segment, { documents: count, progress: isFormer ? reached : undefined });
   }
-  return runJob(call, jobOf(host, moment, { settings: settingsOf(writeSet), timeoutMs: 0, query }));
+  return runJob(call, jobOf(host, builder, { settings: settingsOf(writeSet), timeoutMs: 0, query }));
 };
 
 function infoReply(
@@ -54,23 +54,23 @@ function infoReply(
     },
   }: Call,
   target: Target,
-  { fields, end, memory }: Contents,
+  { fields, end, memory }: Segment,
   counts: { readonly documents: number; readonly progress: number | undefined },
 ): Reply {
   noteUse(target);
-  const { definition, index } = target;
+  const { schema, index } = target;
   const { uses = 1, dialects = new Set<number>(), failures, fieldFailures = new Map() } = index ?? {};
-  return infoOf(definition, {
-    rows: end,
+  return infoOf(schema, {
+    docCount: end,
     bytes: memory.bytes,
     indexingMs: 0,
     uses,
     dialects,
-    cursors: { ofIndex: cursors.countOf(definition.name), ofIndexMax: CURSORS_MAX, all: cursors.size },
+    cursors: { ofIndex: cursors.countOf(schema.name), ofIndexMax: CURSORS_MAX, all: cursors.size },
     failures,
     fieldFailures,
     isOutOfMemory: false,
-    ...fields.figures,
+    ...fields.stats,
     ...counts,
   });
 }

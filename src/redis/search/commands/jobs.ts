@@ -29,7 +29,7 @@ interface Paused {
   readonly pausedAt: number;
 }
 
-export class Jobs {
+export class QueryJobs {
   readonly #clock: () => number;
   readonly #paused = new Map<string, Paused>();
 

@@ -27,8 +27,8 @@ export const ftGet: SearchCommand = (call) => {
   function* query(snapshot: Snapshot): Work<Reply> {
     const replies: Reply[] = [];
     for (const name of call.args.slice(2)) {
-      const row = snapshot.rowOf(key(name));
-      const document = row === undefined ? undefined : snapshot.documentOf(row);
+      const docId = snapshot.docIdOf(key(name));
+      const document = docId === undefined ? undefined : snapshot.documentOf(docId);
       const fields = document?.kind === 'JSON' ? [] : document?.all();
       snapshot.memory.take(weightOf(fields) + OBJECT_BYTES * (fields?.length ?? 0));
       replies.push(fields?.map((text) => Buffer.from(text)));

@@ -4,12 +4,12 @@ import { wrongArity } from '../../resp/errors.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
 import { aggregate, parseAggregate } from '../aggregation/aggregate.ts';
-import { fieldNamed } from '../definition/definition.ts';
+import { fieldNamed } from '../schema/index-schema.ts';
 import { searchError, unsupported } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { parseSearch, search } from '../results/search.ts';
 import type { Work } from '../work.ts';
-import { type Call, type SearchCommand, wordAt } from './call.ts';
+import { type Call, type SearchCommand, argAt } from './call.ts';
 import { settingsOf } from './config.ts';
 import type { Cursor } from './cursors.ts';
 import { runQuery } from './querying.ts';
@@ -25,7 +25,7 @@ export function noteUse({ index }: Target, dialect?: number): void {
 export const ftSearch: SearchCommand = (call) => {
   const target = queried(call);
   const settings = settingsOf(call.writeSet);
-  const request = parseSearch(call.args, target.definition, settings);
+  const request = parseSearch(call.args, target.schema, settings);
   const query = (snapshot: Snapshot): Work<Reply> => {
     noteUse(target, request.dialect);
     return search(request, snapshot);
@@ -35,10 +35,10 @@ export const ftSearch: SearchCommand = (call) => {
 
 export const ftAggregate: SearchCommand = (call) => {
   const target = queried(call);
-  const { definition } = target;
+  const { schema } = target;
   const { random } = call.writeSet;
   const settings = settingsOf(call.writeSet);
-  const request = parseAggregate(call.args, definition, settings);
+  const request = parseAggregate(call.args, schema, settings);
   function* query(snapshot: Snapshot): Work<Reply> {
     noteUse(target, request.dialect);
     const { cursor } = request;
@@ -46,14 +46,14 @@ export const ftAggregate: SearchCommand = (call) => {
     const page = yield* rows.page(0, Math.min(rows.length, cursor?.count ?? Infinity));
     if (cursor === undefined) return page;
     if (rows.length < cursor.count) return [page, 0];
-    return [page, call.host.state.cursors.open({ definition, rows, ...cursor }, snapshot.memory, random)];
+    return [page, call.host.state.cursors.open({ schema, rows, ...cursor }, snapshot.memory, random)];
   }
   return runQuery(call, { target, settings, timeoutMs: request.timeoutMs, query });
 };
 
 export const ftCursor: SearchCommand = (call) => {
   const { cursors } = call.host.state;
-  const action = wordAt(call, 1).toUpperCase();
+  const action = argAt(call, 1).toUpperCase();
   const id = integerOf(argument(call.args, 3));
   if (id === undefined) throw searchError('Bad cursor ID');
   if (action === 'GC') return cursors.forgetIdle();
@@ -61,7 +61,7 @@ export const ftCursor: SearchCommand = (call) => {
   const cursor = cursors.get(Number(id));
   if (cursor === undefined)
     throw searchError(action === 'READ' ? 'Cursor not found' : 'Cursor does not exist');
-  checkAccess(call, cursor.definition, 'read');
+  checkAccess(call, cursor.schema, 'read');
   if (action === 'READ') return readCursor(call, cursor);
   cursors.close(cursor);
   return OK;
@@ -84,7 +84,7 @@ function readCursor(call: Call, cursor: Cursor): Reply {
 export const ftTagvals: SearchCommand = (call) => {
   if (call.args.length !== 3) return wrongArity(call.name);
   const target = queried(call, 'Unknown Index name');
-  const field = fieldNamed(target.definition, argument(call.args, 2).toString('latin1'));
+  const field = fieldNamed(target.schema, argument(call.args, 2).toString('latin1'));
   if (field?.kind !== 'TAG') throw searchError(field === undefined ? 'No such field' : 'Not a tag field');
   return runQuery(call, {
     target,

@@ -6,7 +6,7 @@ import { draw, MEASURED_BYTES, endRefusable } from '../../../common/memory/drawi
 import { fault } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { below } from '../../../common/util/prng.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { searchError } from '../errors.ts';
 import { interimReply, QUEUED } from '../steps.ts';
 import { advance } from '../work.ts';
@@ -26,7 +26,7 @@ export const QUERY_MS_MAX = 300_000;
 /** A timeout is an error here. RediSearch by default returns a partial result, which looks like a complete one. */
 const TIMED_OUT = searchError('Timeout limit was reached');
 
-export const TOO_SLOW = new Refusal(
+export const TOO_SLOW = new CommandError(
   fault(
     'LIMIT',
     'the search, or the build of its index, takes longer than --script-time-limit: send it outside of transactions and scripts',

@@ -1,17 +1,17 @@
 /** The query state that a slave keeps between commands, such as paused jobs and cursors. It is not replicated. */
 import { fault, shortage } from '../../../common/fault.ts';
 import { shareOfMemory } from '../../../common/memory/limits.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
 import { Cursors } from './cursors.ts';
-import { Jobs } from './jobs.ts';
+import { QueryJobs } from './jobs.ts';
 import { TemporaryIndexes } from './temporary-indexes.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import { sliceTimer, TimeShare } from '../../../common/scheduler.ts';
 
 const SHARE = 'queries and cursors share a quarter of the memory, and at most 1 GiB';
-const TOO_MUCH = new Refusal(fault('LIMIT', `${SHARE}: this query needs more`));
-const NO_ROOM = new Refusal(shortage(`${SHARE}: others hold too much of it`));
+const TOO_MUCH = new CommandError(fault('LIMIT', `${SHARE}: this query needs more`));
+const NO_ROOM = new CommandError(shortage(`${SHARE}: others hold too much of it`));
 
 export interface Pacing {
   /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
@@ -27,7 +27,7 @@ export class SearchState {
   readonly inlineBuilds = new TimeShare('inlineBuild');
   readonly pool: MemoryPool = { bytes: 0, bytesMax: shareOfMemory(), refusal: TOO_MUCH, shortage: NO_ROOM };
   readonly temporaryIndexes = new TemporaryIndexes(this.pool);
-  readonly jobs: Jobs;
+  readonly jobs: QueryJobs;
   readonly cursors: Cursors;
   /** The names of the indexes whose creation at this slave is not committed yet. */
   readonly created = new Set<string>();
@@ -39,7 +39,7 @@ export class SearchState {
   constructor({ clock, sliceSteps }: Pacing) {
     this.clock = clock;
     this.#sliceSteps = sliceSteps;
-    this.jobs = new Jobs(clock);
+    this.jobs = new QueryJobs(clock);
     this.cursors = new Cursors(clock, this.pool.bytesMax / 2);
   }
 

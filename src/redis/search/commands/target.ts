@@ -1,37 +1,37 @@
 /** Finds the index that a command names, and checks the user's ACL permissions for it. */
 import { Failure } from '../../../common/reply.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { hasDatabase, type KeyPattern } from '../../keyspace/rights.ts';
 import { matchesExactly } from '../../../common/glob/glob.ts';
-import { aliasKeyOf, commandIn, definitionKeyOf } from '../catalog.ts';
-import type { Definition } from '../definition/definition.ts';
-import { parseDefinition } from '../definition/parser.ts';
+import { aliasKeyOf, commandIn, schemaKeyOf } from '../catalog.ts';
+import type { IndexSchema } from '../schema/index-schema.ts';
+import { parseSchema } from '../schema/parser.ts';
 import type { SearchIndex } from '../index/search-index.ts';
-import { type Call, wordAt } from './call.ts';
-import { endOfClass } from '../../../common/glob/glob-places.ts';
+import { type Call, argAt } from './call.ts';
+import { endOfClass } from '../../../common/glob/glob-elements.ts';
 import { noSuchIndex, searchError } from '../errors.ts';
 
 export interface Target {
-  readonly definition: Definition;
+  readonly schema: IndexSchema;
   readonly record: Buffer;
-  /** The in-memory index. Undefined if the command sees an uncommitted definition, flush or SWAPDB. */
+  /** The in-memory index. Undefined if the command sees an uncommitted schema, flush or SWAPDB. */
   readonly index: SearchIndex | undefined;
 }
 
 /** Changing an index changes what its readers find, so it requires permission to write the indexed keys. */
 export type Access = 'read' | 'write';
 
-const NO_PERMISSION = new Refusal(
+const NO_PERMISSION = new CommandError(
   new Failure('NOPERM User does not have the required permissions to query the index'),
 );
 
 /** Looks up an index by name, without resolving aliases. */
 export function indexNamed({ writeSet, host }: Call, name: string): Target | undefined {
-  const record = writeSet.find(definitionKeyOf(name))?.value;
+  const record = writeSet.find(schemaKeyOf(name))?.value;
   if (record === undefined) return undefined;
   const index = host.indexesFor(writeSet)?.byName.get(name);
-  if (index?.record.equals(record) === true) return { definition: index.definition, record, index };
-  return { definition: parseDefinition(commandIn(record)), record, index: undefined };
+  if (index?.record.equals(record) === true) return { schema: index.schema, record, index };
+  return { schema: parseSchema(commandIn(record)), record, index: undefined };
 }
 
 /** The name of the index to which an alias leads. */
@@ -45,10 +45,10 @@ export function indexOfAlias(call: Call, alias: string): Target | undefined {
 export const indexByNameOrAlias = (call: Call, name: string): Target | undefined =>
   indexNamed(call, name) ?? indexOfAlias(call, name);
 
-/** Looks up an index by name or alias. @throws Refusal if the user lacks permission for the index. */
+/** Looks up an index by name or alias. @throws CommandError if the user lacks permission for the index. */
 export function targetOf(call: Call, name: string, access: Access): Target | undefined {
   const target = indexByNameOrAlias(call, name);
-  if (target !== undefined) checkAccess(call, target.definition, access);
+  if (target !== undefined) checkAccess(call, target.schema, access);
   return target;
 }
 
@@ -57,19 +57,19 @@ export function targetOf(call: Call, name: string, access: Access): Target | und
  * match its text.
  */
 export function queried(call: Call, missing?: string): Target {
-  const target = targetOf(call, wordAt(call, 1), 'read');
-  if (target === undefined) throw missing === undefined ? noSuchIndex(wordAt(call, 1)) : searchError(missing);
+  const target = targetOf(call, argAt(call, 1), 'read');
+  if (target === undefined) throw missing === undefined ? noSuchIndex(argAt(call, 1)) : searchError(missing);
   return target;
 }
 
-export function checkAccess(call: Call, definition: Pick<Definition, 'prefixes'>, access: Access): void {
-  if (!mayAccess(call, definition, access)) throw NO_PERMISSION;
+export function checkAccess(call: Call, schema: Pick<IndexSchema, 'prefixes'>, access: Access): void {
+  if (!mayAccess(call, schema, access)) throw NO_PERMISSION;
 }
 
 /** A single ACL selector must allow the command, database 0, and every key under the prefixes (protocol, Q16). */
 export function mayAccess(
   { writeSet: { user }, name }: Call,
-  { prefixes }: Pick<Definition, 'prefixes'>,
+  { prefixes }: Pick<IndexSchema, 'prefixes'>,
   access: Access,
 ): boolean {
   if (user === undefined || user.mayDoAll) return true;

@@ -1,32 +1,32 @@
 /**
- * The contents that transactions and scripts build for definitions that are not committed yet. They are kept until the
- * next tick at most, so that later searches of a transaction can reuse their rows. These are all provisional, each
+ * The segments that transactions and scripts build for schemas that are not committed yet. They are kept until the
+ * next tick at most, so that later searches of a transaction can reuse their docs. These are all provisional, each
  * for one version of a document, so they stay valid whatever is written or rolled back.
  */
-import { Contents } from '../index/contents.ts';
+import { Segment } from '../index/segment.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { IndexSchema } from '../schema/index-schema.ts';
 
 export class TemporaryIndexes {
   readonly #pool: MemoryPool;
-  readonly #byName = new Map<string, { readonly record: Buffer; readonly contents: Contents }>();
+  readonly #byName = new Map<string, { readonly record: Buffer; readonly segment: Segment }>();
 
   constructor(pool: MemoryPool) {
     this.#pool = pool;
   }
 
-  /** `record` is the stored form of the definition. */
-  contentsOf(definition: Definition, record: Buffer): Contents {
-    const known = this.#byName.get(definition.name);
-    if (known?.record.equals(record) === true && known.contents.broken === undefined) return known.contents;
-    this.delete(definition.name);
-    const contents = new Contents(definition, this.#pool);
-    this.#byName.set(definition.name, { record: Buffer.from(record), contents });
-    return contents;
+  /** `record` is the stored form of the schema. */
+  segmentOf(schema: IndexSchema, record: Buffer): Segment {
+    const known = this.#byName.get(schema.name);
+    if (known?.record.equals(record) === true && known.segment.broken === undefined) return known.segment;
+    this.delete(schema.name);
+    const segment = new Segment(schema, this.#pool);
+    this.#byName.set(schema.name, { record: Buffer.from(record), segment });
+    return segment;
   }
 
   delete(name: string): void {
-    this.#byName.get(name)?.contents.memory.close();
+    this.#byName.get(name)?.segment.memory.close();
     this.#byName.delete(name);
   }
 

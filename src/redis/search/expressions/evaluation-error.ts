@@ -1,6 +1,6 @@
 /**
- * Thrown when an expression cannot be evaluated for a result. Not a `Refusal`, because the earlier results are still
- * returned.
+ * Thrown when an expression cannot be evaluated for a result. Not a `CommandError`, because the earlier results are
+ * still returned.
  */
 export class EvaluationError extends Error {
   override readonly name = 'EvaluationError';

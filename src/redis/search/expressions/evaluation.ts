@@ -12,7 +12,7 @@ import { isArray, isTrue, NULL, numberOf, singleOf, type Value } from './value.t
 
 export interface Scope<Result> {
   readonly pacer: Pacer;
-  /** @throws Refusal if no result can have the property. */
+  /** @throws CommandError if no result can have the property. */
   readerOf(name: string): (result: Result) => Value | undefined;
   /** Returns a function that lists the query terms found in a result's document. */
   termsReader(): (result: Result) => readonly string[];

@@ -1,5 +1,5 @@
 /** The FILTER of FT.CREATE, which chooses the documents of an index. */
-import { type Definition, fieldNamed } from '../definition/definition.ts';
+import { type IndexSchema, fieldNamed } from '../schema/index-schema.ts';
 import type { SearchDocument } from '../document.ts';
 import { valueOf } from '../results/loading.ts';
 import { Pacer } from './pacer.ts';
@@ -20,16 +20,17 @@ interface Candidate {
 
 /**
  * Compiles the filter into a predicate. It rejects a document on any error other than a missing field.
- * @throws Refusal if the expression is malformed. The predicate throws a Refusal if a document exceeds a limit.
+ * @throws CommandError if the expression is malformed. The predicate throws a `CommandError` if a document exceeds a
+ * limit.
  */
 export function filterOf(
-  definition: Definition,
+  schema: IndexSchema,
 ): ((key: string, document: SearchDocument) => boolean) | undefined {
-  if (definition.filter === undefined) return undefined;
+  if (schema.filter === undefined) return undefined;
   const pacer = new Pacer(undefined, FILTER_MIB_MAX);
-  const holds = conditionOf(parseExpression(definition.filter), {
+  const holds = conditionOf(parseExpression(schema.filter), {
     pacer,
-    readerOf: (name) => readerOf(name, definition, pacer),
+    readerOf: (name) => readerOf(name, schema, pacer),
     termsReader: () => () => [],
   });
   return (key, document) => {
@@ -63,7 +64,7 @@ const isLogical = ({ operator }: Operation): boolean => operator === '&&' || ope
 
 /**
  * The value of a term whose field is missing: such a field equals only NULL and "", and any other use of it is false.
- * RediSearch has no single answer to follow: it indexes such a document when it is written, but not in its first scan.
+ * RediSearch has no single reply to follow: it indexes such a document when it is written, but not in its first scan.
  */
 function holdsIfMissing(term: Expression): boolean {
   if (term.kind !== 'chain' || term.operations.length > 1) return false;
@@ -90,11 +91,11 @@ function termOf(expression: Expression, scope: Scope<Candidate>): Condition {
 /** Unlike in LOAD, the value of a hash's NUMERIC field is a string here. */
 function readerOf(
   name: string,
-  definition: Definition,
+  schema: IndexSchema,
   pacer: Pacer,
 ): (candidate: Candidate) => Value | undefined {
   if (name === '__key') return ({ key }) => key;
-  const identifier = fieldNamed(definition, name)?.identifier ?? name;
+  const identifier = fieldNamed(schema, name)?.identifier ?? name;
   return ({ document }) => {
     if (document.kind === 'HASH') return pacer.loaded(document.get(identifier)?.toString('latin1'));
     const [first] = identifier.startsWith('$') ? document.select(identifier) : [];

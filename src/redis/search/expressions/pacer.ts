@@ -36,7 +36,7 @@ export class Pacer {
 
   /**
    * Charges bytes to the current result.
-   * @throws Refusal if the result exceeds its limit or the query runs out of memory.
+   * @throws CommandError if the result exceeds its limit or the query runs out of memory.
    */
   spend(bytes: number): void {
     this.#result.take(0, bytes);

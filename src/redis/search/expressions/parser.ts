@@ -1,6 +1,6 @@
 /** The grammar of the expressions of APPLY and FILTER. */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import type { Refusal } from '../../keyspace/refusal.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
 import { searchError, searchLimit } from '../errors.ts';
 import { isFunction } from './functions/table.ts';
 import { numberIn, stringIn, type Token, tokensOf } from './lexer.ts';
@@ -49,10 +49,10 @@ export function checkExpressionBytes(bytes: number): void {
 
 export function parseExpression(source: string): Expression {
   checkExpressionBytes(source.length);
-  return new Parser(source).whole();
+  return new SearchExpressionParser(source).whole();
 }
 
-class Parser {
+class SearchExpressionParser {
   readonly #tokens: Iterator<Token, undefined>;
   #token: Token = { kind: 'end', text: '', offset: 0 };
   /** The latest token other than an operator or punctuation, which a syntax error quotes. */
@@ -140,7 +140,7 @@ class Parser {
     return left;
   }
 
-  #syntaxError(): Refusal {
+  #syntaxError(): CommandError {
     return searchError(`Syntax error at offset ${this.#token.offset} near '${this.#near}'`);
   }
 }

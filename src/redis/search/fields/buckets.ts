@@ -1,6 +1,6 @@
 /**
- * Stores (number, row) pairs in buckets that cover ascending ranges of numbers. Within a bucket, pairs are in insertion
- * order.
+ * Stores (number, doc id) pairs in buckets that cover ascending ranges of numbers. Within a bucket, pairs are in
+ * insertion order.
  *
  * Buckets are append-only. A full bucket is replaced by two new ones and left unchanged, so a paused query can keep
  * using the buckets that it already holds.
@@ -14,7 +14,7 @@ const BUCKET_BYTES = 560;
 
 export interface Bucket {
   readonly numbers: Column<Float64Array>;
-  readonly rows: Column<Uint32Array>;
+  readonly docIds: Column<Uint32Array>;
 }
 
 export interface Range {
@@ -38,12 +38,12 @@ export class Buckets {
     this.#memory = memory;
   }
 
-  add(value: number, row: number): void {
+  add(value: number, docId: number): void {
     const index = this.#boundsBelow(value, true);
     const bucket = (this.#buckets[index] ??= this.#newBucket(0));
     bucket.numbers.push(value);
-    bucket.rows.push(row);
-    if (bucket.rows.length === BUCKET_LENGTH_MAX) this.#split(bucket, index);
+    bucket.docIds.push(docId);
+    if (bucket.docIds.length === BUCKET_LENGTH_MAX) this.#split(bucket, index);
   }
 
   /** The buckets that overlap the range. Only the first and the last can contain numbers outside it. */
@@ -63,7 +63,7 @@ export class Buckets {
     return low;
   }
 
-  #split({ numbers, rows }: Bucket, index: number): void {
+  #split({ numbers, docIds }: Bucket, index: number): void {
     const half = BUCKET_LENGTH_MAX / 2;
     const sorted = numbers.values.slice(0, numbers.length).sort();
     const median = sorted[half] ?? 0;
@@ -74,19 +74,19 @@ export class Buckets {
       const value = numbers.at(at);
       const target = value < median || (value === median && lowerMedians-- > 0) ? lower : upper;
       target.numbers.push(value);
-      target.rows.push(rows.at(at));
+      target.docIds.push(docIds.at(at));
     }
     this.#buckets.splice(index, 1, lower, upper);
     this.#bounds.splice(index, 0, median);
-    this.#memory.release(numbers.values.byteLength + rows.values.byteLength + BUCKET_BYTES);
+    this.#memory.release(numbers.values.byteLength + docIds.values.byteLength + BUCKET_BYTES);
   }
 
   #newBucket(capacity: number): Bucket {
     this.#memory.take(BUCKET_BYTES);
     const numbers = new Column<Float64Array>(Float64Array, this.#memory);
-    const rows = new Column<Uint32Array>(Uint32Array, this.#memory);
+    const docIds = new Column<Uint32Array>(Uint32Array, this.#memory);
     numbers.reserve(capacity);
-    rows.reserve(capacity);
-    return { numbers, rows };
+    docIds.reserve(capacity);
+    return { numbers, docIds };
   }
 }

@@ -1,12 +1,12 @@
 /**
- * The per-field indexes of one search index. Each document version is identified by a row number. A document is read
+ * The per-field indexes of one search index. Each document version is identified by a doc id. A document is read
  * and validated in full before any of its fields is added.
  */
 import { draw, BUFFER_BYTES } from '../../../common/memory/drawing.ts';
 import { invariant, unreachable } from '../../../common/invariant.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import {
-  type Definition,
+  type IndexSchema,
   type Field,
   type GeoField,
   type NumericField,
@@ -14,13 +14,13 @@ import {
   type TextField,
   type VectorField,
   isIndexedText,
-} from '../definition/definition.ts';
-import { languageNamed, isUnsupportedLanguage } from '../definition/languages.ts';
+} from '../schema/index-schema.ts';
+import { languageNamed, isUnsupportedLanguage } from '../schema/languages.ts';
 import type { SearchDocument } from '../document.ts';
-import type { RowList } from '../index/visible-rows.ts';
+import type { DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
-import { Lists } from '../structures/lists.ts';
+import { PostingLists } from '../structures/posting-lists.ts';
 import { TextIndex } from '../text/text-index.ts';
 import { VectorIndex } from '../vectors/vector-index.ts';
 import { GeoIndex, pointsOf } from './geo-index.ts';
@@ -43,9 +43,9 @@ export interface IndexingFailure {
   readonly message: string;
 }
 
-/** The pending additions for a row, which are applied only if all its fields are valid. */
+/** The pending additions for a doc, which are applied only if all its fields are valid. */
 interface Draft {
-  readonly row: number;
+  readonly docId: number;
   readonly document: SearchDocument;
   readonly texts: { field: TextField; values: readonly Buffer[] }[];
   readonly additions: (() => void)[];
@@ -92,7 +92,7 @@ function copyOf(value: Buffer): Buffer {
 
 export class FieldIndexes {
   readonly text: TextIndex;
-  readonly #definition: Definition;
+  readonly #schema: IndexSchema;
   readonly #memory: MemoryAccount;
   readonly #readers: readonly { field: Field; reader: ValueReader }[];
   readonly #languageReader: ValueReader | undefined;
@@ -100,8 +100,8 @@ export class FieldIndexes {
   /** The next three members are indexed by `Field.place`. */
   readonly #indexes: readonly (TagIndex | NumericIndex | GeoIndex | VectorIndex | undefined)[];
   readonly #sortValues: readonly (SortValues | undefined)[];
-  readonly #missing: Lists;
-  /** The document score of each row. Empty without SCORE_FIELD. */
+  readonly #missing: PostingLists;
+  /** The document score of each doc. Empty without SCORE_FIELD. */
   readonly #scores: Column<Float32Array>;
   #records = 0;
   #valueBytes = 0;
@@ -111,10 +111,10 @@ export class FieldIndexes {
    */
   #isEmpty = true;
 
-  constructor(definition: Definition, memory: MemoryAccount) {
-    const { fields, languageField, scoreField } = definition;
-    this.text = new TextIndex(definition, memory);
-    this.#definition = definition;
+  constructor(schema: IndexSchema, memory: MemoryAccount) {
+    const { fields, languageField, scoreField } = schema;
+    this.text = new TextIndex(schema, memory);
+    this.#schema = schema;
     this.#memory = memory;
     this.#readers = fields.map((field) => ({ field, reader: new ValueReader(field.identifier) }));
     this.#languageReader = languageField === undefined ? undefined : new ValueReader(languageField);
@@ -123,31 +123,33 @@ export class FieldIndexes {
     this.#sortValues = fields.map((field) =>
       field.kind === 'NUMERIC' || field.flags.has('SORTABLE') ? new SortValues(field, memory) : undefined,
     );
-    this.#missing = new Lists(memory);
+    this.#missing = new PostingLists(memory);
     this.#scores = new Column<Float32Array>(Float32Array, memory);
   }
 
-  get figures(): { terms: number; records: number } {
+  get stats(): { terms: number; records: number } {
     return { terms: this.text.terms, records: this.text.records + this.#records };
   }
 
-  /** An estimate of the memory that the values of all rows take. Unlike the allocated memory, it grows with every row. */
+  /**
+   * An estimate of the memory that the values of all docs take. Unlike the allocated memory, it grows with every doc.
+   */
   get weight(): number {
     return RECORD_WEIGHT * (this.text.records + this.#records) + this.#valueBytes;
   }
 
   /**
-   * Indexes a document. Rows must be added in ascending order. If indexing fails, the row number may be reused.
-   * @throws Refusal if the memory is exhausted.
+   * Indexes a document. Docs must be added in ascending order. If indexing fails, the doc id may be reused.
+   * @throws CommandError if the memory is exhausted.
    */
-  add(row: number, document: SearchDocument): IndexingFailure | undefined {
-    const draft = readRefusably(() => this.#read(this.#draftOf(row, document), document));
+  add(docId: number, document: SearchDocument): IndexingFailure | undefined {
+    const draft = readRefusably(() => this.#read(this.#draftOf(docId, document), document));
     if ('message' in draft) return draft;
     if (this.#isEmpty) this.#memory.take(this.#readers.length * FIELD_BYTES);
     this.#isEmpty = false;
     for (const add of draft.additions) add();
-    this.text.add(row, draft.texts, draft.language);
-    if (this.#scoreReader !== undefined) this.#scores.set(row, draft.score);
+    this.text.add(docId, draft.texts, draft.language);
+    if (this.#scoreReader !== undefined) this.#scores.set(docId, draft.score);
     this.#records += draft.records;
     this.#valueBytes += draft.bytes;
     return undefined;
@@ -186,10 +188,10 @@ export class FieldIndexes {
     return { work: this.text.vocabulary.learn(texts, draft.language), bytes: draft.bytes };
   }
 
-  #draftOf(row: number, document: SearchDocument): Draft {
-    const { language, score } = this.#definition;
+  #draftOf(docId: number, document: SearchDocument): Draft {
+    const { language, score } = this.#schema;
     return {
-      row,
+      docId,
       document: withReadLimit(document),
       texts: [],
       additions: [],
@@ -217,25 +219,25 @@ export class FieldIndexes {
   }
 
   /**
-   * The rows that lack this INDEXMISSING field, including rows that a query must not see. A JSON null does not count as
+   * The docs that lack this INDEXMISSING field, including docs that a query must not see. A JSON null does not count as
    * missing.
    */
-  missing({ place }: Field): RowList {
+  missing({ place }: Field): DocIdList {
     return this.#missing.of(place);
   }
 
-  lengthOf(row: number): number {
-    return this.text.lengthOf(row);
+  lengthOf(docId: number): number {
+    return this.text.lengthOf(docId);
   }
 
   /** RediSearch keeps a document's score in 32 bits. */
-  scoreOf(row: number): number {
-    return this.#scoreReader === undefined ? Math.fround(this.#definition.score) : this.#scores.at(row);
+  scoreOf(docId: number): number {
+    return this.#scoreReader === undefined ? Math.fround(this.#schema.score) : this.#scores.at(docId);
   }
 
-  /** The value by which a row sorts. The index keeps it only for SORTABLE and NUMERIC fields. */
-  sortValueOf({ place }: Field, row: number): number | string | undefined {
-    return this.#sortValues[place]?.of(row);
+  /** The value by which a doc sorts. The index keeps it only for SORTABLE and NUMERIC fields. */
+  sortValueOf({ place }: Field, docId: number): number | string | undefined {
+    return this.#sortValues[place]?.of(docId);
   }
 
   #newIndex(field: Field): TagIndex | NumericIndex | GeoIndex | VectorIndex | undefined {
@@ -261,12 +263,12 @@ export class FieldIndexes {
         if (message !== undefined) return { field, message };
         if (draft.bytes > DOCUMENT_MIB_MAX << 20) return { field, message: TOO_LARGE };
         if (field.flags.has('INDEXMISSING') && !reader.isIn(unlimited))
-          draft.additions.push(() => this.#missing.push(field.place, draft.row));
+          draft.additions.push(() => this.#missing.push(field.place, draft.docId));
       }
       return draft;
     } catch (thrown) {
       // A JSON path that exceeds its limits fails only this document, not the whole index.
-      if (thrown instanceof Refusal) return { field: current, message: thrown.failure.text };
+      if (thrown instanceof CommandError) return { field: current, message: thrown.failure.text };
       throw thrown;
     }
   }
@@ -284,17 +286,19 @@ export class FieldIndexes {
 
   /** Returns the indexing error, if any. The methods below do the same. */
   #readField(draft: Draft, field: Field, reader: ValueReader): string | undefined {
-    const { row, document } = draft;
+    const { docId, document } = draft;
     switch (field.kind) {
       case 'TEXT':
         return this.#plan(draft, field, reader.strings(document), (values) =>
           draft.texts.push({ field, values }),
         );
       case 'TAG':
-        return this.#plan(draft, field, reader.tags(document), (values) => this.tags(field).add(row, values));
+        return this.#plan(draft, field, reader.tags(document), (values) =>
+          this.tags(field).add(docId, values),
+        );
       case 'NUMERIC':
         return this.#plan(draft, field, reader.numbers(document), (values) =>
-          this.numbers(field).add(row, values),
+          this.numbers(field).add(docId, values),
         );
       case 'GEO':
         return this.#readPoints(draft, field, reader.strings(document));
@@ -308,13 +312,13 @@ export class FieldIndexes {
   #readPoints(draft: Draft, field: GeoField, reading: Reading<Buffer>): string | undefined {
     const points = typeof reading === 'object' ? pointsOf(reading.all) : reading;
     if (typeof points !== 'object') return points;
-    return this.#plan(draft, field, reading, () => this.geo(field).add(draft.row, points));
+    return this.#plan(draft, field, reading, () => this.geo(field).add(draft.docId, points));
   }
 
   #readVectors(draft: Draft, field: VectorField): string | undefined {
     const vectors = this.vectors(field).read(draft.document);
     if (typeof vectors !== 'object') return vectors;
-    draft.additions.push(() => this.vectors(field).add(draft.row, vectors));
+    draft.additions.push(() => this.vectors(field).add(draft.docId, vectors));
     draft.records += 1;
     draft.bytes += (VECTOR_BYTES * vectors.length) / field.dimensions;
     return undefined;
@@ -331,7 +335,7 @@ export class FieldIndexes {
     draft.bytes += bytesOf(reading.all);
     if (isIndexed && field.kind !== 'TEXT') draft.records += field.kind === 'TAG' ? 1 : reading.all.length;
     draft.additions.push(() => {
-      this.#sortValues[field.place]?.add(draft.row, reading);
+      this.#sortValues[field.place]?.add(draft.docId, reading);
       if (isIndexed) index(reading.all);
     });
     return undefined;

@@ -6,10 +6,10 @@ import { noteWork } from '../../../common/memory/drawing.ts';
 import { endOf } from '../../resp/parse/double.ts';
 import { cellOf, DEPTH_MAX, isOnMap, type Point, pointOf, scoresIn } from '../../datatypes/geo/geohash.ts';
 import { circle, type Shape } from '../../datatypes/geo/shapes.ts';
-import type { RowList } from '../index/visible-rows.ts';
+import type { DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { GeoRadius } from '../query/query.ts';
-import type { Scope } from '../structures/row-lists.ts';
+import type { Scope } from '../structures/doc-id-lists.ts';
 import type { Work } from '../work.ts';
 import type { Range } from './buckets.ts';
 import { NumericIndex, type Selection } from './numeric-index.ts';
@@ -25,16 +25,16 @@ export class GeoIndex {
     this.#geohashes = new NumericIndex(memory);
   }
 
-  add(row: number, points: readonly Point[]): void {
-    this.#geohashes.add(row, points.map(geohashOf));
+  add(docId: number, points: readonly Point[]): void {
+    this.#geohashes.add(docId, points.map(geohashOf));
   }
 
-  /** An upper bound on the number of matching rows. */
+  /** An upper bound on the number of matching docs. */
   estimate(query: Circle): number {
     return selectionOf(query).ranges.reduce((sum, range) => sum + this.#geohashes.estimate(range), 0);
   }
 
-  match(query: Circle, among: RowList | undefined, snapshot: Scope): Work<RowList> {
+  match(query: Circle, among: DocIdList | undefined, snapshot: Scope): Work<DocIdList> {
     return this.#geohashes.select(selectionOf(query), among, snapshot);
   }
 }
@@ -79,8 +79,8 @@ function rangesCovering({ bounds: { west, east, south, north } }: Shape): readon
   const last = cellOf({ longitude: isAllAround ? 180 : east, latitude: north }, depth);
   const cells = new Map<number, number>();
   for (let column = first.column; column <= last.column; column += 1) {
-    for (let row = onGrid(first.row, depth); row <= onGrid(last.row, depth); row += 1)
-      cells.set(...scoresIn({ column: column & (2 ** depth - 1), row, depth }));
+    for (let docId = onGrid(first.row, depth); docId <= onGrid(last.row, depth); docId += 1)
+      cells.set(...scoresIn({ column: column & (2 ** depth - 1), row: docId, depth }));
   }
   return [...cells].map(([min, max]) => ({ min, max, includesMin: true, includesMax: false }));
 }

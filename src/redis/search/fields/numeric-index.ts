@@ -1,14 +1,14 @@
 /**
- * The index of a NUMERIC field, and of the geohashes of a GEO field. A *row* is the number of a document version. The
- * values are stored twice: by value, to find the rows in a range, and by row, to test the few candidates that the
- * query's other conditions have left.
+ * The index of a NUMERIC field, and of the geohashes of a GEO field. A *doc id* is the number of a document version.
+ * The values are stored twice: by value, to find the docs in a range, and by doc id, to test the few candidates that
+ * the query's other conditions have left.
  */
 import { noteProgress } from '../../../common/progress.ts';
-import type { RowList } from '../index/visible-rows.ts';
+import type { DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
-import { filtered, ordered, restricted, type Scope } from '../structures/row-lists.ts';
-import { ROWS_PER_STEP, type Work } from '../work.ts';
+import { filtered, ordered, restricted, type Scope } from '../structures/doc-id-lists.ts';
+import { DOCS_PER_STEP, type Work } from '../work.ts';
 import { type Bucket, Buckets, isInRange, type Range } from './buckets.ts';
 
 export interface Selection {
@@ -22,7 +22,7 @@ const BUCKETS_PER_STEP = 1024;
 
 export class NumericIndex {
   readonly #buckets: Buckets;
-  /** `#numbers` holds the numbers of all rows, concatenated. `#ends` holds each row's end offset in `#numbers`. */
+  /** `#numbers` holds the numbers of all docs, concatenated. `#ends` holds each doc's end offset in `#numbers`. */
   readonly #numbers: Column<Float64Array>;
   readonly #ends: Column<Uint32Array>;
 
@@ -32,33 +32,33 @@ export class NumericIndex {
     this.#ends = new Column<Uint32Array>(Uint32Array, memory);
   }
 
-  add(row: number, values: readonly number[]): void {
-    this.#ends.padTo(row, this.#numbers.length);
+  add(docId: number, values: readonly number[]): void {
+    this.#ends.padTo(docId, this.#numbers.length);
     for (const value of values) {
       noteProgress();
       this.#numbers.push(value);
-      this.#buckets.add(value, row);
+      this.#buckets.add(value, docId);
     }
     this.#ends.push(this.#numbers.length);
   }
 
-  /** An upper bound on the number of matching rows. */
+  /** An upper bound on the number of matching docs. */
   estimate(range: Range): number {
-    return this.#buckets.covering(range).reduce((sum, { rows }) => sum + rows.length, 0);
+    return this.#buckets.covering(range).reduce((sum, { docIds }) => sum + docIds.length, 0);
   }
 
-  match(range: Range, among: RowList | undefined, snapshot: Scope): Work<RowList> {
+  match(range: Range, among: DocIdList | undefined, snapshot: Scope): Work<DocIdList> {
     return this.select({ ranges: [range] }, among, snapshot);
   }
 
-  *select(selection: Selection, among: RowList | undefined, snapshot: Scope): Work<RowList> {
+  *select(selection: Selection, among: DocIdList | undefined, snapshot: Scope): Work<DocIdList> {
     const { ranges, test } = selection;
     if (among !== undefined && among.length < ranges.reduce((sum, range) => sum + this.estimate(range), 0)) {
-      const numbersPerRow = Math.max(1, this.#numbers.length / this.#ends.length);
-      const step = Math.ceil((test ? TESTS_PER_STEP : ROWS_PER_STEP) / numbersPerRow);
+      const numbersPerDoc = Math.max(1, this.#numbers.length / this.#ends.length);
+      const step = Math.ceil((test ? TESTS_PER_STEP : DOCS_PER_STEP) / numbersPerDoc);
       return yield* filtered(
         among,
-        (rows, target) => this.#copySelected(rows, target, selection),
+        (docIds, target) => this.#copySelected(docIds, target, selection),
         snapshot,
         step,
       );
@@ -74,7 +74,9 @@ export class NumericIndex {
       for (const bucket of buckets) {
         const isWhole = test === undefined && bucket !== buckets[0] && bucket !== buckets.at(-1);
         parts.push(
-          isWhole ? bucket.rows.values.subarray(0, bucket.rows.length) : rowsIn(bucket, range, test, memory),
+          isWhole
+            ? bucket.docIds.values.subarray(0, bucket.docIds.length)
+            : docIdsIn(bucket, range, test, memory),
         );
         if (test !== undefined || parts.length % BUCKETS_PER_STEP === 0) yield;
       }
@@ -82,17 +84,17 @@ export class NumericIndex {
     return parts;
   }
 
-  #copySelected(rows: RowList, target: Uint32Array, selection: Selection): number {
+  #copySelected(docIds: DocIdList, target: Uint32Array, selection: Selection): number {
     const numbers = this.#numbers.values;
     const ends = this.#ends.values;
     let length = 0;
-    for (let index = 0; index < rows.length; index += 1) {
-      const row = rows[index] ?? 0;
-      if (row >= this.#ends.length) break;
-      const end = ends[row] ?? 0;
-      let at = row === 0 ? 0 : (ends[row - 1] ?? 0);
+    for (let index = 0; index < docIds.length; index += 1) {
+      const docId = docIds[index] ?? 0;
+      if (docId >= this.#ends.length) break;
+      const end = ends[docId] ?? 0;
+      let at = docId === 0 ? 0 : (ends[docId - 1] ?? 0);
       while (at < end && !isSelected(numbers[at] ?? 0, selection)) at += 1;
-      if (at < end) target[length++] = row;
+      if (at < end) target[length++] = docId;
     }
     return length;
   }
@@ -103,8 +105,8 @@ function isSelected(value: number, { ranges, test }: Selection): boolean {
   return false;
 }
 
-function rowsIn(
-  { numbers, rows }: Bucket,
+function docIdsIn(
+  { numbers, docIds }: Bucket,
   range: Range,
   test: Selection['test'],
   memory: MemoryAccount,
@@ -113,7 +115,7 @@ function rowsIn(
   const found: number[] = [];
   for (let at = 0; at < length; at += 1) {
     const value = values[at] ?? 0;
-    if (isInRange(value, range) && (test === undefined || test(value))) found.push(rows.at(at));
+    if (isInRange(value, range) && (test === undefined || test(value))) found.push(docIds.at(at));
   }
   memory.take(found.length * Uint32Array.BYTES_PER_ELEMENT);
   return new Uint32Array(found);

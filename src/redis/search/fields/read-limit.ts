@@ -4,7 +4,7 @@
  */
 import { searchLimit } from '../errors.ts';
 import { apart, memoryFailure, OutOfMemory } from '../../../common/memory/drawing.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { Meter } from '../../../common/memory/meter.ts';
 import type { SearchDocument } from '../document.ts';
 
@@ -12,7 +12,7 @@ const READ_MIB_MAX = 64;
 
 const errorOf = (): Error => searchLimit(`an index reads at most ${READ_MIB_MAX} MiB of a document`);
 
-/** Returns the same document, whose `get` or `select` throws a Refusal once the limit is exceeded. */
+/** Returns the same document, whose `get` or `select` throws a `CommandError` once the limit is exceeded. */
 export function withReadLimit(document: SearchDocument): SearchDocument {
   const read = new Meter({ bytes: READ_MIB_MAX << 20, errorOf });
   if (document.kind === 'HASH')
@@ -39,13 +39,13 @@ export function withReadLimit(document: SearchDocument): SearchDocument {
 
 /**
  * Reads a document, which changes no index and so may be aborted.
- * @throws Refusal if the document is too large for this server, and OutOfMemory if other work holds the memory.
+ * @throws CommandError if the document is too large for this server, and OutOfMemory if other work holds the memory.
  */
 export function readRefusably<Result>(read: () => Result): Result {
   try {
     return apart(true, read);
   } catch (error) {
     const failure = error instanceof OutOfMemory ? memoryFailure() : undefined;
-    throw failure?.kind === 'limit' ? new Refusal(failure) : error;
+    throw failure?.kind === 'limit' ? new CommandError(failure) : error;
   }
 }

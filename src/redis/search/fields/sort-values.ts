@@ -1,8 +1,8 @@
-/** One field's value for each row (document version), so that sorting and grouping need not read the documents. */
-import type { Field } from '../definition/definition.ts';
+/** One field's value for each doc (document version), so that sorting and grouping need not read the documents. */
+import type { Field } from '../schema/index-schema.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
-import { Texts } from '../structures/texts.ts';
+import { StringArena } from '../structures/string-arena.ts';
 import type { Values } from './values.ts';
 
 /** Texts longer than this are not case-folded, because folding makes several copies on the heap. */
@@ -15,9 +15,9 @@ const SHARED = { countMax: 1024, lengthMax: 64, bytesEach: 160 };
 
 export class SortValues {
   readonly #keepsCase: boolean;
-  /** For each row: its numeric value, the id of its text, or NaN if it has no value. */
+  /** For each doc: its numeric value, the id of its text, or NaN if it has no value. */
   readonly #cells: Column<Float64Array>;
-  readonly #texts: Texts;
+  readonly #arena: StringArena;
   readonly #memory: MemoryAccount;
   readonly #sharedIds = new Map<string, number>();
   readonly #sharedTexts: string[] = [];
@@ -26,29 +26,29 @@ export class SortValues {
     this.#keepsCase = flags.has('UNF');
     this.#cells = new Column<Float64Array>(Float64Array, memory);
     this.#memory = memory;
-    this.#texts = new Texts(memory);
+    this.#arena = new StringArena(memory);
   }
 
   /** A multi-valued field sorts by its first value, which is not case-folded, as in RediSearch. */
-  add(row: number, { first, isMulti }: Values<number | Buffer>): void {
+  add(docId: number, { first, isMulti }: Values<number | Buffer>): void {
     if (first === undefined) return;
-    this.#cells.padTo(row, NaN);
+    this.#cells.padTo(docId, NaN);
     if (typeof first === 'number') return this.#cells.push(first);
     const bytes = this.#keepsCase || isMulti || first.length > FOLDED_BYTES_MAX ? first : folded(first);
     this.#cells.push(this.#idOf(bytes));
   }
 
-  of(row: number): number | string | undefined {
-    const cell = row < this.#cells.length ? (this.#cells.values[row] ?? NaN) : NaN;
+  of(docId: number): number | string | undefined {
+    const cell = docId < this.#cells.length ? (this.#cells.values[docId] ?? NaN) : NaN;
     if (Number.isNaN(cell)) return undefined;
-    return this.#texts.size === 0 ? cell : (this.#sharedTexts[cell] ?? this.#texts.textOf(cell));
+    return this.#arena.size === 0 ? cell : (this.#sharedTexts[cell] ?? this.#arena.textOf(cell));
   }
 
   #idOf(bytes: Buffer): number {
     const text = bytes.length <= SHARED.lengthMax ? bytes.toString('latin1') : undefined;
     const known = text === undefined ? undefined : this.#sharedIds.get(text);
     if (known !== undefined) return known;
-    const id = this.#texts.add({ bytes, from: 0, to: bytes.length });
+    const id = this.#arena.add({ bytes, from: 0, to: bytes.length });
     if (text !== undefined && id < SHARED.countMax) {
       this.#memory.take(SHARED.bytesEach);
       this.#sharedIds.set(text, id);

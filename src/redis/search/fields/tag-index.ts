@@ -1,13 +1,13 @@
-/** The index of a TAG field: for each tag, the list of rows (document versions) that have it. */
+/** The index of a TAG field: for each tag, the list of docs (document versions) that have it. */
 import { noteProgress } from '../../../common/progress.ts';
-import type { TagField } from '../definition/definition.ts';
-import type { RowList, VisibleRows } from '../index/visible-rows.ts';
+import type { TagField } from '../schema/index-schema.ts';
+import type { DocIdList, VisibleDocs } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Pattern } from '../query/query.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { expand, withPrefix } from '../structures/expansion.ts';
-import { Lists } from '../structures/lists.ts';
-import { hasVisibleRow, type Scope } from '../structures/row-lists.ts';
+import { PostingLists } from '../structures/posting-lists.ts';
+import { hasVisibleDoc, type Scope } from '../structures/doc-id-lists.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import type { Work } from '../work.ts';
 
@@ -30,45 +30,45 @@ export class TagIndex {
   readonly #field: TagField;
   readonly #isCaseSensitive: boolean;
   readonly #tags: Dictionary;
-  readonly #rows: Lists;
+  readonly #docIds: PostingLists;
 
   constructor(field: TagField, memory: MemoryAccount) {
     this.#field = field;
     this.#isCaseSensitive = field.flags.has('CASESENSITIVE');
     this.#tags = new Dictionary(memory);
-    this.#rows = new Lists(memory);
+    this.#docIds = new PostingLists(memory);
   }
 
   /** If the field has no separator, each value is a single tag, and its whitespace is not trimmed. */
-  add(row: number, values: readonly Buffer[]): void {
+  add(docId: number, values: readonly Buffer[]): void {
     for (const value of values) {
       noteProgress();
-      if (this.#field.separator === '') this.#addTag(row, value, 0, value.length);
-      else this.#addSeparated(row, value);
+      if (this.#field.separator === '') this.#addTag(docId, value, 0, value.length);
+      else this.#addSeparated(docId, value);
     }
   }
 
   /**
-   * Returns a row list for each tag that matches the pattern and occurs in the snapshot. The lists may also contain
-   * rows that are not visible in the snapshot.
+   * Returns a doc id list for each tag that matches the pattern and occurs in the snapshot. The lists may also contain
+   * docs that are not visible in the snapshot.
    */
   *listsOf(
     { kind, text }: Pattern,
-    snapshot: Scope & Pick<VisibleRows, 'settings'>,
-  ): Work<{ lists: RowList[]; isCut: boolean }> {
+    snapshot: Scope & Pick<VisibleDocs, 'settings'>,
+  ): Work<{ lists: DocIdList[]; isCut: boolean }> {
     const cut = kind === 'term' ? text.slice(0, TAG_BYTES_MAX) : text;
     const pattern = { kind, text: this.#isCaseSensitive ? cut : lowerCaseOf(cut) };
-    const isWanted = (id: number): boolean => hasVisibleRow(this.#rows.of(id), snapshot);
+    const isWanted = (id: number): boolean => hasVisibleDoc(this.#docIds.of(id), snapshot);
     const { ids, isCut } = yield* expand(this.#tags, pattern, snapshot.settings, isWanted);
     snapshot.memory.take(ids.length * VIEW_BYTES);
-    return { lists: ids.map((id) => this.#rows.of(id)), isCut };
+    return { lists: ids.map((id) => this.#docIds.of(id)), isCut };
   }
 
-  /** The tags of the visible rows, in byte order. */
+  /** The tags of the visible docs, in byte order. */
   *values(snapshot: Scope): Work<Buffer[]> {
     const values: Buffer[] = [];
     const take = (id: number, { length }: string): boolean => {
-      if (!hasVisibleRow(this.#rows.of(id), snapshot)) return false;
+      if (!hasVisibleDoc(this.#docIds.of(id), snapshot)) return false;
       snapshot.memory.take(VIEW_BYTES + length);
       values.push(this.#tags.bytesOf(id));
       return true;
@@ -77,7 +77,7 @@ export class TagIndex {
     return values;
   }
 
-  #addSeparated(row: number, value: Buffer): void {
+  #addSeparated(docId: number, value: Buffer): void {
     const separator = this.#field.separator.charCodeAt(0);
     for (let from = 0; from <= value.length;) {
       noteProgress();
@@ -86,17 +86,17 @@ export class TagIndex {
       while (end < value.length && value[end] !== separator) end += 1;
       let to = end;
       while (to > from && isBlank(value[to - 1])) to -= 1;
-      if (to > from || this.#field.flags.has('INDEXEMPTY')) this.#addTag(row, value, from, to);
+      if (to > from || this.#field.flags.has('INDEXEMPTY')) this.#addTag(docId, value, from, to);
       from = end + 1;
     }
   }
 
-  #addTag(row: number, bytes: Buffer, from: number, end: number): void {
+  #addTag(docId: number, bytes: Buffer, from: number, end: number): void {
     const to = Math.min(end, from + TAG_BYTES_MAX);
     const id =
       !this.#isCaseSensitive && mayHaveCapitals(bytes, from, to)
         ? this.#tags.add(lowerCaseOf(bytes.toString('latin1', from, to)))
         : this.#tags.addBytes(bytes, from, to);
-    if (this.#rows.lastOf(id) !== row) this.#rows.push(id, row);
+    if (this.#docIds.lastOf(id) !== docId) this.#docIds.push(id, docId);
   }
 }

@@ -94,7 +94,7 @@ function valuesOf<Value>(nodes: readonly json.Node[], type: JsonType<Value>, met
   return value === undefined ? `Invalid JSON type: ${useOf(node)}` : single(value);
 }
 
-/** @throws Refusal if there are too many values. */
+/** @throws CommandError if there are too many values. */
 function multiple<Value>(
   every: (visit: (node: json.Node) => boolean) => boolean,
   type: JsonType<Value>,

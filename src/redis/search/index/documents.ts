@@ -5,8 +5,8 @@ import type { Key } from '../../../common/ids.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { type Entry, isOfType } from '../../keyspace/entry.ts';
 import { isTimed } from '../../keyspace/field-times.ts';
-import { packedIn } from '../../keyspace/held.ts';
-import type { Packed } from '../../keyspace/packed.ts';
+import { packedIn } from '../../keyspace/collection-storage.ts';
+import type { PackedElements } from '../../keyspace/packed.ts';
 import { isLarge } from '../../keyspace/pages/large.ts';
 import { type ReadView, WriteSet } from '../../keyspace/write-set.ts';
 import { Hash } from '../../datatypes/hash/hash.ts';
@@ -16,7 +16,7 @@ import { BYTES_A_STEP, jsonMeterOf, stepsFor } from '../../datatypes/json/costs.
 import { Document } from '../../datatypes/json/document/document.ts';
 import { select } from '../../datatypes/json/path/selection.ts';
 import { jsonType } from '../../datatypes/json/type.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { IndexSchema } from '../schema/index-schema.ts';
 import type { HashDocument, JsonDocument, SearchDocument } from '../document.ts';
 import { pathOf } from '../paths.ts';
 
@@ -24,10 +24,10 @@ import { pathOf } from '../paths.ts';
 export const entryAt = (name: Key, view: ReadView): Entry | undefined =>
   view.find(view.databaseMap?.storedKey(name) ?? name);
 
-export const isOfKeyType = (entry: Entry | undefined, { keyType }: Definition): entry is Entry =>
+export const isOfKeyType = (entry: Entry | undefined, { keyType }: IndexSchema): entry is Entry =>
   isOfType(entry, keyType === 'HASH' ? hashType : jsonType);
 
-/** Charges the memory for listing all fields of a hash. @throws Refusal if there is not enough. */
+/** Charges the memory for listing all fields of a hash. @throws CommandError if there is not enough. */
 type Reserve = (bytes: number) => void;
 
 /** The heap memory that one field of a hash takes on its way into a reply. */
@@ -43,9 +43,9 @@ export function documentOf(name: Key, entry: Entry, view: ReadView, reserve?: Re
 /** The common case: a hash that is stored in a single record and has no field TTLs. */
 class PlainHash implements HashDocument {
   readonly kind = 'HASH';
-  readonly record: Packed;
+  readonly record: PackedElements;
 
-  constructor(record: Packed) {
+  constructor(record: PackedElements) {
     this.record = record;
   }
 

@@ -1,24 +1,24 @@
 /**
- * The expiry times of an index's rows (documents). A row stays in the index until its key is deleted, so each query
- * must find and exclude the expired rows (protocol, Q13).
+ * The expiry times of an index's docs. A doc stays in the index until its key is deleted, so each query
+ * must find and exclude the expired docs (protocol, Q13).
  */
 import type { Entry } from '../../keyspace/entry.ts';
 import { lifetimeOf } from '../../keyspace/field-times.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
-import type { LiveRows } from './live-rows.ts';
+import type { LiveDocs } from './live-docs.ts';
 
-const BLOCK_ROWS = 256;
+const BLOCK_DOCS = 256;
 
-export interface DueRows {
-  /** The rows whose whole document has expired. */
+export interface DueDocs {
+  /** The docs whose whole document has expired. */
   readonly gone: readonly number[];
-  /** The rows of hashes in which some fields have expired. */
+  /** The docs of hashes in which some fields have expired. */
   readonly changed: readonly number[];
 }
 
-const NONE: DueRows = { gone: [], changed: [] };
+const NONE: DueDocs = { gone: [], changed: [] };
 
 const sooner = (one: number, other: number): number =>
   one === NEVER || other === NEVER ? one + other : Math.min(one, other);
@@ -27,10 +27,10 @@ const sooner = (one: number, other: number): number =>
 export const endOf = (entry: Entry): number => sooner(entry.expiresAt, lifetimeOf(entry).last);
 
 export class Expiries {
-  /** For each row: the earliest expiry time of its key or fields, and the time when the whole document is gone. */
+  /** For each doc: the earliest expiry time of its key or fields, and the time when the whole document is gone. */
   readonly #firsts: Column<Float64Array>;
   readonly #ends: Column<Float64Array>;
-  /** For each block, a lower bound on the expiry times of its live rows. `#next` is the bound over all blocks. */
+  /** For each block, a lower bound on the expiry times of its live docs. `#next` is the bound over all blocks. */
   readonly #blocks: Column<Float64Array>;
   #next = NEVER;
 
@@ -40,27 +40,27 @@ export class Expiries {
     this.#blocks = new Column(Float64Array, memory);
   }
 
-  /** To be called when the row becomes live. */
-  add(row: number, entry: Entry): void {
+  /** To be called when the doc becomes live. */
+  add(docId: number, entry: Entry): void {
     const first = sooner(entry.expiresAt, lifetimeOf(entry).first);
     if (first === NEVER) return;
-    const block = Math.floor(row / BLOCK_ROWS);
-    this.#firsts.set(row, first);
-    this.#ends.set(row, endOf(entry));
+    const block = Math.floor(docId / BLOCK_DOCS);
+    this.#firsts.set(docId, first);
+    this.#ends.set(docId, endOf(entry));
     this.#blocks.set(block, sooner(this.#blocks.at(block), first));
     this.#next = sooner(this.#next, first);
   }
 
   /** To be called before a number is used again. */
-  delete(row: number): void {
-    if (this.#firsts.at(row) !== NEVER) this.#firsts.set(row, NEVER);
+  delete(docId: number): void {
+    if (this.#firsts.at(docId) !== NEVER) this.#firsts.set(docId, NEVER);
   }
 
-  endOf(row: number): number {
-    return this.#ends.at(row);
+  endOf(docId: number): number {
+    return this.#ends.at(docId);
   }
 
-  dueAt(now: number, live: Pick<LiveRows, 'has'>): DueRows {
+  dueAt(now: number, live: Pick<LiveDocs, 'has'>): DueDocs {
     const isDue = (time: number): boolean => time !== NEVER && time <= now;
     if (!isDue(this.#next)) return NONE;
     const gone: number[] = [];
@@ -68,21 +68,21 @@ export class Expiries {
     this.#next = NEVER;
     for (let block = 0; block < this.#blocks.length; block += 1) {
       if (isDue(this.#blocks.at(block)))
-        this.#visit(block, live, (row) => {
-          if (isDue(this.#firsts.at(row))) (isDue(this.#ends.at(row)) ? gone : changed).push(row);
+        this.#visit(block, live, (docId) => {
+          if (isDue(this.#firsts.at(docId))) (isDue(this.#ends.at(docId)) ? gone : changed).push(docId);
         });
       this.#next = sooner(this.#next, this.#blocks.at(block));
     }
     return { gone, changed };
   }
 
-  /** Visits the live rows of a block, and recomputes the block's earliest expiry time. */
-  #visit(block: number, live: Pick<LiveRows, 'has'>, visit: (row: number) => void): void {
+  /** Visits the live docs of a block, and recomputes the block's earliest expiry time. */
+  #visit(block: number, live: Pick<LiveDocs, 'has'>, visit: (docId: number) => void): void {
     let next = NEVER;
-    for (let row = block * BLOCK_ROWS; row < (block + 1) * BLOCK_ROWS; row += 1) {
-      if (!live.has(row)) continue;
-      next = sooner(next, this.#firsts.at(row));
-      visit(row);
+    for (let docId = block * BLOCK_DOCS; docId < (block + 1) * BLOCK_DOCS; docId += 1) {
+      if (!live.has(docId)) continue;
+      next = sooner(next, this.#firsts.at(docId));
+      visit(docId);
     }
     this.#blocks.set(block, next);
   }

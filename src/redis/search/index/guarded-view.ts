@@ -2,7 +2,7 @@
 import type { Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { quoted } from '../../../common/text/quoted.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import type { ReadView } from '../../keyspace/write-set.ts';
 
 export interface DocumentGuard {
@@ -27,8 +27,8 @@ export class QuarantinedDocument extends Error {
 }
 
 /** The error of an index that lacks such a document. Its readers may read that key, and so may know its name. */
-export const refusalWithout = (key: Key): Refusal =>
-  new Refusal(
+export const refusalWithout = (key: Key): CommandError =>
+  new CommandError(
     new Failure(
       `ERR the index is unloaded, because the server crashed while it indexed the key ${quoted(Buffer.from(key, 'latin1'))}: delete that key, and the index is rebuilt`,
     ),

@@ -10,7 +10,7 @@
  * failures expire, ever more rarely. Hence the oldest indexes that fit are loaded in the end, and an index that never
  * fits interrupts the others only a few times.
  */
-import type { Refusal } from '../../keyspace/refusal.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
 import { oldestFirst } from '../catalog.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
 import type { SearchIndex } from './search-index.ts';
@@ -21,7 +21,7 @@ import type { SearchIndex } from './search-index.ts';
  */
 const GARBAGE_SHARE_MIN = { possible: 0.25, likely: 0.1, ofLimit: 0.02 };
 
-/** How far one index may exceed the limit within a step. A query that adds rows fails only beyond that. */
+/** How far one index may exceed the limit within a step. A query that adds docs fails only beyond that. */
 const STEP_FACTOR_MAX = 1.5;
 
 /** Reloads stop after so many failures. Otherwise thousands of indexes could take turns at a small remainder. */
@@ -44,8 +44,7 @@ const pauseMsAfter = (roundMs: number): number => Math.min(Math.max(20 * roundMs
 
 const garbageOf = ({ bytes, liveBytes }: SearchIndex): number => bytes - liveBytes;
 
-const isMostlyGarbage = ({ contents }: SearchIndex): boolean =>
-  contents.totalWeight >= 2 * contents.liveWeight;
+const isMostlyGarbage = ({ segment }: SearchIndex): boolean => segment.totalWeight >= 2 * segment.liveWeight;
 
 const isWasteful = (index: SearchIndex): boolean =>
   index.isEstablished &&
@@ -65,7 +64,7 @@ export class IndexMemory {
   #roundBeganAt: number | undefined;
   #nextRoundAt: number | undefined;
 
-  constructor(byName: ReadonlyMap<string, SearchIndex>, bytesMax: number, refusal: Refusal) {
+  constructor(byName: ReadonlyMap<string, SearchIndex>, bytesMax: number, refusal: CommandError) {
     this.pool = { bytes: 0, bytesMax: Infinity, accountBytesMax: STEP_FACTOR_MAX * bytesMax, refusal };
     this.#bytesMax = bytesMax;
     this.#byName = byName;
@@ -76,7 +75,7 @@ export class IndexMemory {
   }
 
   /** Must be called when `byName` changes. */
-  noteDefinition(): void {
+  noteSchema(): void {
     this.#sorted = undefined;
   }
 
@@ -86,22 +85,22 @@ export class IndexMemory {
     this.#sorted = undefined;
   }
 
-  /** Must be called before a loaded index is unloaded, while it still has its contents. */
+  /** Must be called before a loaded index is unloaded, while it still has its segment. */
   noteUnloading(index: SearchIndex): void {
     const shortage = (index.shortage ??= { bytes: 0, failures: 0 });
     shortage.bytes = index.broken === undefined ? Math.max(index.bytes, shortage.bytes) : Infinity;
     shortage.failures += 1;
   }
 
-  /** Must be called before an index is dropped, while it still has its contents. */
+  /** Must be called before an index is dropped, while it still has its segment. */
   noteDrop(index: SearchIndex): void {
     if (index.bytes >= LARGE_SHARE * this.#bytesMax) this.#nextRoundAt = -Infinity;
   }
 
   /** The indexes that exceed the limit alone. */
   oversized(): readonly SearchIndex[] {
-    return this.#byAge.filter(({ broken, contents }) =>
-      broken === undefined ? contents.memory.bytes > this.#bytesMax : broken.error === this.pool.refusal,
+    return this.#byAge.filter(({ broken, segment }) =>
+      broken === undefined ? segment.memory.bytes > this.#bytesMax : broken.error === this.pool.refusal,
     );
   }
 
@@ -133,7 +132,7 @@ export class IndexMemory {
   uncompactable(): readonly SearchIndex[] {
     const room = this.#loaded
       .filter(({ isEstablished }) => isEstablished)
-      .reduce((left, { contents }) => left - contents.memory.bytes, this.#bytesMax);
+      .reduce((left, { segment }) => left - segment.memory.bytes, this.#bytesMax);
     return this.#wasteful.filter((index) => isMostlyGarbage(index) && index.liveBytes > room);
   }
 
@@ -154,7 +153,7 @@ export class IndexMemory {
       const { unloaded, shortage } = index;
       if (unloaded !== undefined && shortage !== undefined) {
         if (shortage.bytes < room && shortage.failures < FAILURES_MAX) due.push(index);
-      } else if (!index.contents.isFilled) break;
+      } else if (!index.segment.isFilled) break;
       else room -= index.bytes;
     }
     return due;

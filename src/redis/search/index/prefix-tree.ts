@@ -2,7 +2,7 @@
  * A radix tree that finds the indexes whose prefixes match a key. For a key that no index covers, only its first bytes are
  * examined, however many indexes there are.
  */
-import type { Definition } from '../definition/definition.ts';
+import type { IndexSchema } from '../schema/index-schema.ts';
 
 /** Prefixes are truncated to this length in the tree, which limits its depth. */
 const DEPTH_MAX = 64;
@@ -10,7 +10,7 @@ const DEPTH_MAX = 64;
 const NONE: readonly never[] = [];
 
 interface Defined {
-  readonly definition: Definition;
+  readonly schema: IndexSchema;
 }
 
 /** Nodes exist only where a prefix ends or the tree branches, so each prefix needs at most two. */
@@ -21,18 +21,18 @@ interface Node<Index> {
   readonly children: Map<number, Node<Index>>;
 }
 
-export const covers = ({ prefixes }: Definition, name: string): boolean =>
+export const covers = ({ prefixes }: IndexSchema, name: string): boolean =>
   prefixes.some((prefix) => name.startsWith(prefix));
 
 export class PrefixTree<Index extends Defined> {
   readonly #root: Node<Index> = nodeAt('');
 
   add(index: Index): void {
-    for (const path of pathsOf(index.definition)) change(this.#root, path, (all) => [...all, index]);
+    for (const path of pathsOf(index.schema)) change(this.#root, path, (all) => [...all, index]);
   }
 
   delete(index: Index): void {
-    for (const path of pathsOf(index.definition))
+    for (const path of pathsOf(index.schema))
       change(this.#root, path, (all) => all.filter((one) => one !== index));
   }
 
@@ -53,7 +53,7 @@ export class PrefixTree<Index extends Defined> {
  * The tree paths under which an index is stored. No path is a prefix of another, so a lookup finds the index at most
  * once.
  */
-function pathsOf({ prefixes }: Definition): readonly string[] {
+function pathsOf({ prefixes }: IndexSchema): readonly string[] {
   const paths: string[] = [];
   for (const path of prefixes.map((prefix) => prefix.slice(0, DEPTH_MAX)).sort()) {
     const last = paths.at(-1);

@@ -1,33 +1,33 @@
 /**
- * One search index on one replica: its contents, compaction and statistics.
+ * One search index on one replica: its segment, compaction and statistics.
  *
- * When half of the contents are garbage, the live documents are reindexed, in order, into new contents. The old
- * contents keep serving queries until the new ones have caught up.
+ * When half of the segment is garbage, the live documents are reindexed, in order, into a new segment. The old
+ * segment keeps serving queries until the new one has caught up.
  */
 import type { Key } from '../../../common/ids.ts';
-import type { Refusal } from '../../keyspace/refusal.ts';
-import type { Definition } from '../definition/definition.ts';
-import type { Failures } from '../definition/info.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
+import type { IndexSchema } from '../schema/index-schema.ts';
+import type { Failures } from '../schema/info.ts';
 import type { IndexingFailure } from '../fields/field-indexes.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
-import { Contents } from './contents.ts';
+import { Segment } from './segment.ts';
 import type { GuardedView } from './guarded-view.ts';
-import { isExtension } from '../definition/extension.ts';
+import { isExtension } from '../schema/extension.ts';
 
 /** The number of compaction steps for each changed key that is indexed, so that a compaction outpaces the writers. */
 const COMPACTION_STEPS = 3;
 
-/** The maximum number of dead rows or keys that one compaction step skips. */
+/** The maximum number of dead docs or keys that one compaction step skips. */
 const SKIPPED_MAX = 256;
 
 /**
  * A compaction does not start while more keys than this are stale (awaiting indexing), because they must all be copied
- * to the new contents at once to keep their order (Q14).
+ * to the new segment at once to keep their order (Q14).
  */
 const INHERITED_MARKS_MAX = 32_768;
 
 interface Compaction {
-  readonly next: Contents;
+  readonly next: Segment;
   readonly ids: Iterator<number | undefined, void>;
 }
 
@@ -42,19 +42,19 @@ interface Shortage {
 }
 
 export class SearchIndex {
-  readonly definition: Definition;
-  /** The definition in its stored form. */
+  readonly schema: IndexSchema;
+  /** The schema in its stored form. */
   readonly record: Buffer;
-  contents: Contents;
+  segment: Segment;
   /** The index from before FT.ALTER. It is kept up to date until this one is established, if memory allows. */
   former: SearchIndex | undefined;
   /** By the checksum of a transaction's command: whether `former` can answer it. */
   readonly answeredByFormer = new Map<number, boolean>();
   /**
    * The error that searches get while the index is unloaded, after an internal error or for lack of memory. Its
-   * contents stay empty then, except during a trial (`index-memory.ts`).
+   * segment stays empty then, except during a trial (`index-memory.ts`).
    */
-  unloaded: Refusal | undefined;
+  unloaded: CommandError | undefined;
   /** The document for whose quarantine the index is unloaded, if that is the reason (protocol, B6). */
   quarantinedKey: Key | undefined;
   /**
@@ -73,7 +73,7 @@ export class SearchIndex {
   isDropped = false;
   /** Set from when the index is unloaded until it is complete again. */
   shortage: Shortage | undefined;
-  /** The size of the contents when they were built or compacted, and so had no garbage. */
+  /** The size of the segment when it was built or compacted, and so had no garbage. */
   builtBytes = 0;
   uses = 0;
   readonly dialects = new Set<number>();
@@ -82,20 +82,20 @@ export class SearchIndex {
   readonly #pool: MemoryPool;
   #compaction: Compaction | undefined;
 
-  constructor(definition: Definition, record: Buffer, pool: MemoryPool) {
-    this.definition = definition;
+  constructor(schema: IndexSchema, record: Buffer, pool: MemoryPool) {
+    this.schema = schema;
     this.record = record;
     this.#pool = pool;
-    this.contents = this.#counting(new Contents(definition, pool));
+    this.segment = this.#counting(new Segment(schema, pool));
   }
 
   get bytes(): number {
-    return this.contents.memory.bytes + (this.#compaction?.next.memory.bytes ?? 0);
+    return this.segment.memory.bytes + (this.#compaction?.next.memory.bytes ?? 0);
   }
 
   /** An estimate of `bytes` without the garbage. */
   get liveBytes(): number {
-    const { memory, liveWeight, totalWeight, isFilled } = this.contents;
+    const { memory, liveWeight, totalWeight, isFilled } = this.segment;
     return isFilled ? (memory.bytes * liveWeight) / Math.max(1, totalWeight) : memory.bytes;
   }
 
@@ -104,64 +104,64 @@ export class SearchIndex {
    * any, all growth since the last build counts as reclaimable.
    */
   get reclaimableBytes(): number {
-    const { isFilled, liveWeight, totalWeight } = this.contents;
+    const { isFilled, liveWeight, totalWeight } = this.segment;
     const hasGarbage = isFilled && liveWeight < totalWeight;
     return this.bytes - Math.min(this.liveBytes, hasGarbage ? this.builtBytes : Infinity);
   }
 
-  get broken(): Contents['broken'] {
-    return this.contents.broken ?? this.#compaction?.next.broken;
+  get broken(): Segment['broken'] {
+    return this.segment.broken ?? this.#compaction?.next.broken;
   }
 
   /** Whether the index reflects all committed writes. */
   get isCurrent(): boolean {
-    return this.contents.isFilled && this.contents.backlog === 0 && this.broken === undefined;
+    return this.segment.isFilled && this.segment.backlog === 0 && this.broken === undefined;
   }
 
   get hasWork(): boolean {
-    return this.contents.isFilled && (this.contents.backlog > 0 || this.#compaction !== undefined);
+    return this.segment.isFilled && (this.segment.backlog > 0 || this.#compaction !== undefined);
   }
 
-  /** The built index that can answer queries while this one is replaced by one of the given definition. */
-  formerFor(definition: Definition): SearchIndex | undefined {
+  /** The built index that can answer queries while this one is replaced by one of the given schema. */
+  formerFor(schema: IndexSchema): SearchIndex | undefined {
     const built = this.former ?? this;
-    return built.isEstablished && isExtension(definition, built.definition) ? built : undefined;
+    return built.isEstablished && isExtension(schema, built.schema) ? built : undefined;
   }
 
   mark(name: Key, isCollection: boolean): void {
     if (this.isDropped) return;
-    this.contents.mark(name, isCollection);
+    this.segment.mark(name, isCollection);
     this.#compaction?.next.mark(name, isCollection);
     this.newMarks += 1;
   }
 
   /** Indexes one stale key, and advances the compaction if one is running. */
   work(committed: GuardedView): void {
-    this.contents.refreshNext(committed);
+    this.segment.refreshNext(committed);
     // Do not compact while a long text is being stemmed: a finished compaction would discard that work, possibly every
     // time.
-    if (this.contents.isStemming) return;
-    if (this.contents.backlog === 0) this.isNew = false;
+    if (this.segment.isStemming) return;
+    if (this.segment.backlog === 0) this.isNew = false;
     for (let step = 0; step < COMPACTION_STEPS && this.#compaction !== undefined; step += 1)
       this.#compact(this.#compaction, committed);
   }
 
   compactIfDue(garbageMin: number, roomBytes: number): void {
-    const { liveWeight, totalWeight } = this.contents;
+    const { liveWeight, totalWeight } = this.segment;
     const isDue = this.isEstablished && totalWeight - liveWeight >= Math.max(liveWeight, garbageMin);
     if (isDue && this.liveBytes < roomBytes) this.beginCompaction();
   }
 
   beginCompaction(): void {
-    if (this.#compaction !== undefined || this.contents.backlog > INHERITED_MARKS_MAX) return;
-    const next = new Contents(this.definition, this.#pool);
-    for (const name of this.contents.staleNames()) next.mark(name, true);
-    this.#compaction = { next, ids: keyIdsOf(this.contents) };
+    if (this.#compaction !== undefined || this.segment.backlog > INHERITED_MARKS_MAX) return;
+    const next = new Segment(this.schema, this.#pool);
+    for (const name of this.segment.staleNames()) next.mark(name, true);
+    this.#compaction = { next, ids: keyIdsOf(this.segment) };
   }
 
-  /** Starts again with empty contents. */
+  /** Starts again with an empty segment. */
   reset(): void {
-    this.contents.memory.close();
+    this.segment.memory.close();
     this.#compaction?.next.memory.close();
     this.#compaction = undefined;
     this.isNew = false;
@@ -169,7 +169,7 @@ export class SearchIndex {
     this.quarantinedKey = undefined;
     this.failures = undefined;
     this.fieldFailures.clear();
-    this.contents = this.#counting(new Contents(this.definition, this.#pool));
+    this.segment = this.#counting(new Segment(this.schema, this.#pool));
   }
 
   /** A loop or a command may still hold a former index that is dropped for its memory. It stays empty and unbuilt. */
@@ -181,18 +181,18 @@ export class SearchIndex {
   #compact({ next, ids }: Compaction, committed: GuardedView): void {
     if (next.isStemming) return next.refreshNext(committed);
     const { done, value: id } = ids.next();
-    if (done !== true) return id === undefined ? undefined : next.fill(this.contents.nameOf(id), committed);
+    if (done !== true) return id === undefined ? undefined : next.fill(this.segment.nameOf(id), committed);
     next.isFilled = true;
-    if (next.backlog > this.contents.backlog) return next.refreshNext(committed);
+    if (next.backlog > this.segment.backlog) return next.refreshNext(committed);
     if (this.broken !== undefined) return;
-    this.contents.memory.close();
-    this.contents = this.#counting(next);
+    this.segment.memory.close();
+    this.segment = this.#counting(next);
     this.builtBytes = next.memory.bytes;
     this.#compaction = undefined;
   }
 
-  #counting(contents: Contents): Contents {
-    contents.onFailure = (lastKey, { field, message: lastMessage }: IndexingFailure) => {
+  #counting(segment: Segment): Segment {
+    segment.onFailure = (lastKey, { field, message: lastMessage }: IndexingFailure) => {
       const after = (before: Failures | undefined): Failures => ({
         count: (before?.count ?? 0) + 1,
         lastMessage,
@@ -202,23 +202,23 @@ export class SearchIndex {
       if (field !== undefined)
         this.fieldFailures.set(field.place, after(this.fieldFailures.get(field.place)));
     };
-    return contents;
+    return segment;
   }
 }
 
 /**
- * Yields the key ids of the live rows in row order, then those of all keys that may exist. Yields undefined now and
+ * Yields the key ids of the live docs in doc id order, then those of all keys that may exist. Yields undefined now and
  * then while skipping, so that the caller can pause.
  */
-function* keyIdsOf(contents: Contents): Generator<number | undefined, void> {
+function* keyIdsOf(segment: Segment): Generator<number | undefined, void> {
   const {
     end,
     keys: { size },
-  } = contents;
-  for (let row = 0; row < end; row += 1)
-    if (contents.live.has(row)) yield contents.keyIdOf(row);
-    else if (row % SKIPPED_MAX === 0) yield undefined;
+  } = segment;
+  for (let docId = 0; docId < end; docId += 1)
+    if (segment.live.has(docId)) yield segment.keyIdOf(docId);
+    else if (docId % SKIPPED_MAX === 0) yield undefined;
   for (let id = 0; id < size; id += 1)
-    if (contents.mayExist(id)) yield id;
+    if (segment.mayExist(id)) yield id;
     else if (id % SKIPPED_MAX === 0) yield undefined;
 }

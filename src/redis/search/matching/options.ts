@@ -1,5 +1,5 @@
-/** The options of FT.SEARCH and FT.AGGREGATE that decide which rows match, and with what scores. */
-import type { TextField } from '../definition/definition.ts';
+/** The options of FT.SEARCH and FT.AGGREGATE that decide which docs match, and with what scores. */
+import type { TextField } from '../schema/index-schema.ts';
 import type { Scorer } from './scorers.ts';
 
 export interface MatchOptions {

@@ -1,32 +1,32 @@
 /**
  * A *plan* is a query tree whose words and tags have been looked up in the index. It has the shape of RediSearch's
- * iterator tree, because scores depend on that shape. Replicas retain different obsolete rows (document versions), so
- * terms that occur in no row visible to the query are omitted. The shape is then the same on all replicas.
+ * iterator tree, because scores depend on that shape. Replicas retain different obsolete docs (document versions), so
+ * terms that occur in no doc visible to the query are omitted. The shape is then the same on all replicas.
  */
-import { NO_ROWS } from '../structures/row-lists.ts';
+import { NO_DOC_IDS } from '../structures/doc-id-lists.ts';
 import type { ByField } from '../text/occurrences.ts';
 import type { Work } from '../work.ts';
-import type { RowList } from '../index/visible-rows.ts';
+import type { DocIdList } from '../index/visible-docs.ts';
 
 export interface Word {
   readonly kind: 'word';
   readonly term: number;
-  readonly rows: RowList;
+  readonly docIds: DocIdList;
   /** The fields in which the word must occur; undefined if any field will do. */
   readonly fields: ByField<boolean> | undefined;
 }
 
 interface Tag {
   readonly kind: 'tag';
-  readonly rows: RowList;
+  readonly docIds: DocIdList;
   /** The tag's cache key in `DocumentFrequencies`. */
   readonly key: string | undefined;
 }
 
-/** A condition that finds its rows with a callback. `range` and `unscored` differ only in how they are scored. */
+/** A condition that finds its docs with a callback. `range` and `unscored` differ only in how they are scored. */
 export interface Filter {
   readonly kind: 'range' | 'unscored';
-  readonly find: (among: RowList | undefined) => Work<RowList>;
+  readonly find: (among: DocIdList | undefined) => Work<DocIdList>;
 }
 
 export interface Intersection {
@@ -39,7 +39,7 @@ export interface Intersection {
 }
 
 /**
- * An `expansion` is the union of the terms that match a pattern. If a row contains several of these terms, only the
+ * An `expansion` is the union of the terms that match a pattern. If a doc contains several of these terms, only the
  * first is scored.
  */
 export type Operator =
@@ -49,13 +49,13 @@ export interface Plan {
   readonly operator: Operator;
   children: readonly Plan[];
   /**
-   * The estimated number of matching rows, including old document versions. The cheapest child of an intersection is
+   * The estimated number of matching docs, including old document versions. The cheapest child of an intersection is
    * evaluated first.
    */
   readonly cost: number;
   weight: number;
-  /** Set by evaluation: the candidate rows that this node matches. */
-  matched: RowList | undefined;
+  /** Set by evaluation: the candidate docs that this node matches. */
+  matched: DocIdList | undefined;
   /** The inverse document frequency of a word or tag, once scores are asked for. */
   idf: number;
 }
@@ -85,7 +85,7 @@ export function unionNodeOf(
 
 export const emptyNode = (): Plan => nodeOf({ kind: 'union' }, 0);
 
-export const matchedBy = ({ matched }: Plan): RowList => matched ?? NO_ROWS;
+export const matchedBy = ({ matched }: Plan): DocIdList => matched ?? NO_DOC_IDS;
 
-/** The heap size of a node, including its array views and its cursor. */
+/** The heap size of a node, including its array views and its iterator. */
 export const NODE_BYTES = 800;

@@ -3,19 +3,19 @@ import { unreachable } from '../../../common/invariant.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Nearest, Query, VectorRange } from '../query/query.ts';
 import { Column } from '../structures/column.ts';
-import { NO_ROWS, ordered, restricted } from '../structures/row-lists.ts';
+import { NO_DOC_IDS, ordered, restricted } from '../structures/doc-id-lists.ts';
 import type { Distances } from '../vectors/vector-index.ts';
 import type { Work } from '../work.ts';
 import type { MatchOptions } from './options.ts';
 import { emptyNode, type Filter, NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
 import { isAmong, type Scope, TermPlanner } from './term-planner.ts';
-import type { RowList } from '../index/visible-rows.ts';
+import type { DocIdList } from '../index/visible-docs.ts';
 
 type Planning = Work<Plan | undefined>;
 type Compound = Extract<Query, { children: unknown }>;
 type Unary = Extract<Query, { child: unknown }>;
 
-const NO_DISTANCES: Distances = { rows: NO_ROWS, distances: new Float64Array(0) };
+const NO_DISTANCES: Distances = { docIds: NO_DOC_IDS, distances: new Float64Array(0) };
 
 export class Planner {
   readonly terms: TermPlanner;
@@ -58,7 +58,7 @@ export class Planner {
       case 'missing':
         return this.#list(this.#snapshot.fields.missing(query.field));
       case 'keys':
-        return this.#list(yield* rowsOfKeys(query.keys, this.#snapshot));
+        return this.#list(yield* docIdsOfKeys(query.keys, this.#snapshot));
       case 'vector-range':
         return this.#vectorRange(query);
       case 'nearest':
@@ -111,10 +111,10 @@ export class Planner {
     return nodeOf({ kind: 'range', find }, index.estimate(query));
   }
 
-  #list(rows: RowList): Plan {
+  #list(docIds: DocIdList): Plan {
     return nodeOf(
-      { kind: 'unscored', find: (among) => restricted(rows, among, this.#snapshot) },
-      rows.length,
+      { kind: 'unscored', find: (among) => restricted(docIds, among, this.#snapshot) },
+      docIds.length,
     );
   }
 
@@ -123,7 +123,7 @@ export class Planner {
     return this.#vectors(query, (among) => index.inRange(query, among, this.#snapshot));
   }
 
-  /** KNN is the last child of an intersection, so it chooses among the rows of its filter (protocol, Q19). */
+  /** KNN is the last child of an intersection, so it chooses among the docs of its filter (protocol, Q19). */
   *#nearest(query: Nearest, scope: Scope): Planning {
     const index = this.#snapshot.fields.vectors(query.field);
     const nearest = this.#vectors(query, (among) => index.nearest(query, among, this.#snapshot));
@@ -137,14 +137,14 @@ export class Planner {
   /** A vector search gets infinite cost, so that all other conditions run before any distance is computed. */
   #vectors(
     { distanceName }: Nearest | VectorRange,
-    measure: (among: RowList | undefined) => Work<Distances>,
+    measure: (among: DocIdList | undefined) => Work<Distances>,
   ): Plan {
     const { distances } = this;
     if (distanceName !== undefined) distances.set(distanceName, NO_DISTANCES);
-    function* find(among: RowList | undefined): Work<RowList> {
+    function* find(among: DocIdList | undefined): Work<DocIdList> {
       const found = yield* measure(among);
       if (distanceName !== undefined) distances.set(distanceName, found);
-      return found.rows;
+      return found.docIds;
     }
     return nodeOf({ kind: 'unscored', find }, Infinity);
   }
@@ -152,7 +152,7 @@ export class Planner {
 
 interface RangeIndex<Range> {
   estimate(query: Range): number;
-  match(query: Range, among: RowList | undefined, snapshot: Snapshot): Work<RowList>;
+  match(query: Range, among: DocIdList | undefined, snapshot: Snapshot): Work<DocIdList>;
 }
 
 const scopeOf = (query: Query, outer: Scope): Scope => ({
@@ -166,12 +166,12 @@ function replaceWeight(plan: Plan, weight: number): void {
   if (plan.operator.kind === 'optional') for (const child of plan.children) replaceWeight(child, weight);
 }
 
-function* rowsOfKeys(keys: readonly string[], snapshot: Snapshot): Work<RowList> {
-  const rows = new Column(Uint32Array, snapshot.memory);
+function* docIdsOfKeys(keys: readonly string[], snapshot: Snapshot): Work<DocIdList> {
+  const docIds = new Column(Uint32Array, snapshot.memory);
   for (const key of keys) {
-    const row = snapshot.rowOf(key);
-    if (row !== undefined) rows.push(row);
+    const docId = snapshot.docIdOf(key);
+    if (docId !== undefined) docIds.push(docId);
     yield;
   }
-  return yield* ordered([rows.values.subarray(0, rows.length)], snapshot);
+  return yield* ordered([docIds.values.subarray(0, docIds.length)], snapshot);
 }

@@ -1,11 +1,11 @@
 /**
- * Measures how close together the matched words are in a document (row). Each child of a query node contributes a
+ * Measures how close together the matched words are in a document. Each child of a query node contributes a
  * *run*: the sorted positions of all words in its subtree. The runs are concatenated in one array, which is reused for
- * every row.
+ * every doc.
  */
 import { Column } from '../structures/column.ts';
 import type { Occurrences } from '../text/occurrences.ts';
-import { type Cursor, scoredCountOf } from './cursor.ts';
+import { type MatchIterator, scoredCountOf } from './match-iterator.ts';
 import type { Traversal } from './traversal.ts';
 
 /** Longer runs use the built-in sort, which requires allocating a subarray. */
@@ -22,10 +22,10 @@ export class Proximity {
   #runs = 0;
 
   constructor(traversal: Traversal) {
-    const { definition, fields, memory } = traversal.snapshot;
+    const { schema, fields, memory } = traversal.snapshot;
     this.#traversal = traversal;
     this.#occurrences = fields.text.occurrences;
-    this.#hasOffsets = !definition.options.has('NOOFFSETS');
+    this.#hasOffsets = !schema.options.has('NOOFFSETS');
     this.#positions = new Column(Uint32Array, memory);
   }
 
@@ -33,14 +33,14 @@ export class Proximity {
    * Whether at most `slop` other words lie between the words that the children match. Children without words are
    * ignored.
    */
-  isWithin(node: Cursor, slop: number, isInOrder: boolean): boolean {
+  isWithin(node: MatchIterator, slop: number, isInOrder: boolean): boolean {
     this.#readRuns(node, false);
     if (this.#runs < 2) return true;
     return isInOrder ? this.#isWithinInOrder(slop) : this.#isWithinInAnyOrder(slop);
   }
 
   /** The divisor of TFIDF and BM25 scores: the Euclidean norm of the minimum distances between adjacent children. */
-  penaltyOf(node: Cursor): number {
+  penaltyOf(node: MatchIterator): number {
     if (scoredCountOf(node) < 2) return 1;
     this.#readRuns(node, true);
     let sum = 0;
@@ -51,7 +51,7 @@ export class Proximity {
     return sum === 0 ? node.hitCount - 1 : Math.floor(Math.sqrt(sum));
   }
 
-  #readRuns({ hits, hitCount }: Cursor, isForScore: boolean): void {
+  #readRuns({ hits, hitCount }: MatchIterator, isForScore: boolean): void {
     const positions = this.#positions;
     positions.length = 0;
     this.#runs = 0;
@@ -67,7 +67,7 @@ export class Proximity {
     }
   }
 
-  #readPositions(node: Cursor, isForScore: boolean): void {
+  #readPositions(node: MatchIterator, isForScore: boolean): void {
     if (node.kind === 'word') return this.#readPosting(node.posting);
     const count = isForScore ? scoredCountOf(node) : node.hitCount;
     for (let index = 0; index < count; index++) this.#readPositions(node.hits[index] ?? node, isForScore);
@@ -152,7 +152,7 @@ export class Proximity {
  * RediSearch scores a group without words, such as `@tag:{a|b}`, as if it were at position -1. The exception is a group
  * of only negations, `*` or other unscored nodes.
  */
-function hasEmptyRun({ hits, hitCount }: Cursor): boolean {
+function hasEmptyRun({ hits, hitCount }: MatchIterator): boolean {
   for (let index = 0; index < hitCount; index++) {
     const kind = hits[index]?.kind;
     if (kind !== 'not' && kind !== 'optional' && kind !== 'all' && kind !== 'unscored') return true;

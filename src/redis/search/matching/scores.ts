@@ -1,9 +1,12 @@
-/** The scores of matching rows. The formulas have RediSearch's order of operations and precision, so that ties are the same. */
+/**
+ * The scores of matching docs. The formulas have RediSearch's order of operations and precision, so that ties are the
+ * same.
+ */
 import type { Snapshot } from '../index/snapshot.ts';
 import { countBits } from '../text/document-frequencies.ts';
 import type { TextIndex } from '../text/text-index.ts';
 import type { Work } from '../work.ts';
-import { type Cursor, cursorOf, scoredCountOf } from './cursor.ts';
+import { type MatchIterator, iteratorOf, scoredCountOf } from './match-iterator.ts';
 import { evaluateOptionals } from './evaluation.ts';
 import type { MatchOptions } from './options.ts';
 import { matchedBy, type Plan } from './plan.ts';
@@ -21,27 +24,27 @@ export function* scoresOf(
   { scorer, payload }: MatchOptions,
   snapshot: Snapshot,
 ): Work<Float64Array> {
-  const rows = matchedBy(plan);
-  snapshot.memory.take(rows.length * Float64Array.BYTES_PER_ELEMENT);
-  const scores = new Float64Array(rows.length);
+  const docIds = matchedBy(plan);
+  snapshot.memory.take(docIds.length * Float64Array.BYTES_PER_ELEMENT);
+  const scores = new Float64Array(docIds.length);
   const traversal = new Traversal(snapshot);
   if (scorer === 'DOCSCORE') {
-    yield* traversal.visit(rows, (row, place) => {
-      scores[place] = snapshot.fields.scoreOf(row);
+    yield* traversal.visit(docIds, (docId, place) => {
+      scores[place] = snapshot.fields.scoreOf(docId);
     });
   } else if (scorer === 'HAMMING') {
-    for (const [place, row] of rows.entries()) {
-      scores[place] = similarityOf(payload, payloadOf(row, snapshot));
+    for (const [place, docId] of docIds.entries()) {
+      scores[place] = similarityOf(payload, payloadOf(docId, snapshot));
       yield;
     }
-  } else if (rows.length > 0 && !isAlwaysZero(scorer, snapshot)) {
+  } else if (docIds.length > 0 && !isAlwaysZero(scorer, snapshot)) {
     yield* evaluateOptionals(plan, snapshot);
     yield* addStatistics(plan, scorer === 'BM25STD' ? bm25Idf : plainIdf, snapshot);
-    const cursor = yield* cursorOf(plan, traversal);
+    const iterator = yield* iteratorOf(plan, traversal);
     const relevance = new Relevance(scorer, traversal);
-    yield* traversal.visit(rows, (row, place) => {
-      const root = cursor.moveTo(row);
-      relevance.scoreRow(root, row);
+    yield* traversal.visit(docIds, (docId, place) => {
+      const root = iterator.moveTo(docId);
+      relevance.scoreDoc(root, docId);
       scores[place] = root.score;
     });
   }
@@ -64,46 +67,46 @@ class Relevance {
   readonly #averageLength: number;
 
   constructor(scorer: Scorer, traversal: Traversal) {
-    const { definition, fields, totalLength, count } = traversal.snapshot;
+    const { schema, fields, totalLength, count } = traversal.snapshot;
     this.#scorer = scorer;
     this.#fields = fields;
     this.#text = fields.text;
     this.#proximity = new Proximity(traversal);
-    this.#hasFrequencies = !definition.options.has('NOFREQS');
+    this.#hasFrequencies = !schema.options.has('NOFREQS');
     this.#averageLength = totalLength / count;
   }
 
-  scoreRow(root: Cursor, row: number): void {
+  scoreDoc(root: MatchIterator, docId: number): void {
     const scorer = this.#scorer;
-    this.#scoreNode(root, row);
+    this.#scoreNode(root, docId);
     if (scorer === 'DISMAX') return;
-    root.score *= this.#fields.scoreOf(row);
+    root.score *= this.#fields.scoreOf(docId);
     if (scorer === 'BM25STD') return;
     if (scorer !== 'BM25') {
-      const norm = scorer === 'TFIDF' ? this.#text.topFrequencyOf(row) : this.#text.lengthOf(row);
+      const norm = scorer === 'TFIDF' ? this.#text.topFrequencyOf(docId) : this.#text.lengthOf(docId);
       root.score = norm === 0 ? 0 : root.score / norm;
     }
     root.score /= this.#proximity.penaltyOf(root);
   }
 
-  #scoreNode(node: Cursor, row: number): void {
+  #scoreNode(node: MatchIterator, docId: number): void {
     const count = scoredCountOf(node);
-    if (count === 0) return this.#scoreLeaf(node, row);
+    if (count === 0) return this.#scoreLeaf(node, docId);
     const takesBest = this.#scorer === 'DISMAX' && node.kind === 'union';
     let total = 0;
     for (let index = 0; index < count; index++) {
       const hit = node.hits[index] ?? node;
-      this.#scoreNode(hit, row);
+      this.#scoreNode(hit, docId);
       total = takesBest ? Math.max(total, hit.score) : total + hit.score;
     }
     node.score = node.plan.weight * total;
   }
 
-  #scoreLeaf(leaf: Cursor, row: number): void {
+  #scoreLeaf(leaf: MatchIterator, docId: number): void {
     const { weight, idf } = leaf.plan;
     const frequency = this.#frequencyOf(leaf);
     if (this.#scorer === 'BM25STD') {
-      const damping = K1 * (1 - B + (B * this.#text.lengthOf(row)) / this.#averageLength);
+      const damping = K1 * (1 - B + (B * this.#text.lengthOf(docId)) / this.#averageLength);
       leaf.score = (weight * idf * frequency * K1_PLUS_ONE) / (frequency + damping);
     } else if (this.#scorer === 'BM25') {
       leaf.score = (weight * idf * frequency) / (frequency + K1 * (1 - B + B * this.#averageLength));
@@ -112,7 +115,7 @@ class Relevance {
     }
   }
 
-  #frequencyOf({ kind, posting, fieldWeights }: Cursor): number {
+  #frequencyOf({ kind, posting, fieldWeights }: MatchIterator): number {
     if (kind === 'word')
       return this.#hasFrequencies ? this.#text.occurrences.frequencyOf(posting, fieldWeights) : 1;
     if (kind === 'range') return this.#scorer === 'BM25STD' ? 0 : 1;
@@ -120,10 +123,10 @@ class Relevance {
   }
 }
 
-function payloadOf(row: number, snapshot: Snapshot): Buffer | undefined {
-  const { payloadField } = snapshot.definition;
+function payloadOf(docId: number, snapshot: Snapshot): Buffer | undefined {
+  const { payloadField } = snapshot.schema;
   if (payloadField === undefined) return undefined;
-  const document = snapshot.documentOf(row);
+  const document = snapshot.documentOf(docId);
   return document.kind === 'HASH' ? document.get(payloadField) : undefined;
 }
 

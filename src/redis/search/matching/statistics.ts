@@ -1,5 +1,5 @@
 /**
- * Index-wide statistics for scoring, such as inverse document frequency (IDF). Only rows visible to the query are
+ * Index-wide statistics for scoring, such as inverse document frequency (IDF). Only docs visible to the query are
  * counted.
  */
 import type { Snapshot } from '../index/snapshot.ts';
@@ -22,9 +22,9 @@ export const bm25Idf: Idf = (documents, total) =>
  */
 export function* addStatistics(plan: Plan, idf: Idf, snapshot: Snapshot): Work<number> {
   const { operator } = plan;
-  if ('rows' in operator) {
+  if ('docIds' in operator) {
     const key = operator.kind === 'word' ? operator.term : operator.key;
-    const documents = yield* snapshot.fields.text.documentFrequencies.of(operator.rows, key, snapshot);
+    const documents = yield* snapshot.fields.text.documentFrequencies.of(operator.docIds, key, snapshot);
     plan.idf = idf(documents, snapshot.count);
     return documents;
   }

@@ -2,7 +2,7 @@
  * Builds the query plan nodes for words (with their stems), patterns and tags. The methods return undefined if none of
  * the terms occurs in a document that the query can see.
  */
-import type { TextField } from '../definition/definition.ts';
+import type { TextField } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Pattern, Query, Tags } from '../query/query.ts';
@@ -90,8 +90,8 @@ export class TermPlanner {
     const isExact = pattern.kind === 'term';
     const tag = field.flags.has('CASESENSITIVE') ? pattern.text : lowerCaseOf(pattern.text);
     const key = isExact && tag.length <= KEY_LENGTH_MAX ? `${field.place} ${tag}` : undefined;
-    const children = lists.map((rows) =>
-      nodeOf({ kind: 'tag', rows, key }, rows.length, isExact ? weight : 1),
+    const children = lists.map((docIds) =>
+      nodeOf({ kind: 'tag', docIds, key }, docIds.length, isExact ? weight : 1),
     );
     yield;
     return children.length === 1 ? children[0] : unionNodeOf('expansion', children, weight);
@@ -126,7 +126,7 @@ export class TermPlanner {
   #maskOf(named: Scope['textFields']): ByField<boolean> {
     const { fields } = this.#index;
     this.#snapshot.memory.take(fields.length * Float64Array.BYTES_PER_ELEMENT);
-    const isAny = this.#snapshot.definition.options.has('NOFIELDS');
+    const isAny = this.#snapshot.schema.options.has('NOFIELDS');
     return fields.map(
       (field) => isAny || (isAmong(field, named) && isAmong(field, this.#options.textFields)),
     );
@@ -140,8 +140,8 @@ export class TermPlanner {
 
   #wordNodeOf(term: number, wanted: ByField<boolean>, weight = 1): Plan {
     this.#snapshot.memory.take(NODE_BYTES);
-    const rows = this.#index.rowsOf(term);
+    const docIds = this.#index.docIdsOf(term);
     const fields = this.#index.mayOccurOutside(term, wanted) ? wanted : undefined;
-    return nodeOf({ kind: 'word', term, rows, fields }, rows.length, weight);
+    return nodeOf({ kind: 'word', term, docIds, fields }, docIds.length, weight);
   }
 }

@@ -1,5 +1,5 @@
 /** The checks that need the whole tree of a query. */
-import type { Field } from '../definition/definition.ts';
+import type { Field } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import { type Query, childrenOf } from './query.ts';
 import type { QueryReader } from './reader.ts';

@@ -1,6 +1,6 @@
 /** Parses the numbers in a query, whether they are literals or parameters. */
 import { doubleOf } from '../../resp/parse/double.ts';
-import type { Refusal } from '../../keyspace/refusal.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
 import { searchError } from '../errors.ts';
 import type { Token } from './lexer.ts';
 import type { QueryReader } from './reader.ts';
@@ -17,7 +17,7 @@ export const floatOf = (text: string): number | undefined =>
 export const integerOf = (text: string): number | undefined =>
   /^[+-]?\d{1,19}$/.test(text) && Math.abs(Number(text)) <= 2 ** 63 ? Number(text) : undefined;
 
-export const invalidNumber = (text: string, parameter: Token): Refusal =>
+export const invalidNumber = (text: string, parameter: Token): CommandError =>
   searchError(`Invalid numeric value (${text}) for parameter \`${parameter.text}\``);
 
 /** Dialect 1 accepts any sequence of minus signs and opening parentheses before a number. */

@@ -2,7 +2,7 @@
  * Parses queries in dialects 1 to 4. The parser mutates its nodes until it returns the tree, so that a long list takes
  * linear time. A subexpression of only stop words parses to undefined, and the operators applied to it are dropped too.
  */
-import { type TextField, isIndexedText } from '../definition/definition.ts';
+import { type TextField, isIndexedText } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import { optionsOf, readAttributes } from './attributes.ts';
 import { checkDistanceNames, checkEmptyValues } from './checks.ts';
@@ -30,9 +30,9 @@ export const DEPTH_MAX = 256;
 type Part = Query | undefined;
 
 export const parseQuery = (text: string, context: QueryContext): Query =>
-  new Parser(new QueryReader(text, context)).parse();
+  new QueryParser(new QueryReader(text, context)).parse();
 
-class Parser {
+class QueryParser {
   readonly #reader: QueryReader;
   /** The vector clauses, keyed by their placeholder nodes. */
   readonly #clauses = new Map<Query, VectorClause>();

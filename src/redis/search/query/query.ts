@@ -9,7 +9,7 @@ import type {
   TagField,
   TextField,
   VectorField,
-} from '../definition/definition.ts';
+} from '../schema/index-schema.ts';
 
 /** The options that `@field:` and `=>{…}` set on a node. */
 export interface NodeOptions {

@@ -2,7 +2,7 @@
  * Parses numeric ranges, comparisons and geo radius clauses. A clause on an unknown field, or on a field of the wrong
  * type, matches nothing.
  */
-import type { Field } from '../definition/definition.ts';
+import type { Field } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import { floatOf, numberOf, type Operand, readOperand } from './numbers.ts';
 import type { Query } from './query.ts';

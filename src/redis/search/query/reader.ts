@@ -1,13 +1,13 @@
 /** The token stream of the query parser. It also resolves parameters and enforces the size limits of a query. */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import type { Refusal } from '../../keyspace/refusal.ts';
-import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
+import { type IndexSchema, type Field, fieldNamed } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import { Lexer, type Token, type TokenKind, tokenOf } from './lexer.ts';
 
 export interface QueryContext {
-  readonly definition: Definition;
+  readonly schema: IndexSchema;
   readonly dialect: number;
   readonly params: ReadonlyMap<string, Buffer>;
   readonly hasStopwords: boolean;
@@ -109,14 +109,14 @@ export class QueryReader {
    * Looks up a field by name. Building a map pays off only once the query has more tokens than the index has fields.
    */
   fieldOf(name: string): Field | undefined {
-    const { definition } = this.#context;
-    if (this.#tokens < definition.fields.length) return fieldNamed(definition, name);
-    this.#fields ??= new Map(definition.fields.map((field) => [field.name, field]));
+    const { schema } = this.#context;
+    if (this.#tokens < schema.fields.length) return fieldNamed(schema, name);
+    this.#fields ??= new Map(schema.fields.map((field) => [field.name, field]));
     return this.#fields.get(name);
   }
 
   isStopword(text: string): boolean {
-    return this.#context.hasStopwords && this.#context.definition.stopwords.has(lowerCaseOf(text));
+    return this.#context.hasStopwords && this.#context.schema.stopwords.has(lowerCaseOf(text));
   }
 
   parameterOf({ text }: Token): Buffer {
@@ -131,7 +131,7 @@ export class QueryReader {
     return token.isParameter ? this.parameterOf(token).toString('latin1') : token.text;
   }
 
-  syntaxError(): Refusal {
+  syntaxError(): CommandError {
     return searchError(`Syntax error at offset ${this.#token.at} near ${this.#lastText}`);
   }
 

@@ -1,5 +1,5 @@
 /** The list of tags in `@field:{a | b}`. */
-import type { Field } from '../definition/definition.ts';
+import type { Field } from '../schema/index-schema.ts';
 import { unescaped } from './lexer.ts';
 import type { Pattern, Query } from './query.ts';
 import type { QueryReader } from './reader.ts';

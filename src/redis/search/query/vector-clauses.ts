@@ -2,7 +2,7 @@
  * Parses KNN and VECTOR_RANGE clauses. Their `=>{…}` attributes may come much later in the query, so a clause is
  * converted to a query node only after the whole query has been read.
  */
-import type { Refusal } from '../../keyspace/refusal.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
 import { searchError, unsupported } from '../errors.ts';
 import { vectorBytesOf } from '../vectors/elements.ts';
 import type { Attribute } from './attributes.ts';
@@ -25,9 +25,10 @@ export interface VectorClause {
 
 const COUNT_MAX = 2n ** 58n;
 
-const invalid = (reason: string): Refusal => searchError(`Error parsing vector similarity query: ${reason}`);
+const invalid = (reason: string): CommandError =>
+  searchError(`Error parsing vector similarity query: ${reason}`);
 
-const wrongCommand = (expected: string, { at, text }: Token): Refusal =>
+const wrongCommand = (expected: string, { at, text }: Token): CommandError =>
   searchError(`Syntax error: ${expected} at offset ${at} near ${text}`);
 
 /** Reads the `[KNN …]` that follows `=>`. */
@@ -94,7 +95,7 @@ export function vectorNodeOf(reader: QueryReader, clause: VectorClause): Query {
   const { filter } = extent;
   const values = checkedOptions(options, field, filter.kind === 'all' ? 'knn' : 'hybrid');
   const efRuntime = Number(values.get('ef_runtime') ?? field.efRuntime);
-  // ADHOC_BF asks for the exact answer.
+  // ADHOC_BF asks for the exact reply.
   const isExact = values.get('hybrid_policy') === 'adhoc_bf';
   return {
     kind: 'nearest',

@@ -2,7 +2,7 @@
  * The options of KNN and VECTOR_RANGE, validated as in RediSearch. EPSILON and BATCH_SIZE have no effect: they tune the
  * search of an HNSW graph, which Piazza does not build.
  */
-import type { VectorField } from '../definition/definition.ts';
+import type { VectorField } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import type { Attribute } from './attributes.ts';
 import { floatOf, integerOf } from './numbers.ts';

@@ -1,11 +1,11 @@
 /** An `ArgumentParser` with RediSearch's number syntax and error messages. Errors are thrown instead of recorded. */
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { endOf } from '../../resp/parse/double.ts';
-import type { Refusal } from '../../keyspace/refusal.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
 import { searchError } from '../errors.ts';
 
 /** An upper bound on the length of a keyword or number. */
-const WORD_BYTES_MAX = 400;
+const ARG_BYTES_MAX = 400;
 
 const UNSIGNED_MAX = 2 ** 32 - 1;
 
@@ -13,10 +13,10 @@ const MISSING = 'Expected an argument, but none provided';
 const NO_NUMBER = 'Could not convert argument to expected type';
 const OUT_OF_BOUNDS = 'Value is outside acceptable bounds';
 
-const badArguments = (option: string, why: string): Refusal =>
+const badArguments = (option: string, why: string): CommandError =>
   searchError(`Bad arguments for ${option}: ${why}`);
 
-/** The `option` parameter of a method is the option name to quote if the method throws a `Refusal`. */
+/** The `option` parameter of a method is the option name to quote if the method throws a `CommandError`. */
 export class Arguments {
   readonly #parser: ArgumentParser;
 
@@ -30,7 +30,7 @@ export class Arguments {
 
   /** Peeks at the next argument, in upper case. Empty if no argument is left. */
   get keyword(): string {
-    return this.#parser.peek()?.toString('latin1', 0, WORD_BYTES_MAX).toUpperCase() ?? '';
+    return this.#parser.peek()?.toString('latin1', 0, ARG_BYTES_MAX).toUpperCase() ?? '';
   }
 
   /** Consumes the next argument if it is this keyword. */
@@ -87,13 +87,13 @@ export class Arguments {
   }
 
   /** Builds the error that reports the next argument as unknown. */
-  unknown(within = '<main>'): Refusal {
-    const word = this.#parser.peek()?.toString('latin1', 0, WORD_BYTES_MAX) ?? '';
-    return searchError(`Unknown argument \`${word}\` at position ${this.#parser.position} for ${within}`);
+  unknown(within = '<main>'): CommandError {
+    const arg = this.#parser.peek()?.toString('latin1', 0, ARG_BYTES_MAX) ?? '';
+    return searchError(`Unknown argument \`${arg}\` at position ${this.#parser.position} for ${within}`);
   }
 }
 
 export function finiteIn(bytes: Buffer | undefined): number | undefined {
-  const value = bytes === undefined || bytes.length > WORD_BYTES_MAX ? undefined : endOf(bytes);
+  const value = bytes === undefined || bytes.length > ARG_BYTES_MAX ? undefined : endOf(bytes);
   return Number.isFinite(value) ? value : undefined;
 }

@@ -16,7 +16,7 @@ import { loaderOf, type Property } from './loading.ts';
 import type { Page } from './order.ts';
 import { expandedJsonOf, expandedReplyOf } from './replies.ts';
 import type { Content, SearchRequest } from './search-request.ts';
-import type { Packed } from '../../keyspace/packed.ts';
+import type { PackedElements } from '../../keyspace/packed.ts';
 
 const PROPERTIES_PER_STEP = 32;
 
@@ -31,7 +31,7 @@ export interface Found {
 
 interface Attribute {
   readonly name: Buffer;
-  load(document: SearchDocument, row: number, place: number): Value | undefined;
+  load(document: SearchDocument, docId: number, place: number): Value | undefined;
 }
 
 export class AttributeReader {
@@ -43,7 +43,7 @@ export class AttributeReader {
   readonly #styles = new KeyMap<FieldStyle, string>();
 
   constructor({ properties, isWhole, styles }: Content, found: Found) {
-    const { languageField, scoreField, payloadField } = found.snapshot.definition;
+    const { languageField, scoreField, payloadField } = found.snapshot.schema;
     const hidden = [languageField, scoreField, payloadField].filter((name) => name !== undefined);
     this.#found = found;
     this.#isWhole = isWhole;
@@ -59,20 +59,22 @@ export class AttributeReader {
    * The stored, encoded form of a hash, if the reply shows exactly the hash's fields, unchanged. This is the fast path
    * for hashes.
    */
-  verbatimRecordOf(document: SearchDocument): Packed | undefined {
+  verbatimRecordOf(document: SearchDocument): PackedElements | undefined {
     const isVerbatim = this.#isWhole && this.#omitted.length === 0 && this.#styles.size === 0;
     return isVerbatim && document.kind === 'HASH' ? document.record : undefined;
   }
 
-  /** Returns alternating names and values, which are valid until the caller yields. `opened` is the row's document. */
-  *read(opened: SearchDocument, row: number, place: number): Work<readonly Reply[]> {
+  /**
+   * Returns alternating names and values, which are valid until the caller yields. `opened` is the document of `docId`.
+   */
+  *read(opened: SearchDocument, docId: number, place: number): Work<readonly Reply[]> {
     const { snapshot, matches, request } = this.#found;
     const list: Reply[] = [];
     let document = opened;
     let count = 0;
     let weight = 0;
     for (const attribute of this.#attributes) {
-      const value = attribute.load(document, row, place);
+      const value = attribute.load(document, docId, place);
       snapshot.memory.take(weightOf(value));
       weight += weightOf(value);
       if (value !== undefined)
@@ -82,24 +84,24 @@ export class AttributeReader {
         );
       if (++count % PROPERTIES_PER_STEP > 0) continue;
       yield;
-      document = snapshot.documentOf(row);
+      document = snapshot.documentOf(docId);
     }
     // Released here because `ResultList.add` charges for this memory again.
     snapshot.memory.release(weight);
     if (this.#isWhole) this.#addDocument(list, document);
     return this.#styles.size === 0
       ? list
-      : yield* highlighted(list, this.#styles, { snapshot, matches, row });
+      : yield* highlighted(list, this.#styles, { snapshot, matches, docId });
   }
 
   #sourceOf({ source, name }: Property): Attribute['load'] {
     const { snapshot, matches, request, page } = this.#found;
     const distanceAt = matches.distances.get(name) ?? matches.distances.get(source);
-    if (distanceAt !== undefined) return (_document, _row, place) => distanceAt(place);
-    if (!this.#isWhole || snapshot.definition.keyType === 'JSON')
+    if (distanceAt !== undefined) return (_document, _docId, place) => distanceAt(place);
+    if (!this.#isWhole || snapshot.schema.keyType === 'JSON')
       return loaderOf(source, snapshot, request.isMultiValued);
     // Without RETURN, this property can only be the sort key. For a hash, return the field's original value.
-    return (document, _row, place) =>
+    return (document, _docId, place) =>
       (document.kind === 'HASH' ? document.get(name)?.toString('latin1') : undefined) ??
       page.sortKeyAt(place);
   }

@@ -5,9 +5,9 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { Encoded, type ListingWriter, type Reply } from '../../../common/reply.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
-import type { Packed } from '../../keyspace/packed.ts';
+import type { PackedElements } from '../../keyspace/packed.ts';
 import { decodeReply } from '../../resp/scanner.ts';
-import { bulkBytes, headerBytes, putCount, putWord, putWordPart } from '../../resp/writer.ts';
+import { bulkBytes, headerBytes, putCount, putArg, putArgPart } from '../../resp/writer.ts';
 
 export class EncodedPairs {
   /** A RESP array of names and values, alternating. */
@@ -37,13 +37,13 @@ export function encodeStrings(strings: readonly Buffer[]): EncodedPairs {
   let at = putCount(target, 0, strings.length);
   for (const string of strings) {
     noteWork();
-    at = putWord(target, at, string);
+    at = putArg(target, at, string);
   }
   return new EncodedPairs(target, strings.length);
 }
 
 /** Encodes all fields of a hash straight from its record, without allocating a Buffer for each. */
-export function encodeHash(record: Packed): EncodedPairs {
+export function encodeHash(record: PackedElements): EncodedPairs {
   const { bytes, size } = record;
   let length = headerBytes(2 * size);
   for (let place = 0; place < size; place += 1) {
@@ -54,8 +54,8 @@ export function encodeHash(record: Packed): EncodedPairs {
   let at = putCount(target, 0, 2 * size);
   for (let place = 0; place < size; place += 1) {
     noteWork();
-    at = putWordPart(target, at, { bytes, from: record.textStartAt(place), to: record.textEndAt(place) });
-    at = putWordPart(target, at, { bytes, from: record.valueStartAt(place), to: record.startOf(place + 1) });
+    at = putArgPart(target, at, { bytes, from: record.textStartAt(place), to: record.textEndAt(place) });
+    at = putArgPart(target, at, { bytes, from: record.valueStartAt(place), to: record.startOf(place + 1) });
   }
   return new EncodedPairs(target, 2 * size);
 }

@@ -2,7 +2,7 @@
  * FILTER and GEOFILTER, the legacy syntax for numeric ranges and geo radius queries. A filter on a field of the wrong
  * type matches nothing.
  */
-import { type Definition, fieldNamed } from '../definition/definition.ts';
+import { type IndexSchema, fieldNamed } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import type { Query } from '../query/query.ts';
 import { METERS } from '../query/ranges.ts';
@@ -10,9 +10,9 @@ import { type Arguments, finiteIn } from './arguments.ts';
 
 const INFINITE = { lower: /^-inf$/i, upper: /^\+?inf$/i };
 
-export function readNumericFilter(args: Arguments, definition: Definition): Query {
+export function readNumericFilter(args: Arguments, schema: IndexSchema): Query {
   if (args.remaining < 3) throw searchError('FILTER requires 3 arguments');
-  const field = fieldNamed(definition, args.text('FILTER'));
+  const field = fieldNamed(schema, args.text('FILTER'));
   const [min, includesMin] = boundOf(args.text('FILTER'), 'lower');
   const [max, includesMax] = boundOf(args.text('FILTER'), 'upper');
   return field?.kind === 'NUMERIC'
@@ -20,18 +20,18 @@ export function readNumericFilter(args: Arguments, definition: Definition): Quer
     : { kind: 'none' };
 }
 
-function boundOf(word: string, end: 'lower' | 'upper'): [value: number, isIncluded: boolean] {
-  const isIncluded = !word.startsWith('(');
-  const text = isIncluded ? word : word.slice(1);
+function boundOf(arg: string, end: 'lower' | 'upper'): [value: number, isIncluded: boolean] {
+  const isIncluded = !arg.startsWith('(');
+  const text = isIncluded ? arg : arg.slice(1);
   if (INFINITE[end].test(text)) return [end === 'lower' ? -Infinity : Infinity, isIncluded];
   const value = finiteIn(Buffer.from(text, 'latin1'));
   if (value === undefined) throw searchError(`Bad ${end} range: ${text}`);
   return [value, isIncluded];
 }
 
-export function readGeoFilter(args: Arguments, definition: Definition): Query {
+export function readGeoFilter(args: Arguments, schema: IndexSchema): Query {
   if (args.remaining < 5) throw searchError('GEOFILTER requires 5 arguments');
-  const field = fieldNamed(definition, args.text('GEOFILTER'));
+  const field = fieldNamed(schema, args.text('GEOFILTER'));
   const longitude = args.double('<lon>');
   const latitude = args.double('<lat>');
   const radius = args.double('<radius>');

@@ -5,7 +5,7 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { isSeparator } from '../text/tokenizer.ts';
-import { ROWS_PER_STEP, type Work } from '../work.ts';
+import { DOCS_PER_STEP, type Work } from '../work.ts';
 import type { Style, Summary } from './highlight-options.ts';
 import { sortedPlaces } from './sorting.ts';
 
@@ -64,7 +64,7 @@ function* tagged(
   for (const [at, { from, to }] of hits.entries()) {
     result += text.slice(end, from) + open + text.slice(from, to) + close;
     end = to;
-    if ((at + 1) % ROWS_PER_STEP === 0) yield;
+    if ((at + 1) % DOCS_PER_STEP === 0) yield;
   }
   return result + text.slice(end, range.to);
 }
@@ -74,7 +74,7 @@ function* fragmentsOf(all: readonly Hit[]): Work<readonly Fragment[]> {
   const terms = new Set<Hit['term']>();
   let hits: Hit[] = [];
   for (const [at, hit] of all.entries()) {
-    if ((at + 1) % ROWS_PER_STEP === 0) yield;
+    if ((at + 1) % DOCS_PER_STEP === 0) yield;
     hits.push(hit);
     terms.add(hit.term);
     if ((all[at + 1]?.position ?? Infinity) - hit.position <= DISTANCE_MAX) continue;

@@ -1,6 +1,6 @@
 /** The arguments of HIGHLIGHT and SUMMARIZE, and what they mean for each field. */
 import { KeyMap } from '../../../common/util/key-map.ts';
-import { type Definition, fieldNamed, type TextField } from '../definition/definition.ts';
+import { type IndexSchema, fieldNamed, type TextField } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import type { Arguments } from './arguments.ts';
 import type { Property } from './loading.ts';
@@ -67,9 +67,9 @@ function refuse(option: string): never {
 export function fieldStylesOf(
   options: readonly StyleOption[],
   returned: readonly Property[] | undefined,
-  definition: Definition,
+  schema: IndexSchema,
 ): readonly FieldStyle[] {
-  if (definition.options.has('NOHL') || definition.options.has('NOOFFSETS'))
+  if (schema.options.has('NOHL') || schema.options.has('NOOFFSETS'))
     throw searchError('Cannot use highlight/summarize because NOOFSETS was specified at index level');
   let preset: Style | undefined;
   const named = new KeyMap<Style, string>();
@@ -77,11 +77,11 @@ export function fieldStylesOf(
     if (names.length === 0) preset = { ...preset, ...style };
     for (const name of names) named.set(name, { ...named.get(name), ...style });
   }
-  const names = named.size > 0 ? [...named.keys()] : definition.fields.map(({ name }) => name);
+  const names = named.size > 0 ? [...named.keys()] : schema.fields.map(({ name }) => name);
   return (returned ?? names.map((name) => ({ source: name, name }))).flatMap(({ source, name }) => {
     if (preset === undefined && !named.has(name)) return [];
-    const field = fieldNamed(definition, source) ?? fieldNamed(definition, name);
-    const isLoaded = returned !== undefined || definition.keyType === 'HASH';
+    const field = fieldNamed(schema, source) ?? fieldNamed(schema, name);
+    const isLoaded = returned !== undefined || schema.keyType === 'HASH';
     if (field === undefined || (!isLoaded && named.has(name)))
       throw searchError(returned ? `Property \`${name}\` is not in schema` : `No such property \`${name}\``);
     return field.kind === 'TEXT' ? [{ field, name, ...preset, ...named.get(name) }] : [];

@@ -2,8 +2,8 @@
 import type { Reply } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
-import type { TextField } from '../definition/definition.ts';
-import { languageNamed } from '../definition/languages.ts';
+import type { TextField } from '../schema/index-schema.ts';
+import { languageNamed } from '../schema/languages.ts';
 import { searchLimit } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Matches } from '../matching/matches.ts';
@@ -29,7 +29,7 @@ const STYLED_BYTES_MAX = 64 << 20;
 interface Source {
   readonly snapshot: Snapshot;
   readonly matches: Matches;
-  readonly row: number;
+  readonly docId: number;
 }
 
 type TermOf = (word: string, field: TextField) => Hit['term'] | undefined;
@@ -76,14 +76,14 @@ function* hitsIn(
   text: Buffer,
   field: TextField,
   termOf: TermOf,
-  { definition, memory }: Snapshot,
+  { schema, memory }: Snapshot,
 ): Work<readonly Hit[]> {
   const hits: Hit[] = [];
   const tokenizer = new Tokenizer(text);
   for (let count = 1, position = 0; tokenizer.next(); count += 1) {
     if (count % WORDS_PER_STEP === 0) yield;
     const { word, from, to } = tokenizer;
-    if (definition.stopwords.has(word)) continue;
+    if (schema.stopwords.has(word)) continue;
     position += 1;
     const term = termOf(word, field);
     if (term === undefined) continue;
@@ -93,11 +93,11 @@ function* hitsIn(
   return hits;
 }
 
-function* termFinderOf({ snapshot, matches, row }: Source): Work<TermOf> {
+function* termFinderOf({ snapshot, matches, docId }: Source): Work<TermOf> {
   const words = new KeyMap<Hit['term'], string>();
   const stems = new KeyMap<Hit['term'], string>();
-  for (const term of yield* matches.termsOf(row)) (term.isStem ? stems : words).set(term.text, term);
-  const language = languageOf(row, snapshot);
+  for (const term of yield* matches.termsOf(docId)) (term.isStem ? stems : words).set(term.text, term);
+  const language = languageOf(docId, snapshot);
   return (word, { flags }) => {
     const term = words.get(word);
     if (term !== undefined || stems.size === 0 || flags.has('NOSTEM') || word.length < STEMMED_LENGTH_MIN)
@@ -106,9 +106,9 @@ function* termFinderOf({ snapshot, matches, row }: Source): Work<TermOf> {
   };
 }
 
-function languageOf(row: number, snapshot: Snapshot): string {
-  const { language, languageField } = snapshot.definition;
+function languageOf(docId: number, snapshot: Snapshot): string {
+  const { language, languageField } = snapshot.schema;
   if (languageField === undefined) return language;
-  const value = loaderOf(languageField, snapshot, false)(snapshot.documentOf(row), row);
+  const value = loaderOf(languageField, snapshot, false)(snapshot.documentOf(docId), docId);
   return (typeof value === 'string' ? languageNamed(value) : undefined) ?? language;
 }

@@ -6,7 +6,7 @@ import * as nodes from '../../datatypes/json/document/node.ts';
 import type { Node } from '../../datatypes/json/document/node.ts';
 import { listed } from '../../datatypes/json/text/joining.ts';
 import { unquoted } from '../../datatypes/json/text/strings.ts';
-import { type Definition, type Field, fieldNamed } from '../definition/definition.ts';
+import { type IndexSchema, type Field, fieldNamed } from '../schema/index-schema.ts';
 import type { SearchDocument } from '../document.ts';
 import { searchError, searchLimit } from '../errors.ts';
 import { MultiValue, NULL, type Value } from '../expressions/value.ts';
@@ -27,7 +27,7 @@ export interface Property {
   readonly name: string;
 }
 
-export type Loader = (document: SearchDocument, row: number) => Value | undefined;
+export type Loader = (document: SearchDocument, docId: number) => Value | undefined;
 
 /** Reads `source [AS name] …`. Only LOAD allows `@` before a source. */
 export function readProperties(list: Arguments, option: 'RETURN' | 'LOAD'): Property[] {
@@ -49,14 +49,14 @@ function readAlias(list: Arguments, option: string): string {
 }
 
 /** Replies never show the fields that hold a document's language, score and payload. */
-export const isHidden = ({ languageField, scoreField, payloadField }: Definition, name: string): boolean =>
+export const isHidden = ({ languageField, scoreField, payloadField }: IndexSchema, name: string): boolean =>
   name === languageField || name === scoreField || name === payloadField;
 
 export function loaderOf(source: string, snapshot: Snapshot, isMultiValued: boolean): Loader {
-  const field = fieldNamed(snapshot.definition, source);
+  const field = fieldNamed(snapshot.schema, source);
   const identifier = field?.identifier ?? source;
-  if (identifier === '__key') return (_, row) => snapshot.keyOf(row).toString('latin1');
-  return snapshot.definition.keyType === 'HASH'
+  if (identifier === '__key') return (_, docId) => snapshot.keyOf(docId).toString('latin1');
+  return snapshot.schema.keyType === 'HASH'
     ? hashLoaderOf(identifier, field)
     : jsonLoaderOf(identifier, field, isMultiValued);
 }

@@ -1,7 +1,8 @@
 /**
- * Orders the results of FT.SEARCH. A *place* is an index into `Matches.rows`, so a lower place means an older document.
+ * Orders the results of FT.SEARCH. A *place* is an index into `Matches.docIds`, so a lower place means an older
+ * document.
  */
-import { fieldNamed } from '../definition/definition.ts';
+import { fieldNamed } from '../schema/index-schema.ts';
 import { compareSortKeys, singleOf, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Matches } from '../matching/matches.ts';
@@ -22,7 +23,7 @@ type KeyAt = (place: number) => Value | undefined;
 
 export interface Page {
   readonly places: Uint32Array;
-  /** The score of each match, in the order of `Matches.rows`; undefined if the request needs no scores. */
+  /** The score of each match, in the order of `Matches.docIds`; undefined if the request needs no scores. */
   readonly scores: Float64Array | undefined;
   readonly sortKeyAt: KeyAt;
 }
@@ -33,7 +34,7 @@ export function* pageOf(matches: Matches, request: SearchRequest, snapshot: Snap
     sortBy,
     flags,
   } = request;
-  const { length } = matches.rows;
+  const { length } = matches.docIds;
   const end = Math.min(offset + count, snapshot.settings.maxSearchResults, length);
   if (end <= offset) return { places: new Uint32Array(0), scores: undefined, sortKeyAt: noKey };
   const isRanked = sortBy === undefined && (request.isCounted || hasWords(request.query));
@@ -69,21 +70,21 @@ function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
 
 function* sortKeysOf(
   name: string,
-  { rows, distances }: Matches,
+  { docIds, distances }: Matches,
   { isMultiValued, limit }: SearchRequest,
   snapshot: Snapshot,
 ): Work<KeyAt> {
-  const field = fieldNamed(snapshot.definition, name);
+  const field = fieldNamed(snapshot.schema, name);
   if (field === undefined) return distances.get(name) ?? noKey;
-  const indexed: KeyAt = (place) => snapshot.fields.sortValueOf(field, rows[place] ?? 0);
+  const indexed: KeyAt = (place) => snapshot.fields.sortValueOf(field, docIds[place] ?? 0);
   if (field.kind === 'NUMERIC') return indexed;
   if (field.flags.has('SORTABLE')) {
-    const isFew = limit.offset + limit.count < rows.length * KEPT_KEYS_SHARE_MIN;
-    return isFew ? keepingLong(indexed, snapshot) : yield* kept(indexed, rows.length, snapshot);
+    const isFew = limit.offset + limit.count < docIds.length * KEPT_KEYS_SHARE_MIN;
+    return isFew ? keepingLong(indexed, snapshot) : yield* kept(indexed, docIds.length, snapshot);
   }
   const load = loaderOf(name, snapshot, isMultiValued);
-  const loaded = (row = 0): Value | undefined => load(snapshot.documentOf(row), row);
-  return yield* kept((place) => loaded(rows[place]), rows.length, snapshot);
+  const loaded = (docId = 0): Value | undefined => load(snapshot.documentOf(docId), docId);
+  return yield* kept((place) => loaded(docIds[place]), docIds.length, snapshot);
 }
 
 /** Reads every sort key once, and returns a lookup into the cached keys. */

@@ -1,7 +1,7 @@
 /** Parses the options that FT.SEARCH and FT.AGGREGATE share, and builds the query request from them. */
 import type { SearchSettings } from '../../keyspace/configured.ts';
-import { type Definition, type TextField } from '../definition/definition.ts';
-import { languageNamed, refuseUnsupportedLanguage } from '../definition/languages.ts';
+import { type IndexSchema, type TextField } from '../schema/index-schema.ts';
+import { languageNamed, refuseUnsupportedLanguage } from '../schema/languages.ts';
 import { searchError, searchLimit, unsupported } from '../errors.ts';
 import type { MatchOptions } from '../matching/matches.ts';
 import { scorerNamed } from '../matching/scorers.ts';
@@ -177,7 +177,7 @@ function readFormat(args: Arguments, options: QueryOptions): void {
 /** Parses the query once all options are read. A document must also match each of the `filters`. */
 export function queryRequestOf(
   options: QueryOptions,
-  definition: Definition,
+  schema: IndexSchema,
   settings: SearchSettings,
   filters: readonly Query[] = [],
 ): QueryRequest {
@@ -190,10 +190,9 @@ export function queryRequestOf(
     dialect = settings.defaultDialect,
     isExpanded = false,
   } = options;
-  const matchOptions = matchOptionsOf(options, definition);
-  if (isExpanded && definition.keyType !== 'JSON')
-    throw searchError('EXPAND format is only supported with JSON');
-  const parsed = parseQuery(text, { definition, dialect, params, hasStopwords: !flags.has('NOSTOPWORDS') });
+  const matchOptions = matchOptionsOf(options, schema);
+  if (isExpanded && schema.keyType !== 'JSON') throw searchError('EXPAND format is only supported with JSON');
+  const parsed = parseQuery(text, { schema, dialect, params, hasStopwords: !flags.has('NOSTOPWORDS') });
   return {
     query: filtered(parsed, inKeys === undefined ? filters : [{ kind: 'keys', keys: inKeys }, ...filters]),
     matchOptions,
@@ -207,10 +206,10 @@ export function queryRequestOf(
   };
 }
 
-function matchOptionsOf(options: QueryOptions, definition: Definition): MatchOptions {
+function matchOptionsOf(options: QueryOptions, schema: IndexSchema): MatchOptions {
   const { flags, payload, slop = -1, inFields = [], scorer: scorerName = 'TFIDF' } = options;
   if (options.language !== undefined) refuseUnsupportedLanguage(options.language);
-  const language = options.language === undefined ? definition.language : languageNamed(options.language);
+  const language = options.language === undefined ? schema.language : languageNamed(options.language);
   if (language === undefined) throw searchError('No such language');
   const scorer = scorerNamed(scorerName);
   if (scorer === undefined) throw searchError(`No such scorer ${scorerName}`);
@@ -221,11 +220,11 @@ function matchOptionsOf(options: QueryOptions, definition: Definition): MatchOpt
     isVerbatim: flags.has('VERBATIM'),
     isInOrder: flags.has('INORDER'),
     slop: slop < 0 ? undefined : slop,
-    textFields: inFields.length === 0 ? undefined : textFieldsNamed(definition, inFields),
+    textFields: inFields.length === 0 ? undefined : textFieldsNamed(schema, inFields),
   };
 }
 
-function textFieldsNamed({ fields }: Definition, names: readonly string[]): readonly TextField[] {
+function textFieldsNamed({ fields }: IndexSchema, names: readonly string[]): readonly TextField[] {
   const wanted = KeyMap.of(names);
   return fields.filter((field): field is TextField => field.kind === 'TEXT' && wanted.has(field.name));
 }

@@ -17,7 +17,7 @@ import {
 import { flat } from '../../../common/util/add-to.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { replyTooLarge } from '../../keyspace/reply-size.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { general } from '../../../common/libc/numbers.ts';
 import { REPLY_BYTES_MAX } from '../../resp/scanner.ts';
 import { weightOf } from '../../resp/writer.ts';
@@ -27,7 +27,7 @@ import { isArray, MultiValue, replyOf, singleOf, type Value } from '../expressio
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { valueOf } from './loading.ts';
 import { type EncodedPairs, encodeHash, encodeStrings } from './encoded-pairs.ts';
-import type { Packed } from '../../keyspace/packed.ts';
+import type { PackedElements } from '../../keyspace/packed.ts';
 
 /** The heap size of one object in a reply. This also covers the object's framing or name in RESP3. */
 export const OBJECT_BYTES = 128;
@@ -84,7 +84,7 @@ export class ResultList {
   }
 
   /** Adds a result whose attributes are all fields of a hash. */
-  addHash(head: readonly Reply[], record: Packed): void {
+  addHash(head: readonly Reply[], record: PackedElements): void {
     const attributes = encodeHash(record);
     this.#charge((2 + head.length) * OBJECT_BYTES + weightOf(head) + attributes.bytes.length);
     this.#push({ head, attributes });
@@ -102,7 +102,7 @@ export class ResultList {
   }
 
   #charge(weight: number): void {
-    if (this.#weight + weight > REPLY_BYTES_MAX) throw new Refusal(replyTooLarge);
+    if (this.#weight + weight > REPLY_BYTES_MAX) throw new CommandError(replyTooLarge);
     this.#memory.take(weight);
     this.#weight += weight;
   }

@@ -1,7 +1,7 @@
 /** The arguments of FT.SEARCH. */
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { SearchSettings } from '../../keyspace/configured.ts';
-import { type Definition, fieldNamed } from '../definition/definition.ts';
+import { type IndexSchema, fieldNamed } from '../schema/index-schema.ts';
 import { searchError, searchLimit, unsupported } from '../errors.ts';
 import type { Query } from '../query/query.ts';
 import { Arguments } from './arguments.ts';
@@ -49,7 +49,7 @@ export interface SearchRequest extends QueryRequest {
 }
 
 interface SearchOptions {
-  readonly definition: Definition;
+  readonly schema: IndexSchema;
   readonly settings: SearchSettings;
   readonly filters: Query[];
   readonly styles: StyleOption[];
@@ -67,26 +67,26 @@ const READERS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ],
   ['SORTBY', readSortBy],
   ['RETURN', (args, options) => (options.returned = readProperties(args.list('RETURN'), 'RETURN'))],
-  ['FILTER', (args, { filters, definition }) => filters.push(readNumericFilter(args, definition))],
-  ['GEOFILTER', (args, { filters, definition }) => filters.push(readGeoFilter(args, definition))],
+  ['FILTER', (args, { filters, schema }) => filters.push(readNumericFilter(args, schema))],
+  ['GEOFILTER', (args, { filters, schema }) => filters.push(readGeoFilter(args, schema))],
   ['HIGHLIGHT', (args, { styles }) => styles.push(readHighlight(args))],
   ['SUMMARIZE', (args, { styles }) => styles.push(readSummarize(args))],
 ]);
 
-/** `words` is the whole command, including the command name and the index name. */
+/** `argv` is the whole command, including the command name and the index name. */
 export function parseSearch(
-  words: readonly Buffer[],
-  definition: Definition,
+  argv: readonly Buffer[],
+  schema: IndexSchema,
   settings: SearchSettings,
 ): SearchRequest {
-  const args = new Arguments(words.slice(2));
+  const args = new Arguments(argv.slice(2));
   const shared = readQueryText(args);
-  const options: SearchOptions = { definition, settings, filters: [], styles: [], limit: LIMIT_PRESET };
+  const options: SearchOptions = { schema, settings, filters: [], styles: [], limit: LIMIT_PRESET };
   while (args.remaining > 0) if (!readQueryOption(args, shared)) readSearchOption(args, options);
   if (shared.flags.has('ADDSCORES')) throw searchError('ADDSCORES is not supported on FT.SEARCH');
-  const request = queryRequestOf(shared, definition, settings, options.filters);
+  const request = queryRequestOf(shared, schema, settings, options.filters);
   const { limit, sortBy, returned } = options;
-  if (sortBy !== undefined && limit.count > 0) checkSortBy(sortBy, request, definition);
+  if (sortBy !== undefined && limit.count > 0) checkSortBy(sortBy, request, schema);
   const hasContent = limit.count > 0 && returned?.length !== 0 && !shared.flags.has('NOCONTENT');
   return { limit, sortBy, content: hasContent ? contentOf(options, request) : undefined, ...request };
 }
@@ -113,14 +113,14 @@ function readSortBy(args: Arguments, options: SearchOptions): void {
   if (args.accept('MAX')) throw searchError('SORTBY MAX is not supported by FT.SEARCH');
 }
 
-function checkSortBy({ name }: SortBy, { distanceNames }: QueryRequest, definition: Definition): void {
-  if (!distanceNames.includes(name) && fieldNamed(definition, name) === undefined)
+function checkSortBy({ name }: SortBy, { distanceNames }: QueryRequest, schema: IndexSchema): void {
+  if (!distanceNames.includes(name) && fieldNamed(schema, name) === undefined)
     throw searchError(`Property \`${name}\` not loaded nor in schema`);
 }
 
 /** Distances and the sort key come first, whatever the order of RETURN is. */
 function contentOf(options: SearchOptions, { distanceNames, isMultiValued }: QueryRequest): Content {
-  const { definition, sortBy, returned } = options;
+  const { schema, sortBy, returned } = options;
   const leading = sortBy === undefined ? distanceNames : [...distanceNames, sortBy.name];
   const byName = new KeyMap<Property | undefined, string>();
   for (const name of leading) byName.set(name, undefined);
@@ -129,11 +129,11 @@ function contentOf(options: SearchOptions, { distanceNames, isMultiValued }: Que
   for (const property of returned ?? leading.map((name) => ({ source: name, name })))
     byName.set(property.name, byName.get(property.name) ?? property);
   const properties = byName.list().filter((property) => property !== undefined);
-  const styles = options.styles.length === 0 ? [] : fieldStylesOf(options.styles, returned, definition);
+  const styles = options.styles.length === 0 ? [] : fieldStylesOf(options.styles, returned, schema);
   return {
-    properties: properties.filter(({ name }) => !isHidden(definition, name)),
+    properties: properties.filter(({ name }) => !isHidden(schema, name)),
     isWhole: returned === undefined,
     // Highlighting or summarizing would corrupt the JSON text of a path's matches.
-    styles: isMultiValued && definition.keyType === 'JSON' ? [] : styles,
+    styles: isMultiValued && schema.keyType === 'JSON' ? [] : styles,
   };
 }

@@ -1,6 +1,6 @@
 /** FT.SEARCH: matches the query, chooses a page of the matches, and reads the documents of that page. */
 import { Double, type Reply } from '../../../common/reply.ts';
-import { fieldNamed } from '../definition/definition.ts';
+import { fieldNamed } from '../schema/index-schema.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { match } from '../matching/matches.ts';
 import type { Work } from '../work.ts';
@@ -15,11 +15,11 @@ export { parseSearch, type SearchRequest } from './search-request.ts';
 interface HeadPart {
   readonly name: HeadName;
   readonly flag?: QueryFlag;
-  readonly replyOf: (found: Found, row: number, place: number) => Reply;
+  readonly replyOf: (found: Found, docId: number, place: number) => Reply;
 }
 
 const HEAD: readonly HeadPart[] = [
-  { name: 'id', replyOf: ({ snapshot }, row) => snapshot.keyOf(row) },
+  { name: 'id', replyOf: ({ snapshot }, docId) => snapshot.keyOf(docId) },
   {
     name: 'score',
     flag: 'WITHSCORES',
@@ -29,8 +29,8 @@ const HEAD: readonly HeadPart[] = [
   {
     name: 'sortkey',
     flag: 'WITHSORTKEYS',
-    replyOf: (found, row, place) =>
-      sortKeyReplyOf(storedSortKeyOf(found, row) ?? found.page.sortKeyAt(place)),
+    replyOf: (found, docId, place) =>
+      sortKeyReplyOf(storedSortKeyOf(found, docId) ?? found.page.sortKeyAt(place)),
   },
 ];
 
@@ -38,7 +38,7 @@ export function* search(request: SearchRequest, snapshot: Snapshot): Work<Reply>
   const matches = yield* match(request.query, request.matchOptions, snapshot);
   const page = yield* pageOf(matches, request, snapshot);
   const results = yield* resultsOf({ request, snapshot, matches, page });
-  const total = request.isCounted ? matches.rows.length : page.places.length;
+  const total = request.isCounted ? matches.docIds.length : page.places.length;
   return results.reply({ total, warnings: matches.warnings, isExpanded: request.isExpanded });
 }
 
@@ -49,13 +49,13 @@ function* resultsOf(found: Found): Work<ResultList> {
   const results = new ResultList(names, snapshot.memory);
   const reader = request.content && new AttributeReader(request.content, found);
   for (const place of page.places) {
-    const row = matches.rows[place] ?? 0;
-    const head = parts.map(({ replyOf }) => replyOf(found, row, place));
+    const docId = matches.docIds[place] ?? 0;
+    const head = parts.map(({ replyOf }) => replyOf(found, docId, place));
     if (reader === undefined) results.add(head, undefined);
     else {
-      const document = snapshot.documentOf(row);
+      const document = snapshot.documentOf(docId);
       const record = reader.verbatimRecordOf(document);
-      if (record === undefined) results.add(head, yield* reader.read(document, row, place));
+      if (record === undefined) results.add(head, yield* reader.read(document, docId, place));
       else results.addHash(head, record);
     }
     yield;
@@ -64,18 +64,21 @@ function* resultsOf(found: Found): Work<ResultList> {
 }
 
 /** When RediSearch returns a whole hash, it shows a sort key that is not SORTABLE as stored text, even a number. */
-function storedSortKeyOf({ request: { sortBy, content }, snapshot }: Found, row: number): string | undefined {
+function storedSortKeyOf(
+  { request: { sortBy, content }, snapshot }: Found,
+  docId: number,
+): string | undefined {
   if (sortBy === undefined || content?.isWhole !== true) return undefined;
-  if (fieldNamed(snapshot.definition, sortBy.name)?.flags.has('SORTABLE') !== false) return undefined;
-  const document = snapshot.documentOf(row);
+  if (fieldNamed(snapshot.schema, sortBy.name)?.flags.has('SORTABLE') !== false) return undefined;
+  const document = snapshot.documentOf(docId);
   return document.kind === 'HASH' ? document.get(sortBy.name)?.toString('latin1') : undefined;
 }
 
 /** Only hashes have payloads. */
-function payloadOf({ snapshot }: Found, row: number): Reply {
-  const { payloadField } = snapshot.definition;
+function payloadOf({ snapshot }: Found, docId: number): Reply {
+  const { payloadField } = snapshot.schema;
   if (payloadField === undefined) return undefined;
-  const document = snapshot.documentOf(row);
+  const document = snapshot.documentOf(docId);
   const payload = document.kind === 'HASH' ? document.get(payloadField) : undefined;
   return payload === undefined || payload.length === 0 ? undefined : Buffer.from(payload);
 }

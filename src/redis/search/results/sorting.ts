@@ -3,7 +3,7 @@
  * so far, with the worst of them at its root.
  */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
-import { ROWS_PER_STEP, type Work } from '../work.ts';
+import { DOCS_PER_STEP, type Work } from '../work.ts';
 
 /** Compares the items at two places. The result is negative if `a` sorts before `b`. */
 export type Comparison = (a: number, b: number) => number;
@@ -51,7 +51,7 @@ class Heap {
     const length = this.#length;
     const size = this.#size;
     let seen = this.#seen;
-    for (let cost = 0; cost < ROWS_PER_STEP && seen < length; cost += 1, seen += 1) {
+    for (let cost = 0; cost < DOCS_PER_STEP && seen < length; cost += 1, seen += 1) {
       const place = this.#isBackward ? length - 1 - seen : seen;
       if (seen < size) cost += this.#sink(place, size - 1 - seen);
       else if (this.#isBefore(place, this.places[0] ?? 0)) cost += this.#sink(place, 0);
@@ -63,7 +63,7 @@ class Heap {
   /** Runs a batch of heapsort steps, each moving the worst item to the end. Returns true once `places` is sorted. */
   drain(): boolean {
     const { places } = this;
-    for (let cost = 0; cost < ROWS_PER_STEP && this.#size > 1; cost += 1) {
+    for (let cost = 0; cost < DOCS_PER_STEP && this.#size > 1; cost += 1) {
       this.#size -= 1;
       const last = places[this.#size] ?? 0;
       places[this.#size] = places[0] ?? 0;

@@ -7,7 +7,7 @@
 import { finalise, fnv1aOfBytes } from '../../../common/util/hash.ts';
 import { bytesOfText, type Part } from '../../../common/util/short-copy.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
-import { Texts } from './texts.ts';
+import { StringArena } from './string-arena.ts';
 
 const PAGE_LENGTH = 512;
 const ID_BYTES = 4;
@@ -33,13 +33,13 @@ const hashOf = ({ bytes, from, to }: Part): number => finalise(fnv1aOfBytes(byte
 
 export class Dictionary {
   readonly #memory: MemoryAccount;
-  readonly #texts: Texts;
+  readonly #arena: StringArena;
   readonly #pages: Page[] = [];
   /**
    * The separator keys: a copy of the lowest text of every page after page 0. They are stored contiguously to stay in
    * the CPU cache.
    */
-  readonly #boundTexts: Texts;
+  readonly #boundTexts: StringArena;
   readonly #bounds: number[] = [];
   /** The hash table. Each slot holds an id + 1, or 0 if empty. */
   #cache = new Uint32Array(16);
@@ -52,12 +52,12 @@ export class Dictionary {
 
   constructor(memory: MemoryAccount) {
     this.#memory = memory;
-    this.#texts = new Texts(memory);
-    this.#boundTexts = new Texts(memory);
+    this.#arena = new StringArena(memory);
+    this.#boundTexts = new StringArena(memory);
   }
 
   get size(): number {
-    return this.#texts.size;
+    return this.#arena.size;
   }
 
   add(text: string): number {
@@ -78,12 +78,12 @@ export class Dictionary {
   }
 
   textOf(id: number): string {
-    return this.#texts.textOf(id);
+    return this.#arena.textOf(id);
   }
 
   /** Returns a view of the dictionary's memory, which must not be modified. */
   bytesOf(id: number): Buffer {
-    return this.#texts.bytesOf(id);
+    return this.#arena.bytesOf(id);
   }
 
   /** Yields the ids of all texts ≥ `text`, in text order. Texts may be added during the iteration. */
@@ -107,7 +107,7 @@ export class Dictionary {
   #find(part: Part, hash: number): number | Place {
     const slot = this.#slotOf(hash);
     const cached = (this.#cache[slot] ?? 0) - 1;
-    if (cached >= 0 && this.#texts.compare(cached, part, 0) === 0) return cached;
+    if (cached >= 0 && this.#arena.compare(cached, part, 0) === 0) return cached;
     const place = this.#placeOf(part);
     if (place.id === undefined) return place;
     this.#cache[slot] = place.id + 1;
@@ -121,18 +121,18 @@ export class Dictionary {
     if (bound >= 0) return { page: bound + 1, at: 0, id: this.#pages[bound + 1]?.ids[0] };
     const page = this.#pages[~bound];
     if (page === undefined) return { page: 0, at: 0, id: undefined };
-    const at = this.#search(this.#texts, page.ids, page.length, part);
+    const at = this.#search(this.#arena, page.ids, page.length, part);
     return at >= 0 ? { page: ~bound, at, id: page.ids[at] } : { page: ~bound, at: ~at, id: undefined };
   }
 
   /** Binary search. Returns the text's position in `ids`, or the bitwise complement of its insertion point. */
-  #search(texts: Texts, ids: ArrayLike<number>, length: number, part: Part): number {
+  #search(arena: StringArena, ids: ArrayLike<number>, length: number, part: Part): number {
     let low = 0;
     let high = length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       const shared = Math.min(this.#sharedBelow, this.#sharedAbove);
-      const order = texts.compare(ids[middle] ?? 0, part, shared);
+      const order = arena.compare(ids[middle] ?? 0, part, shared);
       if (order === 0) return middle;
       if (order < 0) {
         low = middle + 1;
@@ -147,7 +147,7 @@ export class Dictionary {
 
   #insert(part: Part, hash: number, place: Place): number {
     const page = this.#pages[place.page] ?? this.#addPage(0);
-    const id = this.#texts.add(part);
+    const id = this.#arena.add(part);
     page.ids.copyWithin(place.at + 1, place.at, page.length);
     page.ids[place.at] = id;
     page.length += 1;

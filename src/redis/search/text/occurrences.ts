@@ -1,7 +1,7 @@
 /**
- * Records where terms occur in documents (rows). An *occurrence* packs a word position and a text field number into 30
- * bits. A *posting* is an integer that represents all occurrences of one term in one row. Most terms occur once in a
- * row, and the posting then holds that occurrence inline. Otherwise its low bit is set, and it points into an array
+ * Records where terms occur in documents. An *occurrence* packs a word position and a text field number into 30
+ * bits. A *posting* is an integer that represents all occurrences of one term in one doc. Most terms occur once per
+ * doc, and the posting then holds that occurrence inline. Otherwise its low bit is set, and it points into an array
  * that holds the count, the weighted frequency and the occurrences.
  */
 import type { MemoryAccount } from '../../../common/memory/account.ts';

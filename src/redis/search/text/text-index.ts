@@ -1,14 +1,14 @@
 /**
- * The inverted index of all TEXT fields. For each term it has a list of rows (document numbers), and a parallel list of
+ * The inverted index of all TEXT fields. For each term it has a list of doc ids, and a parallel list of
  * postings, which say where the term occurs in each document (`occurrences.ts`). Word positions continue from one field
  * to the next, and stop words take no position.
  */
 import { noteProgress } from '../../../common/progress.ts';
-import { type Definition, type TextField, isIndexedText } from '../definition/definition.ts';
-import { isVisible, type RowList } from '../index/visible-rows.ts';
+import { type IndexSchema, type TextField, isIndexedText } from '../schema/index-schema.ts';
+import { isVisible, type DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
-import { Lists } from '../structures/lists.ts';
+import { PostingLists } from '../structures/posting-lists.ts';
 import { DocumentFrequencies } from './document-frequencies.ts';
 import {
   type ByField,
@@ -44,32 +44,32 @@ export class TextIndex {
   readonly documentFrequencies: DocumentFrequencies;
   readonly #wordWeights: ByField<number>;
   readonly #stemWeights: ByField<number>;
-  readonly #rows: Lists;
-  readonly #postings: Lists;
+  readonly #docIds: PostingLists;
+  readonly #postings: PostingLists;
   /** For each term, a bitmask of the fields in which it occurs. Field n uses bit n mod 32. */
   readonly #fieldBits: Column<Uint32Array>;
   readonly #lengths: Column<Uint32Array>;
   readonly #topFrequencies: Column<Uint32Array>;
 
-  /** The tokens of the row being added, as alternating term ids and occurrences. */
+  /** The tokens of the doc being added, as alternating term ids and occurrences. */
   readonly #tokens: Column<Uint32Array>;
   #tokensEnd = 0;
   #position = 0;
   /**
-   * Scratch space per term while a row is added. It holds 2 × the term's count during tokenizing, and the term's
-   * posting afterwards. All entries are zero between rows.
+   * Scratch space per term while a doc is added. It holds 2 × the term's count during tokenizing, and the term's
+   * posting afterwards. All entries are zero between docs.
    */
   readonly #pending: Column<Uint32Array>;
 
-  constructor(definition: Definition, memory: MemoryAccount) {
-    this.fields = definition.fields.filter(isIndexedText);
-    this.vocabulary = new Vocabulary(definition.stopwords, memory);
+  constructor(schema: IndexSchema, memory: MemoryAccount) {
+    this.fields = schema.fields.filter(isIndexedText);
+    this.vocabulary = new Vocabulary(schema.stopwords, memory);
     this.occurrences = new Occurrences(memory);
     this.documentFrequencies = new DocumentFrequencies(memory);
     this.#wordWeights = this.fields.map(({ weight }) => wholeWeightOf(weight));
     this.#stemWeights = this.fields.map(({ weight }) => wholeWeightOf(weight * STEM_WEIGHT));
-    this.#rows = new Lists(memory);
-    this.#postings = new Lists(memory);
+    this.#docIds = new PostingLists(memory);
+    this.#postings = new PostingLists(memory);
     this.#fieldBits = new Column(Uint32Array, memory);
     this.#lengths = new Column(Uint32Array, memory);
     this.#topFrequencies = new Column(Uint32Array, memory);
@@ -77,29 +77,29 @@ export class TextIndex {
     this.#pending = new Column(Uint32Array, memory);
   }
 
-  /** Rows must be added in ascending order, and `texts` must be in schema order. */
-  add(row: number, texts: readonly FieldText[], language: string): void {
+  /** Docs must be added in ascending order, and `texts` must be in schema order. */
+  add(docId: number, texts: readonly FieldText[], language: string): void {
     this.#tokensEnd = 0;
     this.#position = 0;
     let length = 0;
     for (const text of texts) length += this.#readField(text, language);
     if (length === 0) return;
-    this.#lengths.set(row, Math.min(length, FREQUENCY_MAX));
-    this.#topFrequencies.set(row, this.#writeTokens(row));
+    this.#lengths.set(docId, Math.min(length, FREQUENCY_MAX));
+    this.#topFrequencies.set(docId, this.#writeTokens(docId));
   }
 
   /** The document length: the number of words, each weighted by its field. */
-  lengthOf(row: number): number {
-    return this.#lengths.values[row] ?? 0;
+  lengthOf(docId: number): number {
+    return this.#lengths.values[docId] ?? 0;
   }
 
-  /** The frequency of the row's most frequent term. */
-  topFrequencyOf(row: number): number {
-    return this.#topFrequencies.values[row] ?? 0;
+  /** The frequency of the doc's most frequent term. */
+  topFrequencyOf(docId: number): number {
+    return this.#topFrequencies.values[docId] ?? 0;
   }
 
-  rowsOf(term: number): RowList {
-    return this.#rows.of(term);
+  docIdsOf(term: number): DocIdList {
+    return this.#docIds.of(term);
   }
 
   postingsOf(term: number): Uint32Array {
@@ -117,16 +117,16 @@ export class TextIndex {
   }
 
   /**
-   * Whether a row that the query may see (`visible`) has the term in one of the fields. Searches backwards, since older
-   * rows are more likely to have been replaced or deleted.
+   * Whether a doc that the query may see (`visible`) has the term in one of the fields. Searches backwards, since older
+   * docs are more likely to have been replaced or deleted.
    */
   occursIn(term: number, fields: ByField<boolean>, visible: Uint32Array): boolean {
     const bits = this.#fieldBits.at(term);
     if (!fields.some((isWanted, field) => isWanted && ((bits >>> field) & 1) === 1)) return false;
-    const rows = this.rowsOf(term);
+    const docIds = this.docIdsOf(term);
     const postings = this.postingsOf(term);
-    for (let at = rows.length - 1; at >= 0; at--) {
-      if (isVisible(visible, rows[at] ?? 0) && this.occurrences.isInFields(postings[at] ?? 0, fields))
+    for (let at = docIds.length - 1; at >= 0; at--) {
+      if (isVisible(visible, docIds[at] ?? 0) && this.occurrences.isInFields(postings[at] ?? 0, fields))
         return true;
     }
     return false;
@@ -179,27 +179,27 @@ export class TextIndex {
     this.#fieldBits.set(term, bits | (1 << fieldOf(occurrence)));
   }
 
-  /** Writes the row's postings, and returns the frequency of its most frequent term. */
-  #writeTokens(row: number): number {
+  /** Writes the doc's postings, and returns the frequency of its most frequent term. */
+  #writeTokens(docId: number): number {
     const tokens = this.#tokens.values;
     let top = 0;
     for (let at = 0; at < this.#tokensEnd; at += 2) {
       noteProgress();
-      top = Math.max(top, this.#writeToken(row, tokens[at] ?? 0, tokens[at + 1] ?? 0));
+      top = Math.max(top, this.#writeToken(docId, tokens[at] ?? 0, tokens[at + 1] ?? 0));
     }
     for (let at = 0; at < this.#tokensEnd; at += 2) this.#pending.values[tokens[at] ?? 0] = 0;
     return top;
   }
 
   /** Returns the term's frequency so far. */
-  #writeToken(row: number, term: number, occurrence: number): number {
+  #writeToken(docId: number, term: number, occurrence: number): number {
     const pending = this.#pending.values;
     let posting = pending[term] ?? 0;
     if (!isStored(posting)) {
       const count = posting >>> 1;
       posting = count === 1 ? singlePostingOf(occurrence) : this.occurrences.reserve(count);
       pending[term] = posting;
-      this.#rows.push(term, row);
+      this.#docIds.push(term, docId);
       this.#postings.push(term, posting);
       this.records++;
     }

@@ -2,7 +2,7 @@
  * Exact vector distances. Rounding follows RediSearch, since replies print a 32-bit float with twelve digits. For
  * high-dimensional vectors, RediSearch's last bits depend on the CPU, so we sum in double precision and round once.
  */
-import type { VectorField } from '../definition/definition.ts';
+import type { VectorField } from '../schema/index-schema.ts';
 import { ELEMENT_TYPES } from './elements.ts';
 
 /** Below this number of dimensions, RediSearch sums the elements sequentially, as 32-bit floats. */

@@ -1,5 +1,5 @@
 /** The four element types of vectors. All are decoded to doubles, which represent them exactly. */
-import type { VectorField } from '../definition/definition.ts';
+import type { VectorField } from '../schema/index-schema.ts';
 
 interface ElementType {
   readonly bytes: number;

@@ -1,5 +1,5 @@
 /** Quantizes a vector to small integers and to sign bits. */
-import type { VectorField } from '../definition/definition.ts';
+import type { VectorField } from '../schema/index-schema.ts';
 import { ALIGNMENT } from './loops.ts';
 
 /** Describes a quantized (rounded) vector, whose elements are its integer codes multiplied by `step`. */
@@ -18,7 +18,7 @@ export const aligned = (bytes: number): number => Math.ceil(bytes / ALIGNMENT) *
 
 /**
  * Whether distances to a vector with this squared length are safe from floating-point overflow. Only then can the exact
- * distance be bounded from the quantized vector (`probe.ts`).
+ * distance be bounded from the quantized vector (`query-vector.ts`).
  */
 export const isBounded = (square: number, { type }: VectorField): boolean =>
   square < (type === 'FLOAT64' ? 1e200 : 1e36);

@@ -13,7 +13,7 @@ import {
   type Node,
 } from '../../datatypes/json/document/node.ts';
 import { isStatic } from '../../datatypes/json/path/path.ts';
-import type { VectorField } from '../definition/definition.ts';
+import type { VectorField } from '../schema/index-schema.ts';
 import type { JsonDocument, SearchDocument } from '../document.ts';
 import { decodeVector, ELEMENT_TYPES, vectorBytesOf } from './elements.ts';
 import { pathOf } from '../paths.ts';

@@ -1,27 +1,27 @@
 /**
- * Scans quantized vectors for the rows whose distance may be within a threshold. The scan yields after each page of
+ * Scans quantized vectors for the docs whose distance may be within a threshold. The scan yields after each page of
  * vectors.
  */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import type { Work } from '../work.ts';
-import type { Codes } from './codes.ts';
+import type { QuantizedVectors } from './quantized-vectors.ts';
 import { dotOf } from './distance.ts';
-import { type Bounds, Probe } from './probe.ts';
+import { type Bounds, QueryVector } from './query-vector.ts';
 import { rotate } from './quantization.ts';
-import { type Distances, retain } from './row-distances.ts';
+import { type Distances, retain } from './doc-distances.ts';
 import type { Threshold } from './threshold.ts';
 
 export interface ScanTask {
-  readonly codes: Codes;
-  /** The row (document number) to which each vector of the index belongs. */
-  readonly rows: Uint32Array;
+  readonly quantized: QuantizedVectors;
+  /** The doc to which each vector of the index belongs. */
+  readonly docIds: Uint32Array;
   readonly target: Float64Array;
   readonly memory: MemoryAccount;
 }
 
 /**
- * Scans the vectors with these ids, which must be ascending. Returns the candidate rows, each with a lower bound on its
+ * Scans the vectors with these ids, which must be ascending. Returns the candidate docs, each with a lower bound on its
  * distance.
  */
 export function* scan(
@@ -30,23 +30,24 @@ export function* scan(
   by: 'bytes' | 'bits',
   threshold: Threshold,
 ): Work<Distances> {
-  const { codes, target } = task;
-  const rotated = rotate(target, new Float64Array(codes.width));
+  const { quantized, target } = task;
+  const rotated = rotate(target, new Float64Array(quantized.width));
   const square = dotOf(target, target);
-  const size = Math.min(ids.length, codes.vectorsPerPage);
+  const size = Math.min(ids.length, quantized.vectorsPerPage);
   const room = new Uint32Array(size);
   const bounds = { sums: new Int32Array(size), lower: new Float64Array(size), upper: new Float64Array(size) };
   const candidates = new Candidates(task, threshold);
-  let probe: Probe | undefined;
+  let queryVector: QueryVector | undefined;
   for (let at = 0; at < ids.length;) {
     const id = ids[at] ?? 0;
-    const page = codes.pageOf(id);
-    const places = placesOf(ids, at, codes.vectorsPerPage, room);
-    if (probe?.centre !== page.centre) probe = new Probe(rotated, square, page.centre, codes);
+    const page = quantized.pageOf(id);
+    const places = placesOf(ids, at, quantized.vectorsPerPage, room);
+    if (queryVector?.centre !== page.centre)
+      queryVector = new QueryVector(rotated, square, page.centre, quantized);
     // A scan by `bits` compares only the signs of the components. That is unreliable for the first page, whose vectors
     // are not mean-centred, so that page is always scanned by `bytes`.
-    if (by === 'bytes' || id < codes.vectorsPerPage) probe.boundByBytes(page, places, bounds);
-    else probe.estimateByBits(page, places, bounds);
+    if (by === 'bytes' || id < quantized.vectorsPerPage) queryVector.boundByBytes(page, places, bounds);
+    else queryVector.estimateByBits(page, places, bounds);
     candidates.add(ids.subarray(at, at + places.length), bounds);
     at += places.length;
     yield;
@@ -70,20 +71,20 @@ function placesOf(ids: Uint32Array, from: number, vectorsPerPage: number, room: 
 }
 
 /**
- * Collects candidate rows. A row's distance is that of its nearest vector. So each row is offered to the threshold only
+ * Collects candidate docs. A doc's distance is that of its nearest vector. So each doc is offered to the threshold only
  * once, after all its vectors have been seen.
  */
 class Candidates {
-  readonly #rowsOfVectors: Uint32Array;
+  readonly #docIdsOfVectors: Uint32Array;
   readonly #threshold: Threshold;
-  readonly #rows: Column<Uint32Array>;
+  readonly #docIds: Column<Uint32Array>;
   readonly #lower: Column<Float64Array>;
   #lastUpper = Infinity;
 
-  constructor({ rows, memory }: ScanTask, threshold: Threshold) {
-    this.#rowsOfVectors = rows;
+  constructor({ docIds, memory }: ScanTask, threshold: Threshold) {
+    this.#docIdsOfVectors = docIds;
     this.#threshold = threshold;
-    this.#rows = new Column(Uint32Array, memory);
+    this.#docIds = new Column(Uint32Array, memory);
     this.#lower = new Column(Float64Array, memory);
   }
 
@@ -92,26 +93,29 @@ class Candidates {
     for (let at = 0; at < ids.length; at += 1) {
       const least = lower[at] ?? 0;
       if (least <= threshold.value)
-        this.#addVector(this.#rowsOfVectors[ids[at] ?? 0] ?? 0, least, upper[at] ?? 0);
+        this.#addVector(this.#docIdsOfVectors[ids[at] ?? 0] ?? 0, least, upper[at] ?? 0);
     }
   }
 
   finish(): Distances {
-    const { length } = this.#rows;
+    const { length } = this.#docIds;
     this.#threshold.offer(this.#lastUpper);
-    return { rows: this.#rows.values.subarray(0, length), distances: this.#lower.values.subarray(0, length) };
+    return {
+      docIds: this.#docIds.values.subarray(0, length),
+      distances: this.#lower.values.subarray(0, length),
+    };
   }
 
-  #addVector(row: number, lower: number, upper: number): void {
-    const last = this.#rows.length - 1;
-    if (last >= 0 && this.#rows.at(last) === row) {
+  #addVector(docId: number, lower: number, upper: number): void {
+    const last = this.#docIds.length - 1;
+    if (last >= 0 && this.#docIds.at(last) === docId) {
       this.#lower.set(last, Math.min(this.#lower.at(last), lower));
       this.#lastUpper = Math.min(this.#lastUpper, upper);
       return;
     }
     this.#threshold.offer(this.#lastUpper);
     this.#lastUpper = upper;
-    this.#rows.push(row);
+    this.#docIds.push(docId);
     this.#lower.push(lower);
   }
 }

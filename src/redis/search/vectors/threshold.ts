@@ -1,9 +1,9 @@
-/** The cut-off of a vector search: the distance beyond which a row cannot be a result. */
+/** The cut-off of a vector search: the distance beyond which a doc cannot be a result. */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 
 export interface Threshold {
   readonly value: number;
-  /** Records an upper bound on the distance of one more row. */
+  /** Records an upper bound on the distance of one more doc. */
   offer(distance: number): void;
 }
 

@@ -6,11 +6,11 @@ import { helpOf, settingsFileOf } from '../../../common/config/io/command-line.t
 import { CONFIG_OPTION } from '../../../common/config/schema.ts';
 import { isOwnAddress } from '../../../common/io/names.ts';
 import { packageVersion } from '../../../common/io/version.ts';
-import { wrongWords } from '../../../common/io/wrong-words.ts';
+import { invalidArgs } from '../../../common/io/invalid-utf8.ts';
 import { REDIS_VERSION } from '../../../common/redis-version.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { passwords } from '../../../redis/acl/io/passwords.ts';
-import { commandWordsOf, type Complaint, type Directive } from '../directives.ts';
+import { commandArgsOf, type Complaint, type Directive } from '../directives.ts';
 import { redisNames } from '../redis-settings.ts';
 import { type Setup, setupOf } from '../setup.ts';
 import { bytesOf, ConfigFiles } from './files.ts';
@@ -47,9 +47,9 @@ const EPILOGUE =
 
 /** Parses the command line and the config files. Neither prints anything nor exits the process. */
 export function readServerCommandLine(argv: readonly string[], env: Env): Outcome {
-  const wrong = wrongWords(argv, env);
+  const wrong = invalidArgs(argv, env);
   if (wrong.length > 0) return { kind: 'complaints', complaints: wrong };
-  const { file, readsInput, flags } = commandWordsOf(argv);
+  const { file, readsInput, flags } = commandArgsOf(argv);
   const named = (name: string): Directive | undefined =>
     flags.filter((flag) => typeof flag !== 'string').findLast((flag) => flag.name === name);
   if (named('help'))

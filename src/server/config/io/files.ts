@@ -77,7 +77,7 @@ export class ConfigFiles {
   }
 
   #include(by: Directive): void {
-    const [pattern, ...more] = by.args.map((word) => word.toString());
+    const [pattern, ...more] = by.args.map((arg) => arg.toString());
     if (pattern === undefined || more.length > 0)
       return void this.directives.push(complaintAbout(by, 'needs one path, in quotes if it has blanks'));
     const path = resolve(this.#dir, pattern);

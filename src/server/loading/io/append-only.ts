@@ -7,14 +7,14 @@ import { basename, dirname, join } from 'node:path';
 
 import { LIMITS } from '../../../transfer/files/dump-file.ts';
 import { DumpedLibraries } from '../../../transfer/cluster/dumped-libraries.ts';
-import { BAD_LIBRARY, misfitOf, Misfits, MISSING } from '../../../transfer/misfits.ts';
+import { BAD_LIBRARY, misfitOf, UnsupportedData, MISSING } from '../../../transfer/unsupported-data.ts';
 import { ApplyError } from '../../../transfer/apply/apply-error.ts';
 import type { LoggedCommand } from '../../../redis/dumps/aof/commands.ts';
 import { partsIn } from '../../../redis/dumps/aof/manifest.ts';
 import { type AofItem, AofReader } from '../../../redis/dumps/aof/reader.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import type { RedisSettings } from '../../config/redis-settings.ts';
-import { Replay, type ReplayOptions, type Step } from '../replay.ts';
+import { AofReplay, type ReplayOptions, type Step } from '../replay.ts';
 
 export interface AofPart {
   readonly path: string;
@@ -65,7 +65,7 @@ export function appendOnlyIn(
 
 /** Validates the AOF at `path`, a result of `appendOnlyIn`. Rejects with a user-facing message. */
 export async function checkAppendOnly(path: string, options: CheckOptions): Promise<CheckedAof> {
-  const replay = new Replay({ sha1, ...options });
+  const replay = new AofReplay({ sha1, ...options });
   const paths = pathsOf(path);
   const sizes = sizesIn(paths);
   const parts: AofPart[] = [];
@@ -111,7 +111,7 @@ function pathsOf(path: string): readonly string[] {
 }
 
 interface PartCheck {
-  readonly replay: Replay;
+  readonly replay: AofReplay;
   readonly databases: number;
 }
 
@@ -119,26 +119,30 @@ interface PartCheck {
 async function checkPart(part: AofPart, { replay, databases }: PartCheck): Promise<number> {
   const reader = new AofReader(LIMITS);
   const libraries = new DumpedLibraries();
-  const misfits = new Misfits();
+  const unsupported = new UnsupportedData();
   const check = (record: AofItem): void => {
     if ('args' in record) return void stepsAt(part, replay, record);
     const why = libraries.refusalOf(record);
     const kind = record.database >= databases ? MISSING : why === undefined ? misfitOf(record) : BAD_LIBRARY;
-    if (kind !== undefined && record.goesOn !== true) misfits.add(kind, record.key, why);
+    if (kind !== undefined && record.goesOn !== true) unsupported.add(kind, record.key, why);
   };
   replay.beginFile();
   try {
     for await (const chunk of chunksOf(part)) for (const item of reader.push(chunk)) check(item);
     const bytes = reader.end();
-    if (misfits.count > 0)
-      throw refusal(part.path, `contains data that Piazza cannot store: ${misfits.text}`);
+    if (unsupported.count > 0)
+      throw refusal(part.path, `contains data that Piazza cannot store: ${unsupported.text}`);
     return bytes;
   } catch (error) {
     throw error instanceof DumpError ? refusal(part.path, error.message) : error;
   }
 }
 
-export function stepsAt({ path }: AofPart, replay: Replay, { args, offset }: LoggedCommand): readonly Step[] {
+export function stepsAt(
+  { path }: AofPart,
+  replay: AofReplay,
+  { args, offset }: LoggedCommand,
+): readonly Step[] {
   try {
     return replay.stepsOf(args);
   } catch (error) {

@@ -60,7 +60,7 @@ export async function loadDump(loading: Loading): Promise<boolean> {
   // the cluster would then load nothing because it has data.
   const takesPart = isDue && (await claim(loading, found?.age));
   const own = found && (await withDigest(found, files));
-  const isLoaded = takesPart && (await new Load(loading, own?.age).run());
+  const isLoaded = takesPart && (await new DumpLoader(loading, own?.age).run());
   if (!isLoaded && own !== undefined) {
     await refuseChanged(files, own.age);
     refuseNewer(loading, own);
@@ -226,7 +226,7 @@ async function enter({ order, known, signal, log }: Loading, next: DumpLoad): Pr
   }
 }
 
-class Load {
+class DumpLoader {
   readonly #loading: Loading;
   readonly #age: Age | undefined;
   readonly #client: OwnClient;

@@ -19,7 +19,7 @@ import { commandsOf } from '../../../transfer/apply/record-commands.ts';
 import { newMoveId, MoveApi } from '../../../transfer/cluster/move-api.ts';
 import { key } from '../../../common/ids.ts';
 import type { Log } from '../../../common/io/log.ts';
-import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../../common/io/rate-limited-log.ts';
 import { isUnderWay } from '../../../common/move.ts';
 import { partitionOfKey } from '../../../common/slot.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -27,7 +27,7 @@ import { type AofItem, AofReader } from '../../../redis/dumps/aof/reader.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import type { DumpRecord } from '../../../redis/dumps/reader.ts';
-import { failsInRedis, Replay, type Step } from '../replay.ts';
+import { failsInRedis, AofReplay, type Step } from '../replay.ts';
 import { type AofPart, type CheckedAof, chunksOf, refusal, refusalAt, sha1, stepsAt } from './append-only.ts';
 
 const ID_PREFIX = 'aof-';
@@ -62,10 +62,10 @@ export async function replayAppendOnly(
 ): Promise<number> {
   const api = await MoveApi.open(context);
   const databases = await numberSetting(context, 'databases');
-  const replay = new Replay({ partitions: api.partitions, databases, realNameOf, sha1 });
+  const replay = new AofReplay({ partitions: api.partitions, databases, realNameOf, sha1 });
   const id = `${ID_PREFIX}${newMoveId()}`;
   await api.begin(id);
-  const replayer = new Replayer(api, id, new SeldomLine(log));
+  const replayer = new Replayer(api, id, new RateLimitedLog(log));
   for (const part of parts) await replayer.store(part, replay);
   await replayer.drain();
   await api.end(id);
@@ -76,10 +76,10 @@ class Replayer {
   commands = 0;
   readonly #api: MoveApi;
   readonly #id: string;
-  readonly #skipped: SeldomLine;
+  readonly #skipped: RateLimitedLog;
   readonly #batches: BatchWriter<FilePosition>;
 
-  constructor(api: MoveApi, id: string, skipped: SeldomLine) {
+  constructor(api: MoveApi, id: string, skipped: RateLimitedLog) {
     this.#api = api;
     this.#id = id;
     this.#skipped = skipped;
@@ -91,7 +91,7 @@ class Replayer {
     });
   }
 
-  async store(part: AofPart, replay: Replay): Promise<void> {
+  async store(part: AofPart, replay: AofReplay): Promise<void> {
     const reader = new AofReader(LIMITS);
     const { path } = part;
     replay.beginFile();
@@ -113,11 +113,11 @@ class Replayer {
       return;
     }
     const partition = partitionOfKey(key(record.key), this.#api.partitions);
-    for (const words of commandsOf(record))
-      yield { kind: 'write', partition, command: partOf(words, record.database) };
+    for (const args of commandsOf(record))
+      yield { kind: 'write', partition, command: partOf(args, record.database) };
   }
 
-  async #take(items: Iterable<AofItem>, part: AofPart, replay: Replay): Promise<void> {
+  async #take(items: Iterable<AofItem>, part: AofPart, replay: AofReplay): Promise<void> {
     for (const item of items) {
       const place = { path: part.path, offset: 'args' in item ? item.offset : undefined };
       this.commands += Number('args' in item);

@@ -20,7 +20,7 @@ import {
   WAIT_MS_MAX,
 } from '../../../testing/io/servers.ts';
 import { HOST } from '../../../testing/plan.ts';
-import { greetingOf } from '../../io/greeting.ts';
+import { greetingOf } from '../../io/banner.ts';
 import { folderOf, noteMasterPid, optionsOf, prepareFolder } from './folder.ts';
 
 /** The delay before a dead server is restarted: long enough for a person to watch the failover. */
@@ -30,7 +30,7 @@ const RESTART_MS = 3_000;
 const STOP_MS_MAX = 5_000;
 
 const POLL_MS = 250;
-const ANSWER_MS_MAX = 2_000;
+const REPLY_MS_MAX = 2_000;
 
 export class LocalCluster {
   readonly #config: ServerConfig;
@@ -106,7 +106,7 @@ export class LocalCluster {
     const places = [...this.#alive.keys()];
     const named = await Promise.all(
       places.map((place) =>
-        Promise.race([masterPortAt(place).catch(() => undefined), pause(ANSWER_MS_MAX, 'silent')]),
+        Promise.race([masterPortAt(place).catch(() => undefined), pause(REPLY_MS_MAX, 'silent')]),
       ),
     );
     const master = [...this.#alive.keys()].find(

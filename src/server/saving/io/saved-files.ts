@@ -33,7 +33,7 @@ import {
 import { dirname, join } from 'node:path';
 
 import { codeOf } from '../../../common/util/thrown.ts';
-import type { Family } from '../../../redis/rdb/opening.ts';
+import type { Family } from '../../../redis/rdb/header.ts';
 import { isPartOf } from '../../loading/aof-names.ts';
 import type { Targets } from '../saver.ts';
 

@@ -3,20 +3,20 @@ import { now } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import type { Instant } from '../../../common/time.ts';
 import type { State } from '../../state.ts';
-import { type Company, look } from '../isolation.ts';
+import { type Connectivity, look } from '../isolation.ts';
 import { hasOthers, holdsAnyLease } from '../registration.ts';
 
 interface Watched {
   readonly state: State;
   readonly log: Log;
-  readonly pulse: { readonly answeredAt: Instant };
+  readonly heartbeatSender: { readonly answeredAt: Instant };
   readonly peers: { readonly heardAt: Instant; ask(): void };
   readonly clients: { sendAway(): void };
 }
 
 export class IsolationWatch {
   readonly #watched: Watched;
-  readonly #company: Company = { lookedAt: now(), askedAt: undefined };
+  readonly #connectivity: Connectivity = { lookedAt: now(), askedAt: undefined };
   #isSentAway = false;
   /** Whether the cluster has other slaves, but neither they nor the coordination server answer. */
   isAlone = false;
@@ -27,14 +27,14 @@ export class IsolationWatch {
 
   /** To be called with each heartbeat. */
   look(failureTimeoutMs: number): void {
-    const { state, log, pulse, peers, clients } = this.#watched;
+    const { state, log, heartbeatSender, peers, clients } = this.#watched;
     const signs = {
       now: now(),
-      answeredAt: pulse.answeredAt,
+      answeredAt: heartbeatSender.answeredAt,
       heardAt: peers.heardAt,
       failureTimeoutMs,
     };
-    const found = look(this.#company, signs);
+    const found = look(this.#connectivity, signs);
     if (found === 'ask') peers.ask();
     this.isAlone = found === 'alone' && hasOthers(state);
     const isOfNoUse = this.isAlone && !holdsAnyLease(state, now());

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, rm, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Log } from '../../../common/io/log.ts';
-import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../../common/io/rate-limited-log.ts';
 import { checkNotInUse } from '../../../storage/lmdb/io/directory-lock.ts';
 import { writeAll } from '../../../storage/whole-writes.ts';
 import { spaceOf } from '../../../common/disk-space.ts';
@@ -37,11 +37,11 @@ export function removeEarlierBacklog(dir: string, log: Log): void {
 
 export class BacklogOnDisk implements BacklogFiles {
   readonly #dir: string;
-  readonly #lines: SeldomLine;
+  readonly #lines: RateLimitedLog;
 
   constructor(dir: string, log: Log) {
     this.#dir = dir;
-    this.#lines = new SeldomLine(log);
+    this.#lines = new RateLimitedLog(log);
   }
 
   hasRoom(): boolean {

@@ -4,7 +4,7 @@ import { processMemory } from '../../../common/memory/io/process-memory.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import type { SlaveConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
-import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../../common/io/rate-limited-log.ts';
 import type { DurableStore } from '../../../storage/io/durable-store.ts';
 import type { OrderedStore } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
@@ -94,7 +94,7 @@ function salvaged(store: OrderedStore, recovered: (from: OrderedStore) => State,
 }
 
 function bugsTo(log: Log): NonNullable<Config['onBug']> {
-  const lines = new SeldomLine(log);
+  const lines = new RateLimitedLog(log);
   return (command, error) => {
     const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
     lines.warn(

@@ -23,7 +23,7 @@ import { join } from 'node:path';
 
 import type { Key } from '../../../common/ids.ts';
 import type { Log } from '../../../common/io/log.ts';
-import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../../common/io/rate-limited-log.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { integer, list, number, optional, record, REFUSED, type Shape } from '../../../common/wire/shape.ts';
 import { type Crash, type CrashRecord, NO_CRASHES, type Term, type Work } from '../crash-record.ts';
@@ -65,7 +65,7 @@ export class CrashFiles {
   readonly #running: string;
   readonly #record: string;
   readonly #memoryBytes: number;
-  readonly #lines: SeldomLine;
+  readonly #lines: RateLimitedLog;
   #isStarted = false;
   #writing: Promise<void> = Promise.resolve();
   #next: CrashRecord | undefined;
@@ -75,7 +75,7 @@ export class CrashFiles {
     this.#running = join(dir, 'running');
     this.#record = join(dir, 'quarantine');
     this.#memoryBytes = memoryBytes;
-    this.#lines = new SeldomLine(log);
+    this.#lines = new RateLimitedLog(log);
   }
 
   read(): Remains {

@@ -4,7 +4,7 @@
  */
 import type { Key } from '../../../common/ids.ts';
 import { SLOT_BYTES } from '../evidence-codec.ts';
-import type { Baseline, MemoryFigures } from '../memory-watch.ts';
+import type { Baseline, MemoryStats } from '../memory-watch.ts';
 
 /** `document` is odd while one is being indexed, and `baseline` while the figures are being written. */
 const CELL = { document: 0, keyLength: 1, baseline: 2, kibibytes: 3, heapKibibytes: 4, isCrashLoop: 5 };
@@ -30,7 +30,7 @@ export class ShownWork {
     Atomics.add(this.#cells, CELL.document, 1);
   }
 
-  showBaseline({ bytes, heapBytes }: MemoryFigures, isCrashLoop: boolean): void {
+  showBaseline({ bytes, heapBytes }: MemoryStats, isCrashLoop: boolean): void {
     Atomics.add(this.#cells, CELL.baseline, 1);
     this.#cells.set([bytes / KIB, heapBytes / KIB, Number(isCrashLoop)], CELL.kibibytes);
     Atomics.add(this.#cells, CELL.baseline, 1);

@@ -34,7 +34,7 @@ import {
   type Replica,
 } from '../replica.ts';
 import type { Grow } from '../role.ts';
-import type { Candidacy, Replaced } from './standing.ts';
+import type { Candidacy, Replaced } from './election-state.ts';
 
 /** Voters that have not answered are asked again after this fraction of a lease time. */
 const ASK_AGAIN_SHARE = 1 / 4;
@@ -52,21 +52,21 @@ const NOBODY = epoch(0);
 export const noop = (): void => undefined;
 
 /** The first epoch above all that this member has heard of. */
-export const epochAfter = ({ fence: fenced, standing }: Replica): Epoch =>
-  epoch(Math.max(fenced, standing.highest) + 1);
+export const epochAfter = ({ fence: fenced, electionState }: Replica): Epoch =>
+  epoch(Math.max(fenced, electionState.highest) + 1);
 
 /** Reserves and returns `epochAfter`, so that this replica never uses it twice. */
 export function nextEpoch(replica: Replica): Epoch {
-  const { standing } = replica;
-  standing.highest = epochAfter(replica);
-  return standing.highest;
+  const { electionState } = replica;
+  electionState.highest = epochAfter(replica);
+  return electionState.highest;
 }
 
 const isServing = ({ role }: Replica): boolean => role.kind === 'owner' && role.phase !== 'closed';
 
 export function dueAt(replica: Replica, host: Host): Instant {
   if (!isMember(replica) || isServing(replica)) return FOREVER;
-  const { candidacy } = replica.standing;
+  const { candidacy } = replica.electionState;
   return candidacy === undefined
     ? standsFrom(replica, host)
     : after(candidacy.askedAt, ASK_AGAIN_SHARE * host.leaseMs);
@@ -74,9 +74,9 @@ export function dueAt(replica: Replica, host: Host): Instant {
 
 /** When this member starts an election, unless it hears from an owner first. */
 function standsFrom(replica: Replica, host: Host): Instant {
-  const { given, standing, partition, configuration, fence: fenced } = replica;
+  const { given, electionState, partition, configuration, fence: fenced } = replica;
   const { now, leaseMs, startedAt, self } = host;
-  let quiet = later(standing.quietUntil, after(startedAt, leaseMs));
+  let quiet = later(electionState.quietUntil, after(startedAt, leaseMs));
   for (const until of given.values()) quiet = later(quiet, until);
   const [owner = self, ...replicas] = configuration.members;
   quiet = host.busy.silenceEnd(quiet, self.slave, owner.slave);
@@ -99,11 +99,11 @@ export function look(replica: Replica, host: Host): void {
     return;
   }
   if (!isMember(replica) || host.now < dueAt(replica, host)) return;
-  const { candidacy } = replica.standing;
+  const { candidacy } = replica.electionState;
   if (candidacy === undefined) return tryOut(replica, host);
   if (host.now >= after(candidacy.since, host.leaseMs)) {
-    replica.standing.candidacy = undefined;
-    replica.standing.quietUntil = host.now;
+    replica.electionState.candidacy = undefined;
+    replica.electionState.quietUntil = host.now;
   } else ask(replica, candidacy, host);
 }
 
@@ -121,7 +121,7 @@ function restoreList(replica: Replica, host: Host): void {
 }
 
 /** The previous member list, if it is still in force because this owner has not yet served under the new list. */
-const replacedBy = ({ standing: { replaced }, configuration }: Replica): Replaced | undefined =>
+const replacedBy = ({ electionState: { replaced }, configuration }: Replica): Replaced | undefined =>
   replaced?.epoch === configuration.epoch && !replaced.isOver ? replaced : undefined;
 
 /**
@@ -134,8 +134,8 @@ export function keepList(replica: Replica, host: Host, then: (host: Host) => voi
   replaced.isOver = true;
   persist(replica, host);
   host.out.afterDurable((later) => {
-    if (replica.standing.replaced !== replaced) return;
-    replica.standing.replaced = undefined;
+    if (replica.electionState.replaced !== replaced) return;
+    replica.electionState.replaced = undefined;
     then(later);
   });
 }
@@ -179,10 +179,10 @@ export function stand(
   const number = nextEpoch(replica);
   const { slave } = host.self;
   fence(replica, number, host, () => {
-    const { candidacy } = replica.standing;
+    const { candidacy } = replica.electionState;
     if (candidacy?.epoch === number && !candidacy.isTrial) count(replica, slave, host);
   });
-  replica.standing.supported = { epoch: number, slave };
+  replica.electionState.supported = { epoch: number, slave };
   begin(replica, { epoch: number, isTrial: false, ...proposal }, host);
 }
 
@@ -193,7 +193,7 @@ function begin(
 ): void {
   const { now } = host;
   const candidacy = { ...proposal, supporters: new Set<SlaveId>(), since: now, askedAt: now };
-  replica.standing.candidacy = candidacy;
+  replica.electionState.candidacy = candidacy;
   ask(replica, candidacy, host);
 }
 
@@ -221,17 +221,17 @@ export function onCandidacy(replica: Replica, from: SlaveId, item: CandidacyItem
   const { epoch: number, isTrial } = item;
   const isGiven = maySupport(replica, from, item, host);
   if (!isGiven || isTrial) return answer(replica, from, { ...item, isGiven }, host);
-  const { standing } = replica;
-  standing.supported = { epoch: number, slave: from };
-  standing.quietUntil = after(host.now, host.leaseMs);
+  const { electionState } = replica;
+  electionState.supported = { epoch: number, slave: from };
+  electionState.quietUntil = after(host.now, host.leaseMs);
   fence(replica, number, host, () => {
     answer(replica, from, { ...item, isGiven }, host);
   });
 }
 
 function maySupport(replica: Replica, from: SlaveId, item: CandidacyItem, host: Host): boolean {
-  const { fence: fenced, standing, log, floor, configuration } = replica;
-  const { supported } = standing;
+  const { fence: fenced, electionState, log, floor, configuration } = replica;
+  const { supported } = electionState;
   const isRepeated = item.epoch === fenced && supported?.epoch === fenced && supported.slave === from;
   const isNew = item.epoch > fenced || isRepeated;
   const isWhole =
@@ -251,12 +251,12 @@ function isBound(replica: Replica, to: SlaveId, released: Epoch, host: Host): bo
   return false;
 }
 
-type Answer = Pick<SupportItem, 'epoch' | 'isTrial' | 'isGiven'>;
+type VoteReply = Pick<SupportItem, 'epoch' | 'isTrial' | 'isGiven'>;
 
 function answer(
   replica: Replica,
   to: SlaveId,
-  { epoch: number, isTrial, isGiven }: Answer,
+  { epoch: number, isTrial, isGiven }: VoteReply,
   host: Host,
 ): void {
   const { partition } = replica;
@@ -270,11 +270,11 @@ export function refuse(replica: Replica, to: SlaveId, number: Epoch, host: Host)
 }
 
 export function onSupport(replica: Replica, from: Member, item: SupportItem, host: Host): void {
-  const { standing, configuration } = replica;
-  standing.highest = epoch(Math.max(standing.highest, item.highest));
-  const { candidacy } = standing;
+  const { electionState, configuration } = replica;
+  electionState.highest = epoch(Math.max(electionState.highest, item.highest));
+  const { candidacy } = electionState;
   if (candidacy?.epoch === item.epoch && candidacy.isTrial === item.isTrial)
-    return onAnswer(replica, candidacy, { from, item }, host);
+    return onReply(replica, candidacy, { from, item }, host);
   // A member that is fenced at a newer epoch cannot follow this owner, so get re-elected under a still newer epoch.
   const isOutranked = item.epoch === configuration.epoch && item.highest > configuration.epoch;
   if (isOutranked && !item.isGiven && isServing(replica) && !isFenced(replica))
@@ -286,7 +286,7 @@ interface Answered {
   readonly item: SupportItem;
 }
 
-function onAnswer(replica: Replica, { voters }: Candidacy, { from, item }: Answered, host: Host): void {
+function onReply(replica: Replica, { voters }: Candidacy, { from, item }: Answered, host: Host): void {
   // Ignore a slave with the right id but a different store (N3).
   if (!voters.some((voter) => sameMember(voter, from))) return;
   if (item.isGiven) {
@@ -302,14 +302,14 @@ export function renew(replica: Replica, members: readonly Member[], host: Host, 
 }
 
 function count(replica: Replica, supporter: SlaveId, host: Host): void {
-  const { configuration, standing } = replica;
-  const { candidacy } = standing;
+  const { configuration, electionState } = replica;
+  const { candidacy } = electionState;
   if (candidacy === undefined) return;
   const { supporters, isTrial, members, voters, released, grow } = candidacy;
   supporters.add(supporter);
   if (supporters.size < majorityOf(voters.length)) return;
   if (isTrial) {
-    standing.candidacy = undefined;
+    electionState.candidacy = undefined;
     // This member may have granted the owner a new lease during the pre-vote (R2).
     if (!isBound(replica, host.self.slave, released, host))
       stand(replica, { members, voters, released, grow }, host);
@@ -317,7 +317,9 @@ function count(replica: Replica, supporter: SlaveId, host: Host): void {
   }
   const { epoch: number } = candidacy;
   const isOther = members.length !== voters.length;
-  standing.replaced = isOther ? { epoch: number, members: voters, at: host.now, isOver: false } : undefined;
+  electionState.replaced = isOther
+    ? { epoch: number, members: voters, at: host.now, isOver: false }
+    : undefined;
   adopt(replica, { epoch: number, members, ownerNonce: host.nonce, ...historyOf(configuration) }, host);
   if (replica.role.kind === 'owner') replica.role.grow = grow;
   takeOffice(replica, host);

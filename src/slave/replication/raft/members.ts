@@ -110,7 +110,7 @@ export function transferLeadership(replica: Replica, host: Host): void {
   const { slave, until } = role.heir;
   const isInSync = peers.get(slave)?.acked === log.end.seq && committed === log.end.seq;
   if (isInSync && waiting.length === 0) {
-    if (isAnswering(role.heir, host.out.answers)) return;
+    if (isAnswering(role.heir, host.out.replies)) return;
     const highest = nextEpoch(replica);
     // After the fence, this owner never serves under this epoch again, so its leases no longer block votes (R10).
     fence(replica, highest, host, noop);
@@ -127,10 +127,10 @@ export function onTakeOver(
   { epoch: released, highest }: EpochItem & { readonly highest: Epoch },
   host: Host,
 ): void {
-  const { configuration, standing, role } = replica;
+  const { configuration, electionState, role } = replica;
   const isHeir = role.kind === 'follower' && configuration.epoch === released && !isFenced(replica);
   if (!isHeir || configuration.members[0]?.slave !== from) return;
-  if (standing.highest < highest) standing.highest = highest;
+  if (electionState.highest < highest) electionState.highest = highest;
   const members = ownerFirst(configuration, host.self.slave);
   stand(replica, { members, voters: members, released, grow: undefined }, host);
 }

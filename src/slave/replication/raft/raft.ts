@@ -57,7 +57,7 @@ function commitHeld(replica: Replica, host: Host): void {
   const held = nthHighest([durable, ...Array.from(peers.values(), ({ acked }) => acked)], needed + 1);
   // An entry of an older epoch may be replaced even if a majority holds it, unless a newer one follows it (R8).
   if (log.epochAt(held) !== configuration.epoch) return;
-  if (replica.standing.replaced?.epoch === configuration.epoch)
+  if (replica.electionState.replaced?.epoch === configuration.epoch)
     return voters.keepList(replica, host, (later) => {
       commitHeld(replica, later);
     });

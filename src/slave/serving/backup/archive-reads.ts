@@ -1,15 +1,15 @@
 /**
  * Serves an archiver's requests (`common/message/archive.ts`) for committed log entries, and for base backup records.
  *
- * Answers never wait, and the slave never waits for the archiver, which is not a member and may vanish at any time
+ * Replies never wait, and the slave never waits for the archiver, which is not a member and may vanish at any time
  * (A6).
  */
 import { lossEpochOf } from '../../../common/view.ts';
 import { epoch } from '../../../common/ids.ts';
 import {
-  type Answer,
+  type ArchiveReply,
   decodeQuestion,
-  type LogAnswer,
+  type LogReply,
   type LogHead,
   type LogPosition,
   type Question,
@@ -18,7 +18,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noView, syntaxError, textOf } from '../../../redis/resp/errors.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
 import { digestsOf } from '../../digests.ts';
 import { encodeProposals, type Entry, entryBytes } from '../../log/entry.ts';
@@ -30,18 +30,18 @@ import { noteArchived } from '../../retention.ts';
 import type { Timed } from '../../state.ts';
 import { snapshotPart } from '../../tables/snapshot-part.ts';
 import { ownersTime } from '../reads/committed-reads.ts';
-import { Pieces } from './pieces.ts';
-import { Rests } from './rests.ts';
+import { ReplyPieces } from './pieces.ts';
+import { BackupThrottle } from './backup-throttle.ts';
 import type { SnapshotHost } from './snapshots.ts';
 
-/** The maximum log bytes per answer, since other clients wait while it is built. A single entry may be larger. */
+/** The maximum log bytes per reply, since other clients wait while it is built. A single entry may be larger. */
 const LOG_BYTES_MAX = 1 << 20;
 
 const elsewhere = new Failure('ERR this is another slave, or another cluster');
 
 type ArchiveHost = Omit<SnapshotHost, 'submit' | 'whenSure'>;
 
-interface ArchiveRead extends Omit<Answer, 'wall'> {
+interface ArchiveRead extends Omit<ArchiveReply, 'wall'> {
   readonly entries: readonly Entry[];
 }
 
@@ -49,8 +49,8 @@ const NOTHING: ArchiveRead = { entries: [] };
 
 export class ArchiveReads {
   readonly #host: ArchiveHost;
-  readonly #pieces = new Pieces();
-  readonly #rests = new Rests();
+  readonly #pieces = new ReplyPieces();
+  readonly #throttle = new BackupThrottle();
   /** The number of commands received from archivers. */
   #taken = 0;
 
@@ -59,23 +59,20 @@ export class ArchiveReads {
   }
 
   /** `words`: what follows `PIAZZA ARCHIVE`. */
-  answer([step = EMPTY, slave, word = EMPTY, from]: readonly Buffer[]): Reply {
+  answer([step = EMPTY, slave, arg = EMPTY, from]: readonly Buffer[]): Reply {
     const { view, config } = this.#host.state;
     const at = { now: this.#host.now(), wall: this.#host.wall() };
     this.#taken += 1;
     if (view === undefined) return noView;
     if (textOf(slave) !== config.self.slave) return elsewhere;
-    if (isWord(step, 'more')) return this.#pieces.next(textOf(word), Number(textOf(from)), at.now);
-    const question = isWord(step, 'read') ? decodeQuestion(word.toString()) : undefined;
+    if (isKeyword(step, 'more')) return this.#pieces.next(textOf(arg), Number(textOf(from)), at.now);
+    const question = isKeyword(step, 'read') ? decodeQuestion(arg.toString()) : undefined;
     if (question === undefined) return syntaxError;
     if (question.cluster !== view.clusterId) return elsewhere;
     const { entries, ...found } = this.#find(question, at);
-    const answer: Answer = { wall: at.wall, ...found };
+    const reply: ArchiveReply = { wall: at.wall, ...found };
     const name = `${config.nonce}-${this.#taken}`;
-    return [
-      Buffer.from(JSON.stringify(answer)),
-      ...this.#pieces.begin(name, entries.map(entryBytes), at.now),
-    ];
+    return [Buffer.from(JSON.stringify(reply)), ...this.#pieces.begin(name, entries.map(entryBytes), at.now)];
   }
 
   /** To be called from time to time. */
@@ -96,7 +93,7 @@ export class ArchiveReads {
     this.#host.tellUse(at.now);
     const entries: Entry[] = [];
     let left = bytesMax;
-    const log = positions.map((position): LogAnswer => {
+    const log = positions.map((position): LogReply => {
       const { partition } = position;
       const replica = replicas[partition];
       if (replica === undefined) return { partition, isFound: false, hasMore: false, bytes: 0, clock: 0 };
@@ -139,8 +136,8 @@ export class ArchiveReads {
       { partition, ...applied, previousEpoch: applied.epoch, stamp, effects },
     ]);
     const now = this.#host.now();
-    this.#rests.made(at.now, now, this.#host.commandCount() - this.#taken);
-    return { entries, part: { next: read.next?.toString('base64'), restMs: this.#rests.leftMs(now) } };
+    this.#throttle.made(at.now, now, this.#host.commandCount() - this.#taken);
+    return { entries, part: { next: read.next?.toString('base64'), restMs: this.#throttle.leftMs(now) } };
   }
 }
 

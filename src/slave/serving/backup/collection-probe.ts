@@ -46,7 +46,7 @@ export interface NextEntries {
 
 /** Whether the reader would have to wait for the disk. */
 export function lacksPages(table: ProbedTable, { entries, element, bytes }: NextEntries): boolean {
-  const probe = new Probe(table, bytes);
+  const probe = new CollectionProbe(table, bytes);
   let from = element;
   for (const entry of entries) {
     if (probe.isOver) break;
@@ -63,7 +63,7 @@ function listedRootOf(entry: Entry): PageId | undefined {
   return typeOfRecord(entry.value)?.pages.isListedByIndex === true ? index : elements;
 }
 
-class Probe {
+class CollectionProbe {
   isLacking = false;
   readonly #table: ProbedTable;
   readonly #takenBytes: number;

@@ -19,7 +19,7 @@ interface Kept {
   readAt: Instant;
 }
 
-export class Pieces {
+export class ReplyPieces {
   readonly #kept = new Map<string, Kept>();
 
   /** Returns `[total length, name, first piece]`. */

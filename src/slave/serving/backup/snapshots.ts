@@ -9,8 +9,9 @@
  *     PIAZZA SNAPSHOT READ partition name slot [key [element]]
  *                                                           a page from this slot on, after this key, or from this element of
  *                                                           the key on; WAIT; AGAIN; or GONE. Covers one database (`PIAZZA IN`)
- *     PIAZZA SNAPSHOT REST partition name                   for how many milliseconds nothing should be read (`rests.ts`)
- *     PIAZZA SNAPSHOT SALVAGE partition name                SALVAGED: this damaged slave has the last replica, and READ
+ *     PIAZZA SNAPSHOT REST partition name                   for how many milliseconds nothing should be read
+ *     (`backup-throttle.ts`) PIAZZA SNAPSHOT SALVAGE partition name                SALVAGED: this damaged slave has the
+ *     last replica, and READ
  *                                                           gives what is intact (`salvage.ts`); or OK
  *     PIAZZA SNAPSHOT CLOSE partition name                  OK
  *
@@ -38,8 +39,8 @@ import { countOf } from '../../../redis/resp/parse/count.ts';
 import { textOf, wrongArity } from '../../../redis/resp/errors.ts';
 import { type Time, timeOf } from '../../../redis/keyspace/time.ts';
 import { KEY_BYTES_MAX } from '../../../common/limits.ts';
-import { partitionIn, slotIn } from '../../../redis/resp/parse/place-words.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { partitionIn, slotIn } from '../../../redis/resp/parse/partition-args.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
@@ -53,7 +54,7 @@ import { isReplaceable, refusalForDamage } from '../requests/damage-replies.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
-import { Rests } from './rests.ts';
+import { BackupThrottle } from './backup-throttle.ts';
 import { badPlace, GONE, type StoredPlace, WAIT } from '../reads/scan.ts';
 import { type Asked, StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
@@ -147,7 +148,7 @@ export class Snapshots {
   readonly #host: SnapshotHost;
   readonly #open = new Map<string, Snapshot>();
   #count = 0;
-  readonly #rests = new Rests();
+  readonly #throttle = new BackupThrottle();
   /** The number of `PIAZZA SNAPSHOT` commands received. */
   #taken = 0;
 
@@ -160,27 +161,27 @@ export class Snapshots {
   }
 
   /** Answers `PIAZZA SNAPSHOT …`. The snapshot ends with its link. */
-  take(link: Link, words: readonly Buffer[]): void {
+  take(link: Link, args: readonly Buffer[]): void {
     const from = this.#host.now();
-    const reply = this.#answer(link, words);
+    const reply = this.#answer(link, args);
     if (reply !== 'later') link.reply(reply);
     this.#taken += 1;
     if (Array.isArray(reply))
-      this.#rests.made(from, this.#host.now(), this.#host.commandCount() - this.#taken);
+      this.#throttle.made(from, this.#host.now(), this.#host.commandCount() - this.#taken);
   }
 
-  #answer(link: Link, [word = EMPTY, index, name, ...rest]: readonly Buffer[]): Reply | 'later' {
+  #answer(link: Link, [arg = EMPTY, index, name, ...rest]: readonly Buffer[]): Reply | 'later' {
     if (name === undefined) return wrongArity('piazza|snapshot');
     const partition = partitionIn(index, this.#partitions);
     if (partition instanceof Failure) return partition;
-    if (isWord(word, 'open')) return this.#begin(link, partition, textOf(name), rest);
-    if (isWord(word, 'read')) return this.#read({ partition, database: link.database }, textOf(name), rest);
-    if (isWord(word, 'salvage')) return this.#salvage(partition, textOf(name));
-    if (isWord(word, 'rest')) return this.#rest(textOf(name));
-    if (isWord(word, 'fill')) return this.#checkpoint(textOf(name));
-    if (isWord(word, 'hold')) return this.#hold(link, textOf(name));
-    if (isWord(word, 'take')) return this.#takeHeld(textOf(name));
-    if (!isWord(word, 'close')) return wrongArity('piazza|snapshot');
+    if (isKeyword(arg, 'open')) return this.#begin(link, partition, textOf(name), rest);
+    if (isKeyword(arg, 'read')) return this.#read({ partition, database: link.database }, textOf(name), rest);
+    if (isKeyword(arg, 'salvage')) return this.#salvage(partition, textOf(name));
+    if (isKeyword(arg, 'rest')) return this.#rest(textOf(name));
+    if (isKeyword(arg, 'fill')) return this.#checkpoint(textOf(name));
+    if (isKeyword(arg, 'hold')) return this.#hold(link, textOf(name));
+    if (isKeyword(arg, 'take')) return this.#takeHeld(textOf(name));
+    if (!isKeyword(arg, 'close')) return wrongArity('piazza|snapshot');
     this.#end(textOf(name));
     return OK;
   }
@@ -218,7 +219,7 @@ export class Snapshots {
     const now = this.#host.now();
     const snapshot = this.#open.get(name);
     if (snapshot !== undefined) snapshot.usedAt = now;
-    return this.#rests.leftMs(now);
+    return this.#throttle.leftMs(now);
   }
 
   #checkpoint(name: string): Reply {
@@ -406,12 +407,12 @@ export class Snapshots {
 
 /** `slot [key [element]]` */
 export function placeIn(
-  [slotWord, after, elementWord]: readonly Buffer[],
+  [slotArg, after, elementArg]: readonly Buffer[],
   partition: Partition,
   partitions: number | undefined,
 ): StoredPlace | undefined {
-  const slot = slotIn(slotWord, partition, partitions);
-  const element = elementWord === undefined ? 0 : countOf(elementWord, 0);
+  const slot = slotIn(slotArg, partition, partitions);
+  const element = elementArg === undefined ? 0 : countOf(elementArg, 0);
   if (slot === undefined || element === undefined || (after?.length ?? 0) > KEY_BYTES_MAX) return undefined;
   return { slot, after: after && key(after), element };
 }

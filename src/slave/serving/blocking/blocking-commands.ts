@@ -1,12 +1,12 @@
 /**
  * Submits blocking commands to the state machine (`serving.ts`), and reports their outcomes to clients or gateways.
  *
- * A command that blocks has two answers. The first comes like the answer to any write, and says that the command is now
+ * A command that blocks has two replies. The first comes like the reply to any write, and says that the command is now
  * blocked. The second is the outcome.
  *
  * Invariants
- *   1. A waiter (a blocked command) whose first answer is an error has consumed nothing, and is not blocked.
- *   2. A client of this process gets one outcome, and not before the first answer.
+ *   1. A waiter (a blocked command) whose first reply is an error has consumed nothing, and is not blocked.
+ *   2. A client of this process gets one outcome, and not before the first reply.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { type Key, keysIn } from '../../../common/ids.ts';
@@ -36,7 +36,7 @@ export interface Caller {
 interface Known {
   readonly waiter: Waiter;
   readonly caller: Caller;
-  /** Whether the first answer was given. */
+  /** Whether the first reply was given. */
   isAnswered: boolean;
   stopRetries: () => void;
 }
@@ -55,7 +55,7 @@ export class BlockingCommands {
   }
 
   /**
-   * Submits a blocking command for a client of this process. The first answer goes to the client's connection. Returns
+   * Submits a blocking command for a client of this process. The first reply goes to the client's connection. Returns
    * a function that withdraws the command.
    */
   wait(client: Client, command: Command, wait: Wait, when = (send: () => void): void => send()): () => void {
@@ -94,7 +94,7 @@ export class BlockingCommands {
   send(client: Client, { spec, args }: Command, waiter: Waiter): void {
     this.#data.take(client, spec, args, {
       waiter,
-      finish: (reply) => this.#onFirstAnswer(waiter, reply, args),
+      finish: (reply) => this.#onFirstReply(waiter, reply, args),
     });
   }
 
@@ -116,7 +116,7 @@ export class BlockingCommands {
     this.#host.feedSoon(() => ({ kind: 'requests', requests: [] }));
   }
 
-  #onFirstAnswer(waiter: Waiter, reply: Reply, args: readonly Buffer[]): Reply {
+  #onFirstReply(waiter: Waiter, reply: Reply, args: readonly Buffer[]): Reply {
     const known = this.#known.get(waiter.ticket);
     if (known !== undefined) known.isAnswered = true;
     // A served waiter's outcome is reported separately. An error here would make the client's server resend the
@@ -126,7 +126,7 @@ export class BlockingCommands {
       this.#retryLater(known, waiter.rule.retryMs?.(args));
       return reply;
     }
-    // Tell the gateway that the waiter is gone: if it resends the command, it may get the cached answer "blocked".
+    // Tell the gateway that the waiter is gone: if it resends the command, it may get the cached reply "blocked".
     if (waiter.gateway !== undefined) this.withdraw(waiter);
     this.forget(waiter);
     return waiter.gateway === undefined && typeof reply === 'number' ? NO_LIST : reply;
@@ -140,7 +140,7 @@ export class BlockingCommands {
   #drop(waiter: Waiter): void {
     waiter.blocked?.among.remove(waiter);
     const known = this.#end(waiter);
-    // A local client that has no first answer yet learns of the drop from that answer.
+    // A local client that has no first reply yet learns of the drop from that answer.
     if (known?.isAnswered === true || waiter.gateway !== undefined) known?.caller.dropped(waiter);
   }
 

@@ -1,15 +1,15 @@
 /**
  * Handles clients that block at this slave through a gateway ("waiters"), using the protocol of
- * `redis/frontend/blocking/link-words.ts`. A *delivery* is the numbered reply that serves a waiter. It is cached until
- * the gateway confirms it.
+ * `redis/frontend/blocking/link-messages.ts`. A *delivery* is the numbered reply that serves a waiter. It is cached
+ * until the gateway confirms it.
  */
 import { type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { partitionOfKey } from '../../../common/slot.ts';
-import { encodeNotice, type Notice } from '../../../redis/frontend/blocking/link-words.ts';
+import { encodeNotice, type Notice } from '../../../redis/frontend/blocking/link-messages.ts';
 import { checkCommand } from '../../../redis/commands/check.ts';
-import { partitionIn } from '../../../redis/resp/parse/place-words.ts';
+import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { type DedupTable, deliveriesOf } from '../../log/dedup-table.ts';
 import { waitersOf } from '../../replication/role.ts';
@@ -70,17 +70,17 @@ export class GatewayWaiters {
   }
 
   /** `PIAZZA BLOCK id since command …` */
-  block(client: SlaveClient, [idWord, sinceWord, ...words]: readonly Buffer[]): void {
+  block(client: SlaveClient, [idArg, sinceArg, ...args]: readonly Buffer[]): void {
     const link = this.#linkOf(client);
-    const id = numberIn(idWord);
-    const since = numberIn(sinceWord);
+    const id = numberIn(idArg);
+    const since = numberIn(sinceArg);
     if (link === undefined || id === undefined || since === undefined)
       return client.connection.reply(badNumber);
-    const checked = checkCommand(words);
+    const checked = checkCommand(args);
     if (checked instanceof Failure || checked.spec.blocks === undefined)
       return client.connection.reply(notBlocking);
     // Copy the arguments, since a request's buffer is valid only during this turn.
-    const command = { spec: checked.spec, args: words.map((word) => Buffer.from(word)) };
+    const command = { spec: checked.spec, args: args.map((arg) => Buffer.from(arg)) };
     const waiter = this.#blocking.waiterOf(client, command, this.#callerOf(link, id, since));
     link.waiters.set(id, waiter);
     this.#blocking.send(client, command, waiter);
@@ -99,8 +99,8 @@ export class GatewayWaiters {
   }
 
   /** `PIAZZA UNBLOCK id` */
-  unblock(client: SlaveClient, [word]: readonly Buffer[]): Reply {
-    const id = numberIn(word);
+  unblock(client: SlaveClient, [arg]: readonly Buffer[]): Reply {
+    const id = numberIn(arg);
     if (id === undefined) return badNumber;
     const waiter = this.#links.get(client)?.waiters.get(id);
     if (waiter !== undefined) this.#blocking.forget(waiter);
@@ -123,8 +123,8 @@ export class GatewayWaiters {
    * `PIAZZA UNBLOCKALL partition heard` ends all of the gateway's waits at the partition, and resends the deliveries
    * numbered above `heard`.
    */
-  unblockAll(client: SlaveClient, words: readonly Buffer[]): void {
-    const place = this.#placeIn(client, words);
+  unblockAll(client: SlaveClient, args: readonly Buffer[]): void {
+    const place = this.#placeIn(client, args);
     if (place instanceof Failure) return client.connection.reply(place);
     const { link, partition, number: heard } = place;
     let cached: readonly Delivery[] = [];
@@ -155,8 +155,8 @@ export class GatewayWaiters {
   }
 
   /** `PIAZZA SERVED [partition number]` says that the gateway is alive, and confirms the deliveries up to `number`. */
-  served(client: SlaveClient, words: readonly Buffer[]): Reply {
-    const place = words.length === 0 ? undefined : this.#placeIn(client, words);
+  served(client: SlaveClient, args: readonly Buffer[]): Reply {
+    const place = args.length === 0 ? undefined : this.#placeIn(client, args);
     if (place === undefined || place instanceof Failure) return place ?? OK;
     this.#data.hear(place.partition, deliveriesOf(place.link.sender), place.number);
     return OK;
@@ -229,16 +229,16 @@ export class GatewayWaiters {
     return link;
   }
 
-  #placeIn(client: SlaveClient, [index, word]: readonly Buffer[]): Place | Failure {
+  #placeIn(client: SlaveClient, [index, arg]: readonly Buffer[]): Place | Failure {
     const partition = this.#partitionIn(index);
     if (partition instanceof Failure) return partition;
     const link = this.#linkOf(client);
-    const number = numberIn(word);
+    const number = numberIn(arg);
     return link === undefined || number === undefined ? badNumber : { link, partition, number };
   }
 
-  #partitionIn(word: Buffer | undefined): Partition | Failure {
-    return partitionIn(word, this.#host.state.view?.settings.partitions);
+  #partitionIn(arg: Buffer | undefined): Partition | Failure {
+    return partitionIn(arg, this.#host.state.view?.settings.partitions);
   }
 
   #partitionOf({ keys: [key] }: Waiter): Partition {

@@ -2,7 +2,7 @@
  * Serves blocked clients ("waiters") at the partition's owner, directly after the write that wakes them (protocol, W9
  * and W13 to W15). The write and the waiter's command share one entry of the replication log.
  *
- *     RPUSH k x ─► k is ready ─► its first waiter's command runs again ─► one entry of the log has both ─► committed ─► answers
+ *     RPUSH k x ─► k is ready ─► its first waiter's command runs again ─► one entry of the log has both ─► committed ─► replies
  *
  * The reply to a gateway's blocked client is called a *delivery*. It goes into the replicated reply cache, so that it
  * survives a failover.
@@ -25,7 +25,7 @@ import type { Replica, Waiting } from '../../replication/replica.ts';
 import { waitersOf } from '../../replication/role.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
 import type { State } from '../../state.ts';
-import { answerWhenCommitted } from '../requests/answering.ts';
+import { answerWhenCommitted } from '../requests/committed-replies.ts';
 import { duringMove, evaluate } from '../requests/evaluation.ts';
 import { dedupTableOf, type PendingEntry, type WriteBatch } from '../writes/write-batch.ts';
 import { type BlockedCommand, type GatewayLink, type Queue, type Waiter, Waiters } from './waiters.ts';
@@ -175,7 +175,7 @@ interface Found {
 }
 
 /**
- * Adds the effects of the waiter's command to the pending log entry. For a gateway the answer is OK, and the client's
+ * Adds the effects of the waiter's command to the pending log entry. For a gateway the reply is OK, and the client's
  * reply is in `waiter.delivery`. Returns undefined, and does nothing, if the reply cannot be cached now.
  */
 function deliver(

@@ -3,9 +3,9 @@ import type { Message } from '../../../common/pubsub.ts';
 import { keysOf, slotOfKeys } from '../../../redis/commands/check.ts';
 import { type CommandSpec, isOnOnlyPartition } from '../../../redis/commands/registry.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
-import { nowhere } from '../../../redis/commands/nowhere.ts';
+import { nowhere } from '../../../redis/commands/empty-view.ts';
 import { refusalWithoutKeys } from '../../../redis/commands/run.ts';
-import { afterReceipt, Receipt } from '../../../redis/mesh/receipt.ts';
+import { afterReceipt, PublishReceipt } from '../../../redis/mesh/receipt.ts';
 import { ANYWHERE } from '../../../redis/frontend/scripting/calls.ts';
 import type { Beginning } from '../../../redis/frontend/scripting/interpreter.ts';
 import { type Key, keysIn, type Slot } from '../../../common/ids.ts';
@@ -66,7 +66,7 @@ export class CommandKeys {
     if (client.pending.total > 0 && this.#host.state.view?.settings.partitions === 1) return [ANYWHERE];
     const ticket = client.connection.defer();
     whenIdle(client, () =>
-      afterReceipt(this.#messages()?.pubsub.publish(messages) ?? new Receipt(), ticket).answer(reply),
+      afterReceipt(this.#messages()?.pubsub.publish(messages) ?? new PublishReceipt(), ticket).answer(reply),
     );
     return undefined;
   }

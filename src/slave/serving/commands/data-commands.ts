@@ -1,10 +1,10 @@
 /**
  * Clients' commands on keys: reads are answered at once, writes go through the state machine. A *ticket* is the number
- * that matches a request with its answer. Leases from the other replicas prove that this slave may still serve a
+ * that matches a request with its reply. Leases from the other replicas prove that this slave may still serve a
  * partition; if they have expired, a command waits until those replicas confirm it.
  *
  *     read  ─► nothing of this client pending there? ─► leases valid? ─► table ─► still valid? ─► reply
- *     write ─► ticket ─► gathered for the turn ─► one step ─► … ─► answer ─► ticket
+ *     write ─► ticket ─► gathered for the turn ─► one step ─► … ─► reply ──► ticket
  *
  * The commands of a connection take effect in order. So a read also goes through the state machine if an earlier
  * command of its connection to the same partition is unfinished. A turn's commands are fed in together, after all
@@ -24,7 +24,7 @@ import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import type { Finish } from '../../../redis/frontend/session/dispatcher.ts';
 import { causeOf, fault, type Uncertainty, uncertain } from '../../../common/fault.ts';
 import type { Partition } from '../../../common/ids.ts';
-import { Numbered } from '../../../common/util/numbered.ts';
+import { SequenceBuffer } from '../../../common/util/sequence-buffer.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { partitionOf, slotsOf } from '../../../common/slot.ts';
@@ -43,7 +43,7 @@ import { CommandKeys, slotFor } from './command-keys.ts';
 import { isRefusal, type LinkLane, type Sender } from '../links/link-order.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../../replication/history.ts';
 import type { Once } from '../../log/dedup-table.ts';
-import type { Answer, Published } from '../../replication/outbox.ts';
+import type { TicketReply, Published } from '../../replication/outbox.ts';
 import { hasLapsed, isFenced } from '../../replication/replica.ts';
 import { ReplyParts } from '../reads/reply-parts.ts';
 import type { Waiter } from '../blocking/waiters.ts';
@@ -59,7 +59,7 @@ import type { ScriptMessages } from '../notifications/script-messages.ts';
 import type { State } from '../../state.ts';
 import { reporting } from './traces.ts';
 import type { WaveOptions } from '../../../common/wave.ts';
-import { Batches, type BatchHost } from '../fast-path/batches.ts';
+import { CommandBatches, type BatchHost } from '../fast-path/batches.ts';
 
 /** The most unanswered requests of all connections, including those of connections that have closed. */
 const REQUESTS_MAX = 50_000;
@@ -94,7 +94,7 @@ interface Taking {
   /** Whether the reply includes a timing trace. */
   readonly isTraced?: boolean;
   readonly own?: Own;
-  /** Set for a blocking command. `finish` turns its first answer into the client's reply. */
+  /** Set for a blocking command. `finish` turns its first reply into the client's reply. */
   readonly waiter?: Waiter;
   readonly finish?: Finish;
 }
@@ -106,18 +106,18 @@ export class DataCommands {
   /** Called when a client other than a gateway is told that a write's outcome is unknown. */
   onUncertain: (what: Uncertainty) => void = () => undefined;
   /** Called with the key notifications caused by reads that bypass the state machine. */
-  onNews: (changes: readonly KeyChange[]) => void = () => undefined;
+  onNotifications: (changes: readonly KeyChange[]) => void = () => undefined;
   /** Publishes the messages of scripts. Undefined if pub/sub is not set up. */
   messages: ScriptMessages | undefined;
   readonly parts: ReplyParts;
   readonly #host: DataHost;
   readonly #state: State;
-  readonly #inFlight = new Numbered<InFlight>();
-  /** Listeners for the state machine's answers, under tickets that belong to no request. */
+  readonly #inFlight = new SequenceBuffer<InFlight>();
+  /** Listeners for the state machine's replies, under tickets that belong to no request. */
   readonly #listeners = new Map<number, (reply: Reply) => void>();
   #inFlightBytes = 0;
   readonly largeKeys = new LargeKeys();
-  readonly #batches: Batches;
+  readonly #batches: CommandBatches;
   readonly #keys: CommandKeys;
   /** When the state machine was last told that clients read here. */
   #useToldAt: Instant | undefined;
@@ -125,7 +125,7 @@ export class DataCommands {
   #isStopping = false;
 
   constructor(host: DataHost, batching?: WaveOptions) {
-    this.#batches = new Batches(host, batching);
+    this.#batches = new CommandBatches(host, batching);
     this.#keys = new CommandKeys(host, () => this.messages);
     this.#host = host;
     this.#state = host.state;
@@ -161,12 +161,12 @@ export class DataCommands {
   take(
     client: Client,
     spec: CommandSpec,
-    words: readonly Buffer[],
+    sentArgs: readonly Buffer[],
     { isTraced = false, own, waiter, finish: given }: Taking = {},
   ): void {
     const { database, isNoTouch, mark } = client.connection;
     const user = client.userFor(spec);
-    const args = client.scripts.spelledOut({ spec, args: words });
+    const args = client.scripts.spelledOut({ spec, args: sentArgs });
     const keys = this.#keys.of(client, spec, args);
     if (keys === undefined) return;
     const { view } = this.#state;
@@ -211,8 +211,8 @@ export class DataCommands {
     if (this.#isTurnedAway(client, question, finish)) return;
     if (!isBehind(client, partition)) {
       const reply = this.#readNow(client.connection, question);
-      const news = this.#state.host.news?.take();
-      if (news !== undefined && news.length > 0) this.onNews(news);
+      const notifications = this.#state.host.notifications?.take();
+      if (notifications !== undefined && notifications.length > 0) this.onNotifications(notifications);
       if (finish === undefined && question.run.kind === 'read' && awaitsRoom(client.connection, reply))
         return;
       if (reply !== 'later') return this.#reply(client, partition, reply, finish);
@@ -315,7 +315,7 @@ export class DataCommands {
     const ticket = this.#inFlight.next;
     const isWrite = run.kind === 'write';
     const lane = order?.lane(partition);
-    const once = lane !== undefined && isWrite ? order?.onceOf(lane, connection.nextAnswer) : undefined;
+    const once = lane !== undefined && isWrite ? order?.onceOf(lane, connection.nextReply) : undefined;
     const inFlight: InFlight = {
       ticket,
       from: client,
@@ -376,14 +376,14 @@ export class DataCommands {
     });
   }
 
-  /** Handles the state machine's answers of one step. */
-  answer(answers: readonly Answer[]): void {
+  /** Handles the state machine's replies of one step. */
+  answer(replies: readonly TicketReply[]): void {
     const at = this.#host.now();
     this.#batches.goOn(at);
-    this.messages?.answered(answers, (ticket) => this.#inFlight.get(ticket)?.once !== undefined);
+    this.messages?.answered(replies, (ticket) => this.#inFlight.get(ticket)?.once !== undefined);
     const isAwake = this.#host.isAwake();
     const lanes = new Set<LinkLane<InFlight>>();
-    for (const { ticket, reply } of answers) {
+    for (const { ticket, reply } of replies) {
       const inFlight = this.#inFlight.get(ticket);
       if (inFlight === undefined) {
         this.#listeners.get(ticket)?.(reply);

@@ -18,7 +18,7 @@ import {
   WAS_SWAPPED,
 } from '../../../redis/commands/scatter-gather.ts';
 import { deleteIfFew, emptyBesideOthers } from '../../../redis/commands/generic/flush.ts';
-import { partitionIn } from '../../../redis/resp/parse/place-words.ts';
+import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
@@ -29,9 +29,9 @@ import type { ClientCommand } from '../requests/request.ts';
 import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
 
 /** `words`: what follows FLUSH. */
-export function flushWriteIn(state: State, [index, word, swaps]: readonly Buffer[]): ClientCommand | Failure {
+export function flushWriteIn(state: State, [index, arg, swaps]: readonly Buffer[]): ClientCommand | Failure {
   const partition = partitionIn(index, state.view?.settings.partitions);
-  const database = word && databaseFrom(word, DATABASES_MAX);
+  const database = arg && databaseFrom(arg, DATABASES_MAX);
   if (partition instanceof Failure) return partition;
   return database instanceof Failure
     ? database

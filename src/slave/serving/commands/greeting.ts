@@ -4,17 +4,17 @@
 import { MEANT_FOR } from '../../../common/address.ts';
 import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/resp/errors.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { piazzaSubcommandOf } from '../../../redis/resp/piazza/subcommands.ts';
 import type { WriterId } from '../../log/dedup-lines.ts';
 import type { Sender } from '../links/link-order.ts';
 
-/** Whether these are the words of a greeting. */
-export const isGreeting = ([name, word]: readonly Buffer[] = []): boolean =>
+/** Whether these are the arguments of a greeting. */
+export const isGreeting = ([name, arg]: readonly Buffer[] = []): boolean =>
   name !== undefined &&
-  word !== undefined &&
-  isWord(name, 'piazza') &&
-  piazzaSubcommandOf(word)?.isGreeting === true;
+  arg !== undefined &&
+  isKeyword(name, 'piazza') &&
+  piazzaSubcommandOf(arg)?.isGreeting === true;
 
 export const badNumber = new Failure('ERR a write has a number from 0 to 2^48 - 1');
 export const badGreeting = new Failure('ERR a gateway must send its id (16 hex digits) and its start number');
@@ -26,16 +26,16 @@ export function numberIn(bytes: Buffer | undefined): number | undefined {
   return number < 2 ** 48 ? number : undefined;
 }
 
-export function senderIn([id, start, word]: readonly Buffer[]): Sender | undefined {
+export function senderIn([id, start, arg]: readonly Buffer[]): Sender | undefined {
   const text = textOf(id);
   const number = numberIn(start);
   if (!/^[0-9a-f]{16}$/.test(text) || number === undefined) return undefined;
   const writer = Buffer.from(text, 'hex').toString('latin1') as WriterId; // Eight bytes.
-  return { writer, start: number, hears: word !== undefined && isWord(word, 'heard') };
+  return { writer, start: number, hears: arg !== undefined && isKeyword(arg, 'heard') };
 }
 
 export const notThatSlave = new Failure('ERR this is not the slave that was meant');
 
 /** Whether a greeting is addressed to another slave process. `nonce` is this process's random id (I18). */
-export const isForOther = (words: readonly Buffer[], nonce: string): boolean =>
-  words.map(textOf).some((word) => word.startsWith(MEANT_FOR) && word !== MEANT_FOR + nonce);
+export const isForOther = (args: readonly Buffer[], nonce: string): boolean =>
+  args.map(textOf).some((arg) => arg.startsWith(MEANT_FOR) && arg !== MEANT_FOR + nonce);

@@ -1,6 +1,6 @@
 /** Wakes the commands that wait for a search index, at this slave and at all gateways (protocol, Q10). */
 import { partition } from '../../../common/ids.ts';
-import { encodeNotice } from '../../../redis/frontend/blocking/link-words.ts';
+import { encodeNotice } from '../../../redis/frontend/blocking/link-messages.ts';
 import type { Dispatcher } from '../../../redis/frontend/session/dispatcher.ts';
 import type { SlaveClient } from './piazza-commands.ts';
 

@@ -73,7 +73,7 @@ function lookThrough(looking: Looking, arrived: readonly Question[]): void {
   const { state, scatterGather, since } = looking;
   const now = looking.now();
   const repliesTo = (questions: readonly Question[]): readonly Reply[] =>
-    questions.map((question) => answerOf(state, question, now, since));
+    questions.map((question) => replyOf(state, question, now, since));
   for (let replies = repliesTo(arrived); ;) {
     const { done, value } = scatterGather.next(replies);
     if (done === true) return looking.answer(looking.listing?.corrected(value) ?? value);
@@ -108,7 +108,7 @@ function lookAgain(looking: Looking, arrived: readonly Question[]): void {
 }
 
 /** Answers a subrequest that reads. Partitions owned by other slaves count as empty. */
-function answerOf(state: State, question: Question, now: Instant, since: Instant): Reply {
+function replyOf(state: State, question: Question, now: Instant, since: Instant): Reply {
   const replica = state.replicas[question.partition];
   if (question.kind === 'delete' || question.kind === 'flush' || isElsewhere(state, question.partition))
     return question.kind === 'databases' ? [] : [undefined, 0, []];
@@ -159,7 +159,7 @@ export function flushOwned(
 function ask(deps: ScatterGatherDeps, question: Question, hear: (reply: Reply) => void): void {
   const { state, data } = deps;
   if (question.kind !== 'delete' && question.kind !== 'flush')
-    return hear(answerOf(state, question, deps.now(), deps.since));
+    return hear(replyOf(state, question, deps.now(), deps.since));
   // If another slave owns the partition by now, there is nothing left to delete here.
   const answer = (reply: Reply): void => hear(isMoved(reply) ? Number(question.kind === 'flush') : reply);
   const client = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });

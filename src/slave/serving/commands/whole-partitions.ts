@@ -2,9 +2,9 @@
 import { textOf, wrongArity } from '../../../redis/resp/errors.ts';
 import { KEY_BYTES_MAX } from '../../../common/limits.ts';
 import { integerOf } from '../../../redis/resp/parse/integer.ts';
-import { slotOfCursor } from '../../../redis/keyspace/scan-book.ts';
-import { partitionIn, slotIn } from '../../../redis/resp/parse/place-words.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { slotOfCursor } from '../../../redis/keyspace/cursor-table.ts';
+import { partitionIn, slotIn } from '../../../redis/resp/parse/partition-args.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -35,7 +35,7 @@ type Question = (state: State, partition: Partition, asked: Asked) => Look | Fai
 
 /** `PIAZZA DATABASES partition [COUNTS]`. Key counts are optional, since older gateways do not understand them. */
 const databases: Question = (state, partition, { args }) => {
-  const hasCounts = args[1] !== undefined && isWord(args[1], 'counts');
+  const hasCounts = args[1] !== undefined && isKeyword(args[1], 'counts');
   return () => databasesIn(state, partition, hasCounts);
 };
 
@@ -86,22 +86,22 @@ export function keysPageIn(
   { args, database }: Omit<Asked, 'name'>,
 ): KeysPage | Failure {
   if (args.length < 4 || args.length > 7) return wrongArity('piazza|keyspart');
-  const [, slotWord, countText, match = EMPTY, ...more] = args;
+  const [, slotArg, countText, match = EMPTY, ...more] = args;
   const { type, hasExpired, after } = optionsIn(more);
   const count = countOf(countText);
   if (count === undefined) return badCount;
-  const slot = slotIn(slotWord, partition, state.view?.settings.partitions);
+  const slot = slotIn(slotArg, partition, state.view?.settings.partitions);
   if (slot === undefined || (after !== undefined && after.length > KEY_BYTES_MAX)) return badPlace;
   const place = { slot, after: after && key(after) };
   return { partition, database, place, count, match: match.toString('latin1'), type, hasExpired };
 }
 
 function optionsIn(
-  words: readonly Buffer[],
+  args: readonly Buffer[],
 ): Pick<KeysPage, 'type' | 'hasExpired'> & { after: Buffer | undefined } {
-  const [first = EMPTY, value, after] = words;
-  if (value === undefined) return { type: undefined, hasExpired: false, after: words[0] };
-  const hasExpired = isWord(first, 'expired');
+  const [first = EMPTY, value, after] = args;
+  if (value === undefined) return { type: undefined, hasExpired: false, after: args[0] };
+  const hasExpired = isKeyword(first, 'expired');
   return { type: hasExpired ? undefined : textOf(value), hasExpired, after };
 }
 

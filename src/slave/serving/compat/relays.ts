@@ -8,7 +8,7 @@ import { wrongArity } from '../../../redis/resp/errors.ts';
 import { encodeReply } from '../../../redis/resp/writer.ts';
 import type { PubSub } from '../../../redis/frontend/pubsub/pubsub.ts';
 import type { Listener } from '../../../redis/frontend/pubsub/channels.ts';
-import { messageOf, weightOf, wordsOf } from '../../../redis/frontend/pubsub/relayed.ts';
+import { messageOf, weightOf, argsOf } from '../../../redis/frontend/pubsub/relayed.ts';
 
 export class Relays {
   /** The relay links, each with whether its gateway is of the previous release. */
@@ -20,11 +20,11 @@ export class Relays {
     return this.#earlier > 0;
   }
 
-  /** `words` are the greeting's arguments. A gateway of the previous release sends no arguments. */
-  opened(link: Listener, words: readonly Buffer[]): void {
+  /** `args` are the greeting's arguments. A gateway of the previous release sends no arguments. */
+  opened(link: Listener, args: readonly Buffer[]): void {
     this.closed(link);
-    this.#links.set(link, words.length === 0);
-    if (words.length === 0) this.#earlier += 1;
+    this.#links.set(link, args.length === 0);
+    if (args.length === 0) this.#earlier += 1;
   }
 
   closed(link: Listener): void {
@@ -34,14 +34,14 @@ export class Relays {
 
   /** Sends a message to the gateways. The leader's gateway forwards it to the other slaves. */
   send(message: Message): void {
-    const bytes = encodeReply(wordsOf(message), 2);
+    const bytes = encodeReply(argsOf(message), 2);
     for (const link of this.#links.keys()) link.push(bytes);
   }
 }
 
 /** `PIAZZA DELIVER …`. Replies with the message's size, so that the gateway can track its bytes in flight. */
-export function deliverRelayed(words: readonly Buffer[], pubsub: PubSub): Reply {
-  const message = messageOf(words);
+export function deliverRelayed(args: readonly Buffer[], pubsub: PubSub): Reply {
+  const message = messageOf(args);
   if (message === undefined) return wrongArity('piazza|deliver');
   pubsub.deliver(message);
   return weightOf(message);

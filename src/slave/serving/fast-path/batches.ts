@@ -4,11 +4,11 @@
  * previous entry is uncommitted; a second entry would wait for the same disks anyway. A batch also waits for clients
  * that tend to send their next write right after a reply; such a group of clients is a *wave* (`common/wave.ts`).
  *
- * Invariant: commands are fed in arrival order. A delayed command is fed when the state machine next answers, after
+ * Invariant: commands are fed in arrival order. A delayed command is fed when the state machine next replies, after
  * `HELD_MS_MAX`, or when its wave is complete.
  */
 import type { Instant } from '../../../common/time.ts';
-import { Wave, WAVE_WRITES_MAX, type WaveOptions, type Writer } from '../../../common/wave.ts';
+import { Wave, WAVE_WRITES_MAX, type WaveOptions, type WaveClient } from '../../../common/wave.ts';
 import type { State } from '../../state.ts';
 import type { Request } from '../requests/request.ts';
 
@@ -29,7 +29,7 @@ export interface BatchHost {
   feedSoon(take: Take, isDue?: boolean): void;
 }
 
-export class Batches {
+export class CommandBatches {
   readonly #host: BatchHost;
   readonly #clock: WaveOptions['clock'] | undefined;
   readonly #wave: Wave | undefined;
@@ -50,7 +50,7 @@ export class Batches {
    * Adds a request to the batch. `writer` identifies the client within waves. If it is given for a write, `answered`
    * must be called when that write is answered.
    */
-  add(request: Request, writer?: Writer): void {
+  add(request: Request, writer?: WaveClient): void {
     this.#gathered.push(request);
     const isWrite = writer !== undefined && request.run.kind === 'write';
     if (!isWrite || this.#wave?.arrive(writer, request.at) !== true) this.#isWaveOnly = false;
@@ -65,12 +65,12 @@ export class Batches {
     });
   }
 
-  /** Call this when the state machine has given answers. Feeds the batch, unless it is waiting for its wave. */
+  /** Call this when the state machine has given replies. Feeds the batch, unless it is waiting for its wave. */
   goOn(now: Instant): void {
     if (!this.#awaitsWave(now)) this.#feed(true);
   }
 
-  answered(writer: Writer, now: Instant): void {
+  answered(writer: WaveClient, now: Instant): void {
     this.#wave?.answered(writer, now);
   }
 

@@ -1,7 +1,7 @@
 /**
  * The fast path for plain reads: GET, MGET, EXISTS and PING, answered straight from the input buffer.
  *
- *     *2 $3 GET $n key ─► leases valid? ─► answer cache ─► output ─► next command … ─► still valid? ─► send or retract
+ *     *2 $3 GET $n key ─► leases valid? ─► read cache ─► output ─► next command … ─► still valid? ─► send or retract
  *
  * The fast path stops at any other command, incomplete input, an expired key, a large or cold value, or a partition
  * that this slave may not serve now. `data-commands.ts` handles the commands from there on. The caller checks that the
@@ -15,7 +15,7 @@ import { commands } from '../../../redis/commands/registry.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key, Slot } from '../../../common/ids.ts';
 import type { Input, Output } from '../../../common/wire/in-place.ts';
-import { type CommandFigures, placeOf } from '../../../redis/frontend/info/command-figures.ts';
+import { type CommandStats, placeOf } from '../../../redis/frontend/info/command-stats.ts';
 import { putBytes } from '../../../common/util/short-copy.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../../common/time.ts';
@@ -23,12 +23,12 @@ import type { KeyUses } from '../../eviction/key-uses.ts';
 import { usesOf } from '../../eviction/owners-uses.ts';
 import { isAuthority, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
-import { ANSWER_BYTES_MAX, NONE } from '../../tables/answer-cache.ts';
+import { REPLY_BYTES_MAX, NONE } from '../../tables/read-cache.ts';
 import { lookup } from '../../tables/tables.ts';
 import type { DataHost } from '../commands/data-commands.ts';
 import { ownersTime } from '../reads/committed-reads.ts';
 import { prefetch } from '../prefetch/cold-keys.ts';
-import { WordsInPlace } from './words-in-place.ts';
+import { ArgsInPlace } from './args-in-place.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
 
 /** The output space needed for an array header, or for a reply without a value. */
@@ -57,15 +57,15 @@ export class PlainReads {
    * Command statistics. If a reply is retracted because a lease has just expired, the command runs again on the normal
    * path, and so counts twice.
    */
-  readonly #figures: CommandFigures;
+  readonly #stats: CommandStats;
   /** Which command was answered last, and which is being answered. */
   #last = AT.get;
   #current = AT.get;
   #output: Buffer = EMPTY;
-  /** Where the next answer is written. */
+  /** Where the next reply is written. */
   #at = 0;
   #nothing = NULL2;
-  readonly #words = new WordsInPlace();
+  readonly #args = new ArgsInPlace();
   /** The slot of the current command's keys. */
   #slot: Slot | undefined;
   /** The key usage statistics of the current command's partition. */
@@ -75,9 +75,9 @@ export class PlainReads {
   /** Until when this slave may answer for all partitions that it has read. */
   #until: Instant = FOREVER;
 
-  constructor(host: DataHost, figures: CommandFigures) {
+  constructor(host: DataHost, stats: CommandStats) {
     this.#host = host;
-    this.#figures = figures;
+    this.#stats = stats;
     this.#state = host.state;
   }
 
@@ -93,7 +93,7 @@ export class PlainReads {
     if (view === undefined || host.protocol.strongReads !== undefined) return 0;
     this.#partitions = view.settings.partitions;
     this.#nothing = protocol === 3 ? NULL3 : NULL2;
-    this.#words.open(input);
+    this.#args.open(input);
     this.#output = output.buffer;
     this.#at = output.at;
     this.#now = this.#host.now();
@@ -110,7 +110,7 @@ export class PlainReads {
     const now = this.#host.now();
     if (now >= this.#until || !this.#host.isAwake()) return 0;
     // Charge the whole time to the last command, since pipelined commands are usually of one kind.
-    this.#figures.addTime(this.#last, now - this.#now, count);
+    this.#stats.addTime(this.#last, now - this.#now, count);
     input.at = end;
     output.at = this.#at;
     return count;
@@ -119,15 +119,15 @@ export class PlainReads {
   /** Answers the command at this offset. Returns the offset after it, or 0 if the fast path cannot answer it. */
   #command(at: number): number {
     const start = this.#at;
-    const figures = this.#figures;
+    const stats = this.#stats;
     const { host } = this.#state;
     const { hits, misses } = host;
-    const words = this.#words;
-    const count = words.count(at);
-    const keys = count === 0 ? 0 : words.word(words.from);
+    const args = this.#args;
+    const count = args.count(at);
+    const keys = count === 0 ? 0 : args.arg(args.from);
     this.#slot = undefined;
     const next = keys === 0 ? 0 : this.#run(count, keys);
-    if (next > 0) figures.addCall((this.#last = this.#current));
+    if (next > 0) stats.addCall((this.#last = this.#current));
     else {
       this.#at = start;
       host.hits = hits;
@@ -137,14 +137,14 @@ export class PlainReads {
   }
 
   #run(count: number, keys: number): number {
-    const words = this.#words;
-    if (count === 2 && words.is(GET)) {
+    const args = this.#args;
+    if (count === 2 && args.is(GET)) {
       this.#current = AT.get;
       return this.#value(keys);
     }
-    if (count > 1 && words.is(MGET)) return this.#values(keys, count - 1);
-    if (count === 1 && words.is(PING)) return this.#pong(keys);
-    return count === 2 && words.is(EXISTS) ? this.#exists(keys) : 0;
+    if (count > 1 && args.is(MGET)) return this.#values(keys, count - 1);
+    if (count === 1 && args.is(PING)) return this.#pong(keys);
+    return count === 2 && args.is(EXISTS) ? this.#exists(keys) : 0;
   }
 
   #pong(next: number): number {
@@ -154,7 +154,7 @@ export class PlainReads {
 
   #exists(at: number): number {
     this.#current = AT.exists;
-    const next = this.#words.word(at);
+    const next = this.#args.arg(at);
     const entry = next === 0 ? NONE : this.#find();
     return entry === NONE ? 0 : this.#put(this.#hasFound(entry) ? YES : NO, next);
   }
@@ -168,15 +168,15 @@ export class PlainReads {
 
   /** Answers with the value of the key at this offset. */
   #value(at: number): number {
-    const next = this.#words.word(at);
+    const next = this.#args.arg(at);
     if (next === 0) return 0;
     const entry = this.#find();
     if (entry === NONE) return 0;
     if (!this.#hasFound(entry)) return this.#put(this.#nothing, next);
-    if (this.#output.length - this.#at < ANSWER_BYTES_MAX) return 0;
-    const { bytes, from, to } = this.#words;
+    if (this.#output.length - this.#at < REPLY_BYTES_MAX) return 0;
+    const { bytes, from, to } = this.#args;
     this.#uses?.touchAt(bytes, from, to, this.#now);
-    this.#at = this.#state.host.cache.copyAnswer(entry, this.#output, this.#at);
+    this.#at = this.#state.host.cache.copyReply(entry, this.#output, this.#at);
     return next;
   }
 
@@ -191,7 +191,7 @@ export class PlainReads {
 
   /** The cache entry for the key just parsed, or `NONE` if the fast path cannot serve it. */
   #find(): number {
-    const { bytes, from, to } = this.#words;
+    const { bytes, from, to } = this.#args;
     if (to - from > SHORT_KEY_BYTES_MAX) return NONE;
     const { cache } = this.#state.host;
     const entry = cache.find(bytes, from, to);
@@ -211,7 +211,7 @@ export class PlainReads {
 
   #load(from: number, to: number): number {
     const { cache, tables } = this.#state.host;
-    const name = this.#words.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
+    const name = this.#args.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
     const replica = this.#replicaFor(slotOf(name));
     if (replica === undefined) return NONE;
     if (tables.isCold && prefetch(this.#state, name) !== undefined) return NONE;
@@ -231,17 +231,17 @@ export class PlainReads {
     this.#slot ??= slot;
     const replica = this.#state.replicas[partitionOf(slot, this.#partitions)];
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
-    // The answer cache covers only physical database 0, so it is unusable if SWAPDB has remapped that.
+    // The read cache covers only physical database 0, so it is unusable if SWAPDB has remapped that.
     if (replica.table.isDamaged || replica.table.databaseMap?.stored(0) !== 0) return undefined;
     this.#uses = usesOf(this.#state, replica, this.#now);
     if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;
     return replica;
   }
 
-  /** Writes a short answer. Returns `next`, or 0 if there is no room. */
-  #put(answer: Buffer, next: number): number {
+  /** Writes a short reply. Returns `next`, or 0 if there is no room. */
+  #put(reply: Buffer, next: number): number {
     if (this.#output.length - this.#at < SHORT_BYTES) return 0;
-    this.#at = putBytes(this.#output, this.#at, answer);
+    this.#at = putBytes(this.#output, this.#at, reply);
     return next;
   }
 }

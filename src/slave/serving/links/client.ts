@@ -1,6 +1,6 @@
 /** A slave's per-connection state for commands on keys (`commands/data-commands.ts`). */
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
-import type { Ticket } from '../../../redis/resp/answer-queue.ts';
+import type { Ticket } from '../../../redis/resp/reply-queue.ts';
 import type { Protocol } from '../../../redis/resp/writer.ts';
 import type { Finish } from '../../../redis/frontend/session/dispatcher.ts';
 import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
@@ -9,10 +9,10 @@ import type { User } from '../../../redis/keyspace/rights.ts';
 import { OWN_CLIENT, SERVER } from '../../../redis/acl/user.ts';
 import type { Partition } from '../../../common/ids.ts';
 import type { Failure } from '../../../common/reply.ts';
-import { Writer } from '../../../common/wave.ts';
+import { WaveClient } from '../../../common/wave.ts';
 import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
 import { LinkScripts } from './link-scripts.ts';
-import { type Line, Pending } from './pending.ts';
+import { type Line, PendingCommands } from './pending.ts';
 import type { Request } from '../requests/request.ts';
 import { Watches } from '../transactions/watches.ts';
 import type { CommandNames } from '../../../redis/commands/command-names.ts';
@@ -33,8 +33,8 @@ export class Client<Connection extends Answering = Answering> {
   names: CommandNames | undefined;
   /** Keeps commands in order across refusals and retries. Set only for a gateway's link. */
   order: LinkOrder<InFlight> | undefined;
-  readonly pending = new Pending();
-  readonly writer = new Writer();
+  readonly pending = new PendingCommands();
+  readonly writer = new WaveClient();
   /** Callbacks to run once the client has no pending commands. */
   afterwards: (() => void)[] = [];
   readonly transaction: Transaction;
@@ -72,7 +72,7 @@ export interface InFlight extends Request, Ordered {
   readonly line: Line;
   /** Set only for a command from a gateway's link. */
   readonly lane: LinkLane<InFlight> | undefined;
-  /** Turns the state machine's answer into the client's. */
+  /** Turns the state machine's reply into the client's. */
   readonly finish: Finish | undefined;
 }
 
@@ -81,7 +81,7 @@ export const nobody: Answering = {
   readOnly: false,
   database: 0,
   protocol: 2,
-  nextAnswer: 0,
+  nextReply: 0,
   reply: () => undefined,
   defer: () => ({ answer: () => undefined, answerRaw: () => undefined }),
 };

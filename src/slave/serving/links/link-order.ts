@@ -31,14 +31,14 @@ export interface Ordered {
   /** The command's ticket: a serial number that rises with each command of the link. */
   readonly ticket: number;
   readonly isWrite: boolean;
-  /** Whether the state machine has answered; then `reply` is its answer. */
+  /** Whether the state machine has answered; then `reply` is its reply. */
   isKnown: boolean;
   reply: Reply;
 }
 
 export const OVERTAKEN = uncertain('overtaken');
 
-/** Whether the gateway sends the command again after this answer. */
+/** Whether the gateway sends the command again after this reply. */
 export const isRefusal = (reply: Reply): boolean =>
   reply instanceof Failure && refusalIn(reply.text) !== undefined;
 

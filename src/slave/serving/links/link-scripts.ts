@@ -5,7 +5,7 @@
  */
 import { OK, type Reply } from '../../../common/reply.ts';
 import type { Part } from '../../../redis/commands/part.ts';
-import { isScript, shaIn, withText } from '../../../redis/frontend/scripting/script-words.ts';
+import { isScript, shaIn, withText } from '../../../redis/frontend/scripting/script-args.ts';
 
 export class LinkScripts {
   readonly #texts = new Map<string, Buffer>();

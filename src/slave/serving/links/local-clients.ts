@@ -1,7 +1,7 @@
 /** Lets the gateway in this process pass its clients' commands to the slave by direct calls, without a network link. */
 import type { KeyChange } from '../../../common/key-change.ts';
 import { partition } from '../../../common/ids.ts';
-import type { CommandFigures } from '../../../redis/frontend/info/command-figures.ts';
+import type { CommandStats } from '../../../redis/frontend/info/command-stats.ts';
 import type { Request } from '../../../redis/resp/request.ts';
 import type {
   Answering,
@@ -97,9 +97,9 @@ export class LocalClients implements LocalSlave {
     };
   }
 
-  readsFor(figures: CommandFigures): LocalReads {
+  readsFor(stats: CommandStats): LocalReads {
     const { host, data } = this.#parts;
-    const reads = new PlainReads(host, figures);
+    const reads = new PlainReads(host, stats);
     return {
       get lastCommand() {
         return reads.lastCommand;

@@ -12,8 +12,8 @@ export interface Line {
 /** The maximum number of empty `Line` objects kept for reuse when nothing is pending. */
 const KEPT_MAX = 8;
 
-export class Pending {
-  /** Empty lines stay in the map, since constantly deleting and re-adding entries is slow (`numbered.ts`). */
+export class PendingCommands {
+  /** Empty lines stay in the map, since constantly deleting and re-adding entries is slow (`sequence-buffer.ts`). */
   #lines = new Map<Partition, Line>();
   #total = 0;
 

@@ -16,13 +16,13 @@ import { failedInBatch, mismatchText, type MoveStage } from '../../../common/mov
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { type Part, runPart } from '../../../redis/commands/part.ts';
 import { type Batch, batchIn } from '../../../redis/commands/piazza/batch.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
-import { Refusal, TOO_MUCH, TOO_SLOW } from '../../../redis/keyspace/refusal.ts';
-import { isScript } from '../../../redis/frontend/scripting/script-words.ts';
+import { CommandError, TOO_MUCH, TOO_SLOW } from '../../../redis/keyspace/command-error.ts';
+import { isScript } from '../../../redis/frontend/scripting/script-args.ts';
 import { type Unchecked, uncheckedIn } from '../../../redis/frontend/transactions/packed-commands.ts';
 import { refusalOfMissingPath } from '../../../redis/datatypes/json/missing-paths.ts';
 import type { State } from '../../state.ts';
@@ -43,17 +43,17 @@ const notOnKeys = new Failure('ERR a batch takes only commands on keys, and of s
 const elsewhere = new Failure('CROSSSLOT one of its keys is in another partition');
 const noDatabase = new Failure('ERR DB index is out of range');
 
-/** `words`: what follows APPLY. */
-export function batchWrite(state: State, words: readonly Buffer[]): ClientCommand | Failure {
+/** `args`: what follows APPLY. */
+export function batchWrite(state: State, args: readonly Buffer[]): ClientCommand | Failure {
   const partitions = state.view?.settings.partitions;
-  const batch = batchIn(words, partitions);
+  const batch = batchIn(args, partitions);
   if (batch instanceof Failure) return batch;
   const { partition, pieces } = batch;
   return {
     partition,
     slot: slotsOf(partition, partitions ?? 1).first,
     keys: [],
-    args: [APPLY, ...words],
+    args: [APPLY, ...args],
     run: { kind: 'write', write: (_, writeSet) => apply(state, batch, writeSet) },
     grows: pieces.length > 0,
   };
@@ -95,8 +95,8 @@ function carryOut(
 function flushIn([first, second]: readonly Unchecked[]): { readonly database?: number } | undefined {
   const name = first?.args[0];
   if (first === undefined || name === undefined || second !== undefined) return undefined;
-  if (isWord(name, 'flushdb')) return { database: first.database };
-  return isWord(name, 'flushall') ? {} : undefined;
+  if (isKeyword(name, 'flushdb')) return { database: first.database };
+  return isKeyword(name, 'flushall') ? {} : undefined;
 }
 
 const appliedOffsetKey = ({ source }: Batch): Key => keyElsewhere(APPLIED_OFFSETS, key(source));
@@ -108,7 +108,7 @@ function appliedOffsetOf(writeSet: WriteSet, batch: Batch): number {
   return id === batch.id ? Number(appliedOffset) : 0;
 }
 
-/** @throws Refusal if the batch must be undone. */
+/** @throws CommandError if the batch must be undone. */
 function runAll(writeSet: WriteSet, commands: readonly Unchecked[], holdsAll: boolean): void {
   const isLate = writeSet.timer();
   for (const [index, command] of commands.entries()) {
@@ -116,8 +116,8 @@ function runAll(writeSet: WriteSet, commands: readonly Unchecked[], holdsAll: bo
     if (index > 0 && isLate()) throw TOO_SLOW;
     const reply = run(writeSet, command, holdsAll);
     // A shortage is not the command's fault, so the sender tries the batch again.
-    if (reply instanceof Failure && reply.kind === 'shortage') throw new Refusal(reply);
-    if (reply instanceof Failure) throw new Refusal(failedInBatch(index, reply.text));
+    if (reply instanceof Failure && reply.kind === 'shortage') throw new CommandError(reply);
+    if (reply instanceof Failure) throw new CommandError(failedInBatch(index, reply.text));
   }
 }
 
@@ -142,7 +142,7 @@ function run(writeSet: WriteSet, { args, database }: Unchecked, holdsAll: boolea
     return runLogged(writeSet, { spec, args, database });
   } catch (error) {
     // `TOO_MUCH` concerns the whole batch, not this command.
-    if (!(error instanceof Refusal) || error === TOO_MUCH) throw error;
+    if (!(error instanceof CommandError) || error === TOO_MUCH) throw error;
     return error.failure;
   }
 }

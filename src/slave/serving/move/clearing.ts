@@ -19,17 +19,17 @@ import { committedOf } from '../reads/scan.ts';
 /** The number of short keys that one call deletes, which takes a few milliseconds. */
 const BUDGET = 4_096;
 
-/** `words`: what follows MOVE. The reply is the number of deleted keys: 0 once the partition is empty. */
-export function clearingWrite(state: State, words: readonly Buffer[]): ClientCommand | Failure {
+/** `args`: what follows MOVE. The reply is the number of deleted keys: 0 once the partition is empty. */
+export function clearingWrite(state: State, args: readonly Buffer[]): ClientCommand | Failure {
   const partitions = state.view?.settings.partitions;
-  const clearing = clearingIn(words, partitions);
+  const clearing = clearingIn(args, partitions);
   if (clearing instanceof Failure) return clearing;
   const { partition } = clearing;
   return {
     partition,
     slot: slotsOf(partition, partitions ?? 1).first,
     keys: [],
-    args: words,
+    args,
     run: { kind: 'write', write: (_, writeSet) => clear(state, clearing, writeSet) },
     grows: false,
   };

@@ -9,9 +9,9 @@ import { Failure, type Reply, Simple } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { databaseFrom } from '../../../redis/keyspace/database.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { encodeReply } from '../../../redis/resp/writer.ts';
-import { weightOfKey, wordsOfChanges } from '../../../redis/frontend/pubsub/relayed.ts';
+import { weightOfKey, argsOfChanges } from '../../../redis/frontend/pubsub/relayed.ts';
 
 interface Link {
   push(bytes: Buffer): void;
@@ -46,22 +46,22 @@ export class ChangeListeners {
   }
 
   /** `PIAZZA CHANGES ON [name] | OFF` */
-  listen(link: Link, [word = EMPTY, name]: readonly Buffer[]): Reply {
-    const isWanted = isWord(word, 'on');
+  listen(link: Link, [arg = EMPTY, name]: readonly Buffer[]): Reply {
+    const isWanted = isKeyword(arg, 'on');
     if (isWanted) this.#ofAll.set(link, name?.toString('latin1'));
     else this.#ofAll.delete(link);
     return new Simple(isWanted ? 'ON' : 'OFF');
   }
 
   /** `PIAZZA BLOCKED database key …` subscribes to keys. Without arguments, it clears the link's subscriptions. */
-  subscribe(link: Link, words: readonly Buffer[]): Reply {
+  subscribe(link: Link, args: readonly Buffer[]): Reply {
     const subscriptions = this.#ofKeys.get(link) ?? { keys: new KeyMap<true>(), bytes: 0 };
-    if (words.length === 0) this.#ofKeys.delete(link);
+    if (args.length === 0) this.#ofKeys.delete(link);
     else this.#ofKeys.set(link, subscriptions);
-    for (let at = 0; at < words.length && subscriptions.bytes <= BYTES_MAX; at += 2) {
-      const database = databaseFrom(words[at] ?? EMPTY, DATABASES_MAX);
+    for (let at = 0; at < args.length && subscriptions.bytes <= BYTES_MAX; at += 2) {
+      const database = databaseFrom(args[at] ?? EMPTY, DATABASES_MAX);
       if (database instanceof Failure) return database;
-      const name = keyIn(database, key(words[at + 1] ?? EMPTY));
+      const name = keyIn(database, key(args[at + 1] ?? EMPTY));
       subscriptions.keys.set(name, true);
       subscriptions.bytes += weightOfKey(name);
     }
@@ -101,5 +101,5 @@ function reportOf(changes: readonly KeyChange[], name: string | undefined): Buff
   const theirs = changes.filter((change) =>
     isReport(change) ? isMarkOf(change.by, name) : name !== undefined || !LOOKS.has(change.events[0]),
   );
-  return theirs.length === 0 ? undefined : encodeReply(wordsOfChanges(theirs, name), 2);
+  return theirs.length === 0 ? undefined : encodeReply(argsOfChanges(theirs, name), 2);
 }

@@ -13,8 +13,8 @@ import { isUncertain } from '../../../common/fault.ts';
 import type { Message } from '../../../common/pubsub.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { PubSub } from '../../../redis/frontend/pubsub/pubsub.ts';
-import type { Receipt } from '../../../redis/mesh/receipt.ts';
-import type { Answer, Published } from '../../replication/outbox.ts';
+import type { PublishReceipt } from '../../../redis/mesh/receipt.ts';
+import type { TicketReply, Published } from '../../replication/outbox.ts';
 
 interface Announced {
   readonly messages: readonly Message[];
@@ -31,7 +31,7 @@ export class ScriptMessages {
   }
 
   /** Handles the messages of one step. `sent` is called for each command whose messages were published. */
-  take(all: readonly Published[], sent: (ticket: number, receipt: Receipt) => void): void {
+  take(all: readonly Published[], sent: (ticket: number, receipt: PublishReceipt) => void): void {
     const { mesh } = this.pubsub;
     for (const { ticket, messages, isCommitted } of all) {
       if (isCommitted) {
@@ -47,9 +47,9 @@ export class ScriptMessages {
    * A refusal takes back only the messages of a script without a sequence number. The retry of a numbered one may get
    * its cached reply (E1), and would then publish nothing.
    */
-  answered(answers: readonly Answer[], isNumbered: (ticket: number) => boolean): void {
+  answered(replies: readonly TicketReply[], isNumbered: (ticket: number) => boolean): void {
     if (this.#announced.size === 0) return;
-    for (const { ticket, reply } of answers) {
+    for (const { ticket, reply } of replies) {
       const isOpen = reply instanceof Failure && (isUncertain(reply) || isNumbered(ticket));
       if (isOpen) this.pubsub.mesh.missed(this.#announced.get(ticket)?.messages ?? []);
       this.#settle(ticket);

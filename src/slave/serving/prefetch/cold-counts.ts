@@ -5,7 +5,7 @@
  */
 import { READS_AT_ONCE } from '../../../storage/prefetch/read-together.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { replicasOf, type State } from '../../state.ts';
@@ -18,11 +18,11 @@ const COUNTING = ['dbsize', 'flushall', 'flushdb', 'flush', 'databases'];
  * Whether a command counts keys. This includes a gateway's `PIAZZA DATABASES`, `PIAZZA FLUSH` and `PIAZZA IN database
  * …`.
  */
-export function isCounting(words: readonly Buffer[]): boolean {
-  const [name = EMPTY, next = EMPTY] = words;
-  if (!isWord(name, 'piazza')) return COUNTING.some((word) => isWord(name, word));
-  const command = (isWord(next, 'in') ? words[3] : next) ?? EMPTY;
-  return COUNTING.some((word) => isWord(command, word));
+export function isCounting(args: readonly Buffer[]): boolean {
+  const [name = EMPTY, next = EMPTY] = args;
+  if (!isKeyword(name, 'piazza')) return COUNTING.some((arg) => isKeyword(name, arg));
+  const command = (isKeyword(next, 'in') ? args[3] : next) ?? EMPTY;
+  return COUNTING.some((arg) => isKeyword(command, arg));
 }
 
 /** Makes one pass over the keys that are uncounted now. Under writes, waiting until none is left would never end. */

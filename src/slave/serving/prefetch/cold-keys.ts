@@ -4,9 +4,9 @@ import { Failure } from '../../../common/reply.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
-import { commandIn } from '../../../redis/resp/piazza/carried.ts';
-import { carriedIn } from '../../../redis/commands/piazza/elsewhere.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
+import { commandIn } from '../../../redis/resp/piazza/wrapped.ts';
+import { carriedIn } from '../../../redis/commands/piazza/in-database.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
 import { prefetchRecord } from '../../tables/tables.ts';
 import type { State } from '../../state.ts';
@@ -18,7 +18,7 @@ const OVERWRITING: ReadonlySet<string> = new Set(['mset', 'setex', 'psetex']);
 function overwrites({ name }: CommandSpec, args: readonly Buffer[]): boolean {
   if (name !== 'set') return OVERWRITING.has(name);
   const [option = EMPTY] = args.slice(3, 4);
-  return args.length === 3 || (args.length === 5 && (isWord(option, 'ex') || isWord(option, 'px')));
+  return args.length === 3 || (args.length === 5 && (isKeyword(option, 'ex') || isKeyword(option, 'px')));
 }
 
 export interface ReadingCommand {
@@ -33,11 +33,11 @@ export interface ReadingCommand {
  * `isReplacedRead`, plain overwrites also count as reading the old value.
  */
 export function readingCommandOf(
-  words: readonly Buffer[],
+  sentArgs: readonly Buffer[],
   selected: number,
   isReplacedRead = false,
 ): ReadingCommand | undefined {
-  const carried = carriedOf(words, selected);
+  const carried = carriedOf(sentArgs, selected);
   if (carried instanceof Failure) return undefined;
   const { database } = carried;
   const args = commandIn(carried.args);
@@ -50,13 +50,13 @@ export function readingCommandOf(
 }
 
 export const carriedOf = (
-  words: readonly Buffer[],
+  args: readonly Buffer[],
   selected: number,
 ): Pick<ReadingCommand, 'database' | 'args'> | Failure =>
-  isCarried(words) ? carriedIn(words, DATABASES_MAX) : { database: selected, args: words };
+  isCarried(args) ? carriedIn(args, DATABASES_MAX) : { database: selected, args };
 
-const isCarried = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): boolean =>
-  isWord(name, 'piazza') && isWord(word, 'in');
+const isCarried = ([name = EMPTY, arg = EMPTY]: readonly Buffer[]): boolean =>
+  isKeyword(name, 'piazza') && isKeyword(arg, 'in');
 
 /**
  * Whether even plain overwrites read the old value. They do under `maxmemory`, which needs its size, and while it is

@@ -9,24 +9,24 @@ import type { Prng } from '../../../common/util/prng.ts';
 import { slotOfKeys } from '../../../redis/commands/check.ts';
 import { type Run, runOf } from '../../../redis/commands/registry.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
-import { Refusal } from '../../../redis/keyspace/refusal.ts';
+import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import { clockOf, isCaughtUp, isOpen, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { prefetchRecord } from '../../tables/tables.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
-import { runInPart } from '../reads/long-answers.ts';
+import { runInPart } from '../reads/long-replies.ts';
 import type { ReadingCommand } from './cold-keys.ts';
 import type { Prefetch } from '../../../storage/table-store.ts';
 
 /**
  * Limits on a dry run's command length and record reads, because the run is repeated for each page that it waits for.
  */
-const WORDS_MAX = 256;
+const ARGS_MAX = 256;
 const RECORDS_MAX = 128;
 
-const STOP = new Refusal(new Failure('ERR the dry run is over'));
+const STOP = new CommandError(new Failure('ERR the dry run is over'));
 
 /** Stops a dry run that needs randomness: the real run would choose other elements, and other ids for new pages. */
 const NO_CHANCE: Prng = {
@@ -40,7 +40,7 @@ export function prefetchPages(state: State, command: ReadingCommand): Prefetch |
   const { spec, args, keys } = command;
   const run = runOf(spec);
   const first = keys[0];
-  if (run === undefined || first === undefined || spec.group === 'scripting' || args.length > WORDS_MAX)
+  if (run === undefined || first === undefined || spec.group === 'scripting' || args.length > ARGS_MAX)
     return undefined;
   const replica = state.view && state.replicas[partitionOf(slotOf(first), state.view.settings.partitions)];
   if (replica === undefined || !keys.some((key) => mayHavePages(replica, key))) return undefined;

@@ -7,8 +7,8 @@ import { keyAbove } from '../../../common/store/ordered-store.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noView } from '../../../redis/resp/errors.ts';
 import { KEY_BYTES_MAX } from '../../../common/limits.ts';
-import { partitionIn } from '../../../redis/resp/parse/place-words.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { databaseSpan, placeInTable } from '../../log/store-layout.ts';
 import type { State } from '../../state.ts';
 import { cursorPageIn, keysPageIn, pageIn } from '../commands/whole-partitions.ts';
@@ -25,8 +25,8 @@ export interface Scan {
 }
 
 /** `selected`: the database of the connection. */
-export function scanOf(words: readonly Buffer[], selected: number): Scan | undefined {
-  const carried = carriedOf(words, selected);
+export function scanOf(sentArgs: readonly Buffer[], selected: number): Scan | undefined {
+  const carried = carriedOf(sentArgs, selected);
   if (carried instanceof Failure) return undefined;
   const { args, database } = carried;
   const name = nameOf(args);
@@ -35,8 +35,8 @@ export function scanOf(words: readonly Buffer[], selected: number): Scan | undef
     : { name, args, database };
 }
 
-const nameOf = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): Scan['name'] | undefined =>
-  isWord(name, 'piazza') ? NAMES.find((one) => isWord(word, one)) : undefined;
+const nameOf = ([name = EMPTY, arg = EMPTY]: readonly Buffer[]): Scan['name'] | undefined =>
+  isKeyword(name, 'piazza') ? NAMES.find((one) => isKeyword(arg, one)) : undefined;
 
 /** Returns undefined if the scan needs no disk read, or will be refused. */
 export function prefetchScan(state: State, scan: Scan): Prefetch | undefined {

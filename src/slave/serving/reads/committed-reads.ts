@@ -20,8 +20,8 @@ import { databaseMapOf } from '../../tables/tables.ts';
 import { redirect } from '../requests/authority.ts';
 import { refusalAfter } from '../requests/damage-replies.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
-import { newsOf } from '../notifications/command-news.ts';
-import { isLong, announceParts, runInPart } from './long-answers.ts';
+import { notificationsOf } from '../notifications/command-notifications.ts';
+import { isLong, announceParts, runInPart } from './long-replies.ts';
 import type { Reading, ClientCommand } from '../requests/request.ts';
 
 /**
@@ -89,15 +89,15 @@ function readTable(state: State, replica: Replica, reading: Reading, { now, wall
   // twice.
   if (isAnswered || !(isOwner || isStrong)) {
     countLookups(state, writeSet.lookups);
-    noteNews(state, reading, writeSet);
+    noteNotifications(state, reading, writeSet);
   }
   if (isAnswered) return isLong(writeSet) ? announceParts(state, reading, readView, now) : reply;
   if (isOwner) return 'later';
   return isStrong ? redirect(state, partition, slot) : reply;
 }
 
-function noteNews({ host }: State, { partition, args }: Reading, writeSet: WriteSet): void {
-  host.news?.note(partition, undefined, newsOf(writeSet, args, writeSet.changes ?? []));
+function noteNotifications({ host }: State, { partition, args }: Reading, writeSet: WriteSet): void {
+  host.notifications?.note(partition, undefined, notificationsOf(writeSet, args, writeSet.changes ?? []));
 }
 
 /** Whether everything that the read treated as expired is gone at every replica. */

@@ -1,4 +1,4 @@
-/** Reads SCAN pages by cursor. The owner maps each cursor to a key position (`redis/keyspace/scan-book.ts`). */
+/** Reads SCAN pages by cursor. The owner maps each cursor to a key position (`redis/keyspace/cursor-table.ts`). */
 import { key } from '../../../common/ids.ts';
 import { isList, type Reply } from '../../../common/reply.ts';
 import { slotOf } from '../../../common/slot.ts';
@@ -8,10 +8,10 @@ import type { State } from '../../state.ts';
 import { type KeysPage, keysPageOf } from './scan.ts';
 
 export const pageAtCursor = (
-  { scanBook }: State,
+  { cursorTable }: State,
   { cursor, ...wanted }: Omit<CursorQuestion, 'kind'>,
 ): KeysPage => ({
-  place: scanBook.recall(cursor),
+  place: cursorTable.recall(cursor),
   ...wanted,
 });
 
@@ -21,5 +21,5 @@ export function cursorPageOf(state: State, page: KeysPage, time: Pick<Time, 'now
   if (!isList(reply)) return reply;
   const [last, ...rest] = reply;
   const after = Buffer.isBuffer(last) ? key(last) : undefined;
-  return [after === undefined ? undefined : state.scanBook.note({ slot: slotOf(after), after }), ...rest];
+  return [after === undefined ? undefined : state.cursorTable.note({ slot: slotOf(after), after }), ...rest];
 }

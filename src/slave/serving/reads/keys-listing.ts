@@ -15,7 +15,7 @@ import { matcherOf } from '../../../common/glob/glob.ts';
 import { keysOfRing, tooManyKeys } from '../../../redis/commands/key-listing.ts';
 import type { ScatterGather } from '../../../redis/commands/scatter-gather.ts';
 import { isGone } from '../../../redis/keyspace/field-times.ts';
-import { answerBytesMax, gatheredBytesOf } from '../../../redis/keyspace/gathering.ts';
+import { replyBytesMax, gatheredBytesOf } from '../../../redis/keyspace/result-budget.ts';
 import { maySee, type User } from '../../../redis/keyspace/rights.ts';
 import { effectsOf } from '../../log/entry.ts';
 import type { LoggedEffect } from '../../log/patch.ts';
@@ -68,7 +68,7 @@ export class KeysListing {
   /** Whether each wanted key that was written meanwhile exists now. */
   readonly #written = new KeyMap<boolean>();
   /** The bytes left for `#written`, which may grow to the maximum size of a reply. */
-  #room = answerBytesMax();
+  #room = replyBytesMax();
 
   /** Must be created in the same turn as the first page is read. */
   constructor(state: State, wanted: WantedKeys) {
@@ -93,7 +93,7 @@ export class KeysListing {
   /** Corrects `found`, the keys from the pages, by the writes committed since. */
   corrected(found: Reply): Reply {
     if (!Array.isArray(found) || this.#written.size === 0) return found;
-    // The answer of KEYS is a list of names.
+    // The reply of KEYS is a list of names.
     const names = (found as readonly Buffer[]).filter((name) => {
       noteProgress();
       return !this.#written.has(key(name));
@@ -102,7 +102,7 @@ export class KeysListing {
       noteProgress();
       if (exists) names.push(keyBytes(name));
     }
-    return gatheredBytesOf(names) > answerBytesMax() ? tooManyKeys : names;
+    return gatheredBytesOf(names) > replyBytesMax() ? tooManyKeys : names;
   }
 
   #seenNow(): ReadonlyMap<Replica, Seen> {

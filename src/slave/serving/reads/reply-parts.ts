@@ -1,11 +1,11 @@
-/** Hands out the parts of long replies (`long-answers.ts`): one by one to a gateway, and joined to everybody else. */
+/** Hands out the parts of long replies (`long-replies.ts`): one by one to a gateway, and joined to everybody else. */
 import { countOf } from '../../../redis/resp/parse/count.ts';
 import { textOf, wrongArity } from '../../../redis/resp/errors.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
 import type { Client } from '../links/client.ts';
-import { partOf, leasedBy } from './long-answers.ts';
-import type { Ticket } from '../../../redis/resp/answer-queue.ts';
+import { partOf, leasedBy } from './long-replies.ts';
+import type { Ticket } from '../../../redis/resp/reply-queue.ts';
 import { encodeReply, type Protocol } from '../../../redis/resp/writer.ts';
 import { ReplyAssembly } from '../../../redis/frontend/session/reply-assembly.ts';
 import type { State } from '../../state.ts';
@@ -26,7 +26,7 @@ export class ReplyParts {
     this.#state = host.state;
   }
 
-  /** If `reply` announces a long answer and the client cannot fetch parts itself, returns that answer's name. */
+  /** If `reply` announces a long reply and the client cannot fetch parts itself, returns that answer's name. */
   leasedTo({ takesParts }: Client, reply: Reply): string | undefined {
     return takesParts ? undefined : leasedBy(this.#state, reply);
   }
@@ -39,7 +39,7 @@ export class ReplyParts {
     return part instanceof Failure ? part : [part.next, part.total, part.list];
   }
 
-  /** Sends a long answer as one reply, reading one part per event-loop turn. */
+  /** Sends a long reply as one reply, reading one part per event-loop turn. */
   giveWhole(name: string, protocol: Protocol, response: Ticket): void {
     this.#assembly.begin((from, hear) => {
       this.#host.atTurnEnd(() => {

@@ -9,7 +9,7 @@ import { typeOfRecord } from '../../../redis/datatypes/table.ts';
 import type { NextEntries } from '../backup/collection-probe.ts';
 import type { StoredDatabases } from '../backup/stored-databases.ts';
 import { matcherOf } from '../../../common/glob/glob.ts';
-import type { ScanPosition } from '../../../redis/keyspace/scan-book.ts';
+import type { ScanPosition } from '../../../redis/keyspace/cursor-table.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { DatabaseCounts, type Keyspace } from '../../../common/database-counts.ts';
 import {
@@ -218,7 +218,7 @@ export function committedOf(state: State, replica: Replica): Committed {
     databases: () => countStored(state, [replica]).map(([database]) => database),
     countIn: (database) => keysOfDatabase(countStored(state, [replica]), database),
     has: (name) => lookup(tables, table, name) !== undefined,
-    book: state.scanBook,
+    cursorTable: state.cursorTable,
     placeOf: (database, position) =>
       (before(table.id, database, position) ?? databaseSpan(table.id, database).from).toString('latin1'),
     *entriesIn(database, first, after) {

@@ -35,7 +35,7 @@ export function refusalForDamage(state: State, replica: Replica | undefined): Fa
   );
 }
 
-/** The answer to a command whose evaluation has thrown. Anything but damage is thrown again. */
+/** The reply to a command whose evaluation has thrown. Anything but damage is thrown again. */
 export function refusalAfter(state: State, replica: Replica | undefined, error: unknown): Failure {
   noteBroken(state.host, replica?.table, error);
   return refusalForDamage(state, replica);

@@ -12,7 +12,7 @@
  */
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { textOf } from '../../../redis/resp/errors.ts';
-import { mannerOf } from '../../../redis/commands/manners.ts';
+import { lookupModeOf } from '../../../redis/commands/lookup-modes.ts';
 import type { Run } from '../../../redis/datatypes/row.ts';
 import { runOn } from '../../../redis/commands/run.ts';
 import { Interruption } from '../../../redis/frontend/scripting/long-scripts.ts';
@@ -43,10 +43,10 @@ type Command = Pick<ClientCommand, 'args'>;
 export function evaluate(state: State, writeSet: WriteSet, run: Run, command: Command & KeyLocation): Reply {
   const { scripts, onBug } = state.config;
   const known = run.kind === 'write' ? run.fingerprint : undefined;
-  const refusal = enter(state, known ?? fingerprintOf(command.args, scripts.book));
+  const refusal = enter(state, known ?? fingerprintOf(command.args, scripts.scriptCache));
   if (refusal !== undefined) return refusal;
   const began = scripts.rest.begin();
-  writeSet.lookups?.begin(mannerOf(command.args));
+  writeSet.lookups?.begin(lookupModeOf(command.args));
   scripts.long.enter(command.args);
   try {
     return runOn(writeSet, run, command.args);
@@ -60,7 +60,7 @@ export function evaluate(state: State, writeSet: WriteSet, run: Run, command: Co
     if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
     onBug(textOf((command.args[0] ?? EMPTY).subarray(0, NAME_BYTES_MAX)), error);
     writeSet.undo();
-    writeSet.answerPart = undefined;
+    writeSet.replyPart = undefined;
     return bug;
   } finally {
     leave(state);
@@ -88,7 +88,7 @@ export function beginGuarded(
   args: readonly Buffer[],
   begin: () => Beginning,
 ): Beginning | undefined {
-  if (enter(state, fingerprintOf(args, state.config.scripts.book)) !== undefined) return undefined;
+  if (enter(state, fingerprintOf(args, state.config.scripts.scriptCache)) !== undefined) return undefined;
   try {
     return begin();
   } finally {

@@ -2,7 +2,7 @@
  * The read view: a partition's data as a command sees it. Reads normally see only committed data; writes also see
  * earlier uncommitted writes.
  *
- *     write set of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
+ *     write set of a command ─► [uncommitted writes] ─► read cache ─► committed, in memory ─► store
  */
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
 import { type Feature, supports } from '../../../common/feature-version.ts';
@@ -52,7 +52,7 @@ export class PartitionReadView implements ReadView {
   hasStrayed = false;
   /** The error for a write that needs more space, if any. A script gets it only when it calls such a write command. */
   refusalToGrow: Failure | undefined = undefined;
-  /** Set during a dry run. Both `random` and `beforeFind` may end the run by throwing a `Refusal`. */
+  /** Set during a dry run. Both `random` and `beforeFind` may end the run by throwing a `CommandError`. */
   dryRun: { readonly random: Prng; beforeFind(key: Key): void } | undefined = undefined;
 
   constructor(state: State, replica: Replica, { now, aheadMs }: Time, sees: 'committed' | 'everything') {
@@ -126,7 +126,7 @@ export class PartitionReadView implements ReadView {
   }
 
   get wantsChanges(): boolean {
-    return this.#state.host.news !== undefined || watchedKeysOf(this.#replica) !== undefined;
+    return this.#state.host.notifications !== undefined || watchedKeysOf(this.#replica) !== undefined;
   }
 
   get random(): Prng {

@@ -1,4 +1,4 @@
-/** A client's request for the state machine: checked, assigned to a partition, and with a ticket for its answer. */
+/** A client's request for the state machine: checked, assigned to a partition, and with a ticket for its reply. */
 import type { Mark } from '../../../common/mark.ts';
 import type { Time } from '../../../redis/keyspace/time.ts';
 import type { User } from '../../../redis/keyspace/rights.ts';
@@ -64,7 +64,7 @@ export interface Request extends ClientCommand {
   readonly from: object;
   /**
    * When the request arrived. Its timeout counts from here. If leases have expired, only a confirmation of ownership
-   * requested after this time allows an answer (P4).
+   * requested after this time allows a reply (P4).
    */
   readonly at: Instant;
   /** Whether this is a READONLY client's read, and this slave is a follower that may answer it. */

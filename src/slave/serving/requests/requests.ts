@@ -1,7 +1,7 @@
 /**
  * Handles clients' requests in the state machine: checks that this slave may serve them, and evaluates them.
  *
- *     write ─► owner? ─► evaluated on uncommitted writes ─► one entry per partition and turn ─► committed ─► answer
+ *     write ─► owner? ─► evaluated on uncommitted writes ─► one entry per partition and turn ─► committed ─► reply
  *     read  ─► owner? ─► committed data ─► still owner? ─► answer      (does not go through the state machine)
  *
  * The writes of one batch to one partition become one log entry. Even a command that changes nothing is answered only
@@ -18,7 +18,7 @@ import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { oom, oomInExec } from '../../../redis/resp/errors.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { evictionFor } from '../../eviction/eviction.ts';
 import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
 import { weightOf } from '../../../redis/resp/writer.ts';
@@ -48,11 +48,11 @@ import {
 import { readCommitted, readHere, readingOf } from '../reads/committed-reads.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
 import { refusalForDamage, unlessDamaged } from './damage-replies.ts';
-import { answerWhenCommitted } from './answering.ts';
+import { answerWhenCommitted } from './committed-replies.ts';
 import { areGatewaysHeard, block, endProbing, hasLeft, serveReady, blockedBy } from '../blocking/serving.ts';
 import { duringMove, evaluate } from './evaluation.ts';
 import { judge } from '../writes/known-writes.ts';
-import { isLong, announceParts, runInPart } from '../reads/long-answers.ts';
+import { isLong, announceParts, runInPart } from '../reads/long-replies.ts';
 import { park, parkForRest, parksForRest, takeReleased } from './parked.ts';
 import { isPaused } from '../backup/pause.ts';
 import { lacksGoodReplicas, refusalWithoutReplicas } from '../writes/replicas-to-write.ts';
@@ -202,11 +202,11 @@ function evaluateWrite(state: State, batch: WriteBatch, replica: Replica, reques
   }
   const verdict = judge(dedupTable, request, now);
   if (verdict.kind === 'refused') return out.answer(ticket, TRYAGAIN);
-  // A repeated write's effects may be in an uncommitted entry, so its answer also waits for the commit (W1, E2).
+  // A repeated write's effects may be in an uncommitted entry, so its reply also waits for the commit (W1, E2).
   if (verdict.kind === 'done')
     return answerWhenCommitted(state, replica, {
       replicasToWrite: state.host.replicasToWrite,
-      ...waitingOf(request, batch.seqOf(pendingEntry), verdict.answer, true),
+      ...waitingOf(request, batch.seqOf(pendingEntry), verdict.reply, true),
     });
   const refusal = attempt(state, batch, replica, request);
   if (refusal === 'later') return park(state, replica, request);
@@ -266,7 +266,7 @@ function evaluateNew(
   pendingEntry.isNeeded ||= isLogged;
   const reply = blocked === undefined ? found : block(pendingEntry, blocked, { ...request, run });
   follow(replica.traced, request, batch.seqOf(pendingEntry), state.host);
-  // If both gateway and client have numbered the write, a long answer is kept only in the client's dedup entry.
+  // If both gateway and client have numbered the write, a long reply is kept only in the client's dedup entry.
   if (once !== undefined) dedupTable.note(once, reply, now, isKept && own === undefined);
   if (own !== undefined) dedupTable.note(own.once, reply, now, isKept);
   const waiting = waitingOf(request, batch.seqOf(pendingEntry), reply, isLogged);
@@ -328,7 +328,7 @@ function admit(
   }
   const room = batch.eviction?.makeRoom(replica);
   if (room === 'later') return room;
-  if (room === 'full' && request.grows) return isWord(request.args[0] ?? EMPTY, 'exec') ? oomInExec : oom;
+  if (room === 'full' && request.grows) return isKeyword(request.args[0] ?? EMPTY, 'exec') ? oomInExec : oom;
   const growth = room === 'full' ? oom : permissionFor(replica, { at: request.at, grows: true }, host);
   batch.pendingEntry(replica).readView.refusalToGrow = typeof growth === 'string' ? undefined : growth;
   return permission;

@@ -4,7 +4,7 @@
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import type { Write } from '../../../redis/keyspace/write-set.ts';
 import { IS_BUILDING, isStepped, interimReply, notingWait } from '../../../redis/search/steps.ts';
 import type { Queued } from '../../../redis/frontend/transactions/transaction.ts';
@@ -24,8 +24,8 @@ function indexNeededBy({ spec, args: [, first, second = EMPTY] }: Queued): Buffe
   const { name } = spec;
   if (ALIASING.includes(name)) return second;
   const keepsDocuments =
-    (name === 'ft.dropindex' && !isWord(second, 'dd')) ||
-    (name === 'ft.drop' && second.length > 0 && !isWord(second, 'dd'));
+    (name === 'ft.dropindex' && !isKeyword(second, 'dd')) ||
+    (name === 'ft.drop' && second.length > 0 && !isKeyword(second, 'dd'));
   return isStepped(spec) && name !== 'ft.cursor' && !keepsDocuments ? first : undefined;
 }
 

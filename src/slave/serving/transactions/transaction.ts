@@ -10,7 +10,7 @@ import type { Queued } from '../../../redis/frontend/transactions/transaction.ts
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import type { Write } from '../../../redis/keyspace/write-set.ts';
-import { Refusal, TOO_SLOW } from '../../../redis/keyspace/refusal.ts';
+import { CommandError, TOO_SLOW } from '../../../redis/keyspace/command-error.ts';
 import { runPart } from '../../../redis/commands/part.ts';
 import { repliesTo } from '../../../redis/keyspace/reply-size.ts';
 
@@ -55,5 +55,5 @@ function checkOutcome(reply: Reply, isLate: () => boolean): void {
   if (isLate()) throw TOO_SLOW;
   // Abort on a Piazza-specific limit, since later commands assume that this one ran as in Redis. For example, a DEL
   // after a failed LRANGE would lose the data.
-  if (reply instanceof Failure && isLimit(reply)) throw new Refusal(reply);
+  if (reply instanceof Failure && isLimit(reply)) throw new CommandError(reply);
 }

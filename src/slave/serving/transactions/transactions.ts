@@ -7,9 +7,9 @@
  */
 import { refusalToKeep, memoryOfArguments } from '../../../common/memory/drawing.ts';
 import { runOf } from '../../../redis/commands/registry.ts';
-import { isScript } from '../../../redis/frontend/scripting/script-words.ts';
+import { isScript } from '../../../redis/frontend/scripting/script-args.ts';
 import { piecesOf } from '../../../redis/frontend/transactions/packed-commands.ts';
-import { executeOf } from '../../../redis/frontend/transactions/transact-words.ts';
+import { executeOf } from '../../../redis/frontend/transactions/transact-args.ts';
 import type { Finish } from '../../../redis/frontend/session/dispatcher.ts';
 import type { OwnerStep, Queued } from '../../../redis/frontend/transactions/transaction.ts';
 import { type Key, key, keyIn, type Partition, type Slot } from '../../../common/ids.ts';
@@ -78,8 +78,8 @@ export class Transactions {
   }
 
   /** Handles `PIAZZA TRANSACT …`, given its arguments. */
-  transact(client: Client, words: readonly Buffer[]): void {
-    const step = executeOf(words);
+  transact(client: Client, args: readonly Buffer[]): void {
+    const step = executeOf(args);
     if (step === undefined) client.connection.reply(malformed);
     else this.#execute(client, step);
   }
@@ -177,7 +177,7 @@ export class Transactions {
           waits ? awaitingBuilds(commands, transaction) : transaction,
         ),
         takes: commands.length > FEW_COMMANDS || commands.some(mayTake),
-        fingerprint: transactionFingerprintOf(commands, pieces, this.#state.config.scripts.book),
+        fingerprint: transactionFingerprintOf(commands, pieces, this.#state.config.scripts.scriptCache),
       },
       grows: commands.some(({ spec }) => spec.grows),
     };

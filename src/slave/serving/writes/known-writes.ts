@@ -19,22 +19,22 @@ export function judge(dedupTable: DedupTable, { once, own }: Request, now: Stamp
   const verdict = once === undefined ? NEW : dedupTable.judge(once);
   if (own === undefined) return verdict;
   // If both the gateway and the client numbered the write, a long reply is cached only under the client's number.
-  if (verdict.kind === 'done' && verdict.answer === LOST) return knownOr(verdict, dedupTable.judge(own.once));
+  if (verdict.kind === 'done' && verdict.reply === LOST) return knownOr(verdict, dedupTable.judge(own.once));
   if (verdict.kind !== 'new') return verdict;
   const ownVerdict = judgeOwn(dedupTable, own, now);
-  if (ownVerdict.kind === 'done' && once !== undefined) dedupTable.note(once, ownVerdict.answer, now);
+  if (ownVerdict.kind === 'done' && once !== undefined) dedupTable.note(once, ownVerdict.reply, now);
   return ownVerdict;
 }
 
 const knownOr = (lost: Verdict, own: Verdict): Verdict => (own.kind === 'done' ? own : lost);
 
-/** Judges a write that its client has numbered. If it is new but must not run, the answer says why. */
+/** Judges a write that its client has numbered. If it is new but must not run, the reply says why. */
 function judgeOwn(dedupTable: DedupTable, own: Own, now: Stamp): Verdict {
   const verdict = dedupTable.judge(own.once);
   // The client has sent a later write meanwhile.
-  if (verdict.kind === 'refused') return { kind: 'done', answer: LOST };
+  if (verdict.kind === 'refused') return { kind: 'done', reply: LOST };
   const refusal = verdict.kind === 'new' ? refusalOf(dedupTable, own, now) : undefined;
-  return refusal === undefined ? verdict : { kind: 'done', answer: refusal };
+  return refusal === undefined ? verdict : { kind: 'done', reply: refusal };
 }
 
 /** The error's second word is the partition's time, so that the client can retry with a corrected `until`. */

@@ -8,7 +8,7 @@ import { supports } from '../../../common/feature-version.ts';
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { replicasMinOf } from '../../../common/view.ts';
-import { isWord } from '../../../redis/resp/parse/word.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { commandOf, type CommandSpec, specIn } from '../../../redis/commands/registry.ts';
 import type { Write } from '../../../redis/keyspace/write-set.ts';
@@ -45,7 +45,7 @@ export function refusalWithoutReplicas({ view }: State, args: readonly Buffer[])
   const [name = EMPTY] = args;
   // An older gateway retries after any NOREPLICAS error.
   if (view !== undefined && !supports(view, 'replicas-to-write')) return fault('NOREPLICAS');
-  return writes(commandOf(name), args) || isWord(name, 'flush') ? noGoodReplicas : undefined;
+  return writes(commandOf(name), args) || isKeyword(name, 'flush') ? noGoodReplicas : undefined;
 }
 
 /** Wraps a transaction, so that it is discarded if any of its commands writes while replicas are lacking. */

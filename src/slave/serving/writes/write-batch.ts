@@ -31,10 +31,10 @@ import type { Swap } from '../transactions/watched-keys.ts';
 import type { Waiters } from '../blocking/waiters.ts';
 import { waitersOf, watchedKeysOf } from '../../replication/role.ts';
 import type { State } from '../../state.ts';
-import { newsOf } from '../notifications/command-news.ts';
+import { notificationsOf } from '../notifications/command-notifications.ts';
 import { notesFor } from './field-notes.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
-import { KeptAnswers } from './kept-answers.ts';
+import { ReplyCacheAdmission } from './reply-cache-admission.ts';
 
 /** The entry to which a batch's commands to one partition are added. */
 export interface PendingEntry {
@@ -53,7 +53,7 @@ export interface PendingEntry {
 }
 
 export class WriteBatch {
-  readonly kept: KeptAnswers;
+  readonly kept: ReplyCacheAdmission;
   /** Undefined if there is no `maxmemory`. */
   eviction: { makeRoom(replica: Replica): 'room' | 'later' | 'full' } | undefined = undefined;
   /**
@@ -69,7 +69,7 @@ export class WriteBatch {
   constructor(state: State) {
     this.#state = state;
     this.#bytes = state.host.out.logItems.reduce((sum, { length }) => sum + length, 0);
-    this.kept = new KeptAnswers(state);
+    this.kept = new ReplyCacheAdmission(state);
   }
 
   /** Whether further writes must wait until this batch is durable. */
@@ -129,10 +129,10 @@ export class WriteBatch {
     // Update watches even without effects, since a transaction's writes may have cancelled out.
     if (changes === undefined) noteForWatches(pendingEntry, writeSet, args);
     if (seen.length === 0) {
-      host.news?.note(
+      host.notifications?.note(
         pendingEntry.replica.partition,
         this.#seenBy(pendingEntry),
-        newsOf(writeSet, args, changesBy(writeSet, args, changes)),
+        notificationsOf(writeSet, args, changesBy(writeSet, args, changes)),
       );
       return false;
     }
@@ -141,11 +141,11 @@ export class WriteBatch {
     table.hasPages ||= writeSet.planted.length > 0 || own.some(putsTimes);
     const effects = table.hasPages ? withHiddenEffects(seen, writeSet.planted, pendingEntry) : seen;
     const seq = this.seqOf(pendingEntry);
-    host.news?.proposal(partition, { epoch: configuration.epoch, seq }, [
+    host.notifications?.proposal(partition, { epoch: configuration.epoch, seq }, [
       ...pendingEntry.readView.databaseMap.selectedChanges(
         flat(removals.map((one) => changesOfRemoval(pendingEntry, one))),
       ),
-      ...newsOf(writeSet, args, changesBy(writeSet, args, changes)),
+      ...notificationsOf(writeSet, args, changesBy(writeSet, args, changes)),
     ]);
     this.#putAll(pendingEntry, effects, seq);
     noteReady(this.#state, pendingEntry.replica, wokenBy(pendingEntry.replica, writeSet, args, removals));
@@ -171,7 +171,7 @@ export class WriteBatch {
     this.#state.share?.noteFlush(replica);
     if (role.kind === 'owner') role.uses = undefined;
     const changes = [{ key: FLUSH_KEY, events: ['flush'] }];
-    this.#state.host.news?.proposal(partition, { epoch: configuration.epoch, seq }, changes);
+    this.#state.host.notifications?.proposal(partition, { epoch: configuration.epoch, seq }, changes);
     for (const kept of effects) this.#put(pendingEntry, kept, seq);
     return true;
   }

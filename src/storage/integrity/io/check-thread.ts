@@ -23,11 +23,11 @@ export interface CheckOrder {
 }
 
 export function checkInThread(program: URL, dir: string, file: LmdbFile): StartCheck {
-  return (recipe, onAnswer) => {
+  return (recipe, onReply) => {
     const workerData: CheckOrder = { kind: 'check', dir, fd: file.fd, meta: file.meta, recipe };
     const worker = new Worker(program, { name: 'check', workerData });
-    worker.on('message', onAnswer);
-    worker.on('error', (error) => onAnswer({ kind: 'failed', why: messageOf(error) }));
+    worker.on('message', onReply);
+    worker.on('error', (error) => onReply({ kind: 'failed', why: messageOf(error) }));
     worker.unref();
     return {
       *stop() {
@@ -45,8 +45,8 @@ export function runCheck({ dir, fd, meta, recipe }: CheckOrder, audit: Audit): v
       take({ key: page.keyAt(index), value: file.valueAt({ page, index }) }),
     );
   };
-  const answer = checkTables(forEachRecord, recipe, audit);
-  const shards = answer.kind === 'sound' ? answer.shards : undefined;
+  const reply = checkTables(forEachRecord, recipe, audit);
+  const shards = reply.kind === 'sound' ? reply.shards : undefined;
   const memory = shards?.flatMap((shard) => (shard?.slots.buffer as ArrayBuffer | undefined) ?? []);
-  parentPort?.postMessage(answer, memory);
+  parentPort?.postMessage(reply, memory);
 }

@@ -17,7 +17,7 @@ import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { awaited } from '../../io/promises.ts';
 import type { Job } from '../../table-store.ts';
 import type { Task } from '../../task.ts';
-import type { JobAnswer, JobRunner, Trust } from '../lmdb.ts';
+import type { JobReply, JobRunner, Trust } from '../lmdb.ts';
 import { ExitGuard } from './exit-guard.ts';
 
 export type ToJobWorker =
@@ -48,7 +48,7 @@ export class JobThread implements JobRunner {
   #worker: Worker | undefined;
   #end: Bug | undefined;
   #hasFailed = false;
-  #onAnswer: (answer: JobAnswer | JobFailure) => void = () => undefined;
+  #onReply: (reply: JobReply | JobFailure) => void = () => undefined;
   #onEnd: (error: unknown) => void = () => undefined;
 
   readonly #guard = new ExitGuard();
@@ -81,13 +81,13 @@ export class JobThread implements JobRunner {
     return !this.isOutdated;
   }
 
-  read(jobs: readonly Job[], { hasIndex, isSuspect }: Trust): Task<JobAnswer> {
+  read(jobs: readonly Job[], { hasIndex, isSuspect }: Trust): Task<JobReply> {
     const plans = jobs.map(({ plan }) => plan);
     const memory = jobs.flatMap((job) => job.memory);
     return awaited(() => this.#ask({ kind: 'read', plans, hasIndex, isSuspect }, memory));
   }
 
-  write(): Task<JobAnswer> {
+  write(): Task<JobReply> {
     return awaited(() => this.#ask({ kind: 'write' }, []));
   }
 
@@ -100,20 +100,20 @@ export class JobThread implements JobRunner {
     process.off('exit', this.#guard.onExit);
   }
 
-  async #ask(message: ToJobWorker, memory: readonly ArrayBuffer[]): Promise<JobAnswer> {
+  async #ask(message: ToJobWorker, memory: readonly ArrayBuffer[]): Promise<JobReply> {
     if (this.#end !== undefined) throw this.#end;
     const worker = this.#worker;
     invariant(worker !== undefined, 'the thread is started before its first job');
     worker.ref();
-    const answer = await new Promise<JobAnswer | JobFailure>((resolve, reject) => {
-      this.#onAnswer = resolve;
+    const reply = await new Promise<JobReply | JobFailure>((resolve, reject) => {
+      this.#onReply = resolve;
       this.#onEnd = reject;
       worker.postMessage(message, memory);
     });
     worker.unref();
-    this.#hasFailed = 'failure' in answer;
-    if (!('failure' in answer)) return answer;
-    const { failure, code, isDamage } = answer;
+    this.#hasFailed = 'failure' in reply;
+    if (!('failure' in reply)) return reply;
+    const { failure, code, isDamage } = reply;
     throw isDamage ? new BrokenStore(failure) : Object.assign(new Error(failure), { code });
   }
 
@@ -130,7 +130,7 @@ export class JobThread implements JobRunner {
     // data.
     const end = (why: string): void =>
       this.#onEnd((this.#end ??= new Bug(`the checkpoint thread has ended: ${why}`)));
-    worker.on('message', (answer: JobAnswer | JobFailure) => this.#onAnswer(answer));
+    worker.on('message', (reply: JobReply | JobFailure) => this.#onReply(reply));
     worker.on('error', (error) => end(messageOf(error)));
     worker.on('exit', (status) => end(`status ${status}`));
     worker.unref();

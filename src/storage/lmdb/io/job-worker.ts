@@ -14,14 +14,14 @@ import { messageOf } from '../../../common/util/thrown.ts';
 import { type CheckOrder, runCheck } from '../../integrity/io/check-thread.ts';
 import { pagingOf } from '../../prefetch/io/paging.ts';
 import type { JobProgram } from '../../table-store.ts';
-import { Jobs, type ThreadLmdb } from '../jobs.ts';
+import { StoreJobs, type ThreadLmdb } from '../jobs.ts';
 import { NESTED } from '../nested-writes.ts';
 import { ExitGuard } from './exit-guard.ts';
 import type { JobFailure, JobWorkerData, ToJobWorker } from './job-thread.ts';
 import { DATA, environmentOptions } from './lmdb-environment.ts';
 import { LmdbFile } from './lmdb-file.ts';
 
-interface OpenJobs extends Pick<Jobs, 'read' | 'write'> {
+interface OpenJobs extends Pick<StoreJobs, 'read' | 'write'> {
   close(): Promise<void>;
 }
 
@@ -50,7 +50,7 @@ function openJobs({ dir, fd, guard: cells }: JobWorkerData, program: JobProgram)
       else tree.putSync(key, value);
     },
   };
-  const jobs = new Jobs(lmdb, program);
+  const jobs = new StoreJobs(lmdb, program);
   return {
     read: (plans, trust) => jobs.read(plans, trust),
     write: () => guard.during(() => jobs.write()),
@@ -86,8 +86,8 @@ export function runJobs(program: JobProgram): void {
     if (message.kind === 'close') return void Promise.resolve(jobs?.close()).then(() => port.close());
     try {
       jobs ??= openJobs(data, program);
-      const answer = message.kind === 'read' ? jobs.read(message.plans, message) : jobs.write();
-      port.postMessage(answer, [answer.heads.buffer as ArrayBuffer, ...(answer.garbage ?? [])]);
+      const reply = message.kind === 'read' ? jobs.read(message.plans, message) : jobs.write();
+      port.postMessage(reply, [reply.heads.buffer as ArrayBuffer, ...(reply.garbage ?? [])]);
     } catch (error) {
       // Opening can fail for lack of descriptors or memory. That is not a store failure, so just end the thread.
       if (jobs === undefined && !(error instanceof BrokenStore)) throw error;

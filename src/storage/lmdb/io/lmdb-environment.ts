@@ -41,7 +41,7 @@ import { inUse } from './directory-lock.ts';
 import { LmdbFile, type TREE_NAMES } from './lmdb-file.ts';
 import { checkDirectory } from './lmdb-header.ts';
 import { checkBeforeOpening } from './lmdb-opening.ts';
-import { LmdbTurns } from './lmdb-turns.ts';
+import { TransactionQueue } from './transaction-queue.ts';
 
 /**
  * Disables read-ahead under a container's memory limit, where the data soon outgrows the page cache. Pages read ahead
@@ -102,11 +102,11 @@ export const environmentOptions = (dir: string): RootDatabaseOptionsWithPath => 
 /** One tree of the environment. */
 export class LmdbTree implements MappedTree {
   readonly #db: Database<Buffer, Buffer>;
-  readonly #turns: LmdbTurns;
+  readonly #transactions: TransactionQueue;
 
-  constructor(db: Database<Buffer, Buffer>, turns: LmdbTurns) {
+  constructor(db: Database<Buffer, Buffer>, transactions: TransactionQueue) {
     this.#db = db;
-    this.#turns = turns;
+    this.#transactions = transactions;
   }
 
   get(key: Buffer): Buffer | undefined {
@@ -145,11 +145,11 @@ export class LmdbTree implements MappedTree {
 
   /** The buffers must not change until the task ends. */
   *write(changes: readonly Change[]): Task {
-    yield* this.#turns.take(() => withReason(this.#db.batch(() => this.#apply(changes))));
+    yield* this.#transactions.take(() => withReason(this.#db.batch(() => this.#apply(changes))));
   }
 
   writeElsewhere<Result>(transact: () => Task<Result>): Task<Result> {
-    return this.#turns.take(async () => {
+    return this.#transactions.take(async () => {
       const result = await promiseOf(transact());
       this.#db.resetReadTxn();
       return result;
@@ -192,7 +192,7 @@ export class LmdbEnvironment {
   readonly isUnchecked: boolean;
   readonly #root: RootDatabase<Buffer, Buffer>;
   readonly #roots: LmdbRoots;
-  readonly #turns: LmdbTurns;
+  readonly #transactions: TransactionQueue;
 
   /** Throws `StoreFailure` if the directory is in use or holds something else, and `BrokenStore` if its roots are damaged. */
   constructor(dir: string, disk: FullDisk, check: OpeningCheck & MapLimit = {}) {
@@ -201,7 +201,7 @@ export class LmdbEnvironment {
     ({ damage: this.damage, isDeferred: this.isUnchecked } = checkBeforeOpening(dir, check));
     this.#root = open({ ...environmentOptions(dir), ...fixedMap(dir, check.mapSizeMax) });
     this.#roots = new LmdbRoots(openFile(join(dir, 'data.mdb'), 'r+'));
-    this.#turns = new LmdbTurns(this.#roots, disk, () => this.#isRefused);
+    this.#transactions = new TransactionQueue(this.#roots, disk, () => this.#isRefused);
     try {
       this.#checkReaders(dir, 0);
       this.tables = this.#openTree('tables');
@@ -244,7 +244,7 @@ export class LmdbEnvironment {
 
   /** The error that put LMDB into its fatal state (`MDB_PANIC`), if any. */
   end(): Promise<StoreFailure | undefined> {
-    return this.#turns.end();
+    return this.#transactions.end();
   }
 
   get #isRefused(): boolean {
@@ -258,7 +258,7 @@ export class LmdbEnvironment {
   }
 
   #openTree(name: (typeof TREE_NAMES)[number]): LmdbTree {
-    return new LmdbTree(this.#root.openDB({ name, ...DATA }), this.#turns);
+    return new LmdbTree(this.#root.openDB({ name, ...DATA }), this.#transactions);
   }
 
   #checkReaders(dir: string, own: number): void {

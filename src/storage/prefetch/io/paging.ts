@@ -6,7 +6,7 @@ import { readSync, statfsSync } from 'node:fs';
 import { now } from '../../../common/io/clock.ts';
 import { mapBytesMax } from '../../../common/io/resources.ts';
 import type { Extent } from '../../lmdb/tree-reader.ts';
-import { HeededCache } from '../heeded-cache.ts';
+import { CheckedPageCache } from '../checked-page-cache.ts';
 import type { CachedFile, Paging } from '../prefetcher.ts';
 import { PageCache } from './page-cache.ts';
 
@@ -34,7 +34,7 @@ function cacheOf(fd: number): CachedFile | undefined {
       // This read only measures latency. The command that needs the page will hit the same error, and report it.
     }
   };
-  return cache && new HeededCache(cache, { now, read });
+  return cache && new CheckedPageCache(cache, { now, read });
 }
 
 const NEVER_AWAITED: CachedFile = { isAwaited: () => false, close: () => undefined };
@@ -43,7 +43,7 @@ function isOnZfs(fd: number): boolean {
   try {
     return statfsSync(`/proc/self/fd/${fd}`).type === ZFS;
   } catch {
-    // Without /proc the file system is unknown. On ZFS, `HeededCache` then notices that prefetching has no effect.
+    // Without /proc the file system is unknown. On ZFS, `CheckedPageCache` then notices that prefetching has no effect.
     return false;
   }
 }

@@ -1,17 +1,17 @@
 import { expect } from 'chai';
 
-import { Pace, Throttle } from '../../../../src/common/io/throttle/throttle.ts';
+import { ConnectionThrottle, PortThrottle } from '../../../../src/common/io/throttle/throttle.ts';
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe('a throttle', () => {
   let nowMs: number;
-  let throttle: Throttle;
+  let throttle: PortThrottle;
   let done: string;
 
   beforeEach(() => {
     [nowMs, done] = [0, ''];
-    throttle = new Throttle(() => nowMs);
+    throttle = new PortThrottle(() => nowMs);
   });
 
   /** A connection with so many pieces of work, of a millisecond each. */
@@ -20,7 +20,7 @@ describe('a throttle', () => {
     const work = (): void => {
       for (; left > 0 && pace.admits(); left -= 1) [nowMs, done] = [nowMs + 1, done + name];
     };
-    const pace = new Pace(throttle, work);
+    const pace = new ConnectionThrottle(throttle, work);
     work();
   }
 

@@ -2,13 +2,13 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { LineCutter, prefixedLine, readyPortOf } from '../../../../src/coordination/children/io/output.ts';
+import { LineSplitter, prefixedLine, readyPortOf } from '../../../../src/coordination/children/io/output.ts';
 
 function cut(pieces: readonly string[]): readonly string[] {
   const lines: string[] = [];
-  const cutter = new LineCutter((line) => lines.push(line));
-  for (const piece of pieces) cutter.push(piece);
-  cutter.end();
+  const splitter = new LineSplitter((line) => lines.push(line));
+  for (const piece of pieces) splitter.push(piece);
+  splitter.end();
   return lines;
 }
 

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import type { Status } from '../../../../src/common/message/admin.ts';
 import type { Metrics } from '../../../../src/coordination/io/metrics/registry.ts';
 import {
-  Happenings,
+  EventCounters,
   serverMetrics,
   type Sources,
 } from '../../../../src/coordination/io/metrics/server-metrics.ts';
@@ -18,7 +18,7 @@ const metricsOf = (
   more: Partial<Sources> = {},
 ): Metrics =>
   serverMetrics({
-    happenings: new Happenings(),
+    eventCounters: new EventCounters(),
     leader: () => 'here',
     status: () => status,
     findings: () => [],

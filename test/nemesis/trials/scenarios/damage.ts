@@ -83,8 +83,8 @@ function flipCount(machines: Machines, server: Server): void {
     damage(machines, server, flipAt(page + COUNT_AT, 31 - Math.clz32(bytes[page + COUNT_AT] || 1)));
 }
 
-function demandBalances(answers: readonly Answer[], where: string): void {
-  const wrong = answers.filter((answer) => answer !== BALANCE);
+function demandBalances(replies: readonly Answer[], where: string): void {
+  const wrong = replies.filter((reply) => reply !== BALANCE);
   demand(
     wrong.length === 0,
     `${wrong.length} of ${KEYS.length} keys are wrong ${where}, such as ${wrong[0]}`,
@@ -163,9 +163,9 @@ const leafCount = (
 
 const leafCounts = [
   leafCount('reads', async (_, { spec }) => {
-    const answers = (await askAll(spec, READS)).flatMap((one) => (one.kind === 'answer' ? [one.answer] : []));
-    demandBalances(answers, 'right after the damage');
-    return `${answers.length} right values, ${KEYS.length - answers.length} errors`;
+    const replies = (await askAll(spec, READS)).flatMap((one) => (one.kind === 'answer' ? [one.answer] : []));
+    demandBalances(replies, 'right after the damage');
+    return `${replies.length} right values, ${KEYS.length - replies.length} errors`;
   }),
   leafCount('backup', async (machines, follower) => {
     const dumped = await backupThrough(machines, follower);
@@ -204,7 +204,7 @@ const walHead: Scenario = {
     await machines.untilSafe();
     await withMaster(machines, victim, async () => {
       const found = await insist(victim.spec, READS);
-      const back = found.slice(0, deleted.length).filter((answer) => answer !== null);
+      const back = found.slice(0, deleted.length).filter((reply) => reply !== null);
       demand(back.length === 0, `${back.length} of ${deleted.length} deleted keys are back`);
       demandBalances(found.slice(deleted.length), `at ${victim.id}`);
     });

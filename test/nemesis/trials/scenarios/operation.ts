@@ -11,7 +11,7 @@ import { backupThrough } from '../audit.ts';
 import { endText, HTTP_PORT, type Machines } from '../machines.ts';
 import { secondsText } from '../options.ts';
 import { insist } from '../pipeline.ts';
-import { NO_ANSWER, Writers } from '../writers.ts';
+import { NO_REPLY, Writers } from '../writers.ts';
 import { demand, type Scenario } from './scenario.ts';
 
 /** A refusal must last. */
@@ -140,7 +140,7 @@ async function killDuringBackup(machines: Machines): Promise<string> {
   for (const { spec } of survivors) await insist(spec, [['SET', 'key', 'afterwards']]);
   await writers.stop();
   const pauseMs = writers.pauseBetween(killedAt, performance.now());
-  demand(!writers.failures.some(({ why }) => why === NO_ANSWER), 'a client of a survivor got no answer');
+  demand(!writers.failures.some(({ why }) => why === NO_REPLY), 'a client of a survivor got no answer');
   demand(
     dumped === undefined || LARGE.every((key) => dumped.get(key)?.value === BACKUP_VALUE),
     'the backup lacks keys',

@@ -87,7 +87,7 @@ const [READ1, READ2, READ3] = ['s1', 's2', 's3'].map((id) => nodeIdOfReads(slave
 ];
 
 function ask(line: string, view: View = usual, answerer: Answerer = asSlave): Reply {
-  const args = `CLUSTER ${line}`.split(' ').map((word) => Buffer.from(word));
+  const args = `CLUSTER ${line}`.split(' ').map((arg) => Buffer.from(arg));
   return clusterCommand(args, { view, answerer, countKeysInSlot: (slot) => slot + 1 });
 }
 
@@ -309,7 +309,7 @@ describe('WAIT', () => {
       configuration(index + 1, ...Array.from({ length: count + 1 }, (_, place) => place + 1)),
     );
     const view = viewOf([], [...configurations, configuration(0)]);
-    const args = ['WAIT', '5', '0'].map((word) => Buffer.from(word));
+    const args = ['WAIT', '5', '0'].map((arg) => Buffer.from(arg));
     const checked = checkCommand(args);
     invariant(!(checked instanceof Failure), 'WAIT is a command');
     return viewCommand(checked.spec, args, {
@@ -332,7 +332,7 @@ describe('WAIT', () => {
   it('counts them as flushed only if all slaves flush', () => {
     const waitaof = (durability: 'fsync' | 'os', local: string): Reply => {
       const slaves = new Map([...usual.slaves].map(([id, record]) => [id, { ...record, durability }]));
-      const args = ['WAITAOF', local, '1', '0'].map((word) => Buffer.from(word));
+      const args = ['WAITAOF', local, '1', '0'].map((arg) => Buffer.from(arg));
       return waitForDisks(args, { ...usual, slaves });
     };
     expect([waitaof('fsync', '1'), waitaof('os', '0')]).to.deep.equal([

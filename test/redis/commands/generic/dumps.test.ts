@@ -33,7 +33,7 @@ describe('RESTORE', () => {
     const dispatcher = new SlaveDispatcher();
     const restore = (version: number): readonly string[] => {
       const args = argsOf(`RESTORE a 0 ${sealed('\x00\x01x', version)} REPLACE`);
-      return [...dispatcher.client.sayWords(args), ...dispatcher.say()];
+      return [...dispatcher.client.sayArgs(args), ...dispatcher.say()];
     };
     expect(restore(222)).to.deep.equal(['+OK']);
     expect(dispatcher.say('CONFIG SET rdb-version-check strict')).to.deep.equal(['+OK']);

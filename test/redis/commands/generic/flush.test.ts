@@ -18,14 +18,14 @@ describe('a flush in a transaction', () => {
   it('deletes what is there and what came before it, in one entry with what follows', () => {
     const dispatcher = populated();
     const { seq } = dispatcher.bench.replica.log.end;
-    const answers = dispatcher.say('MULTI', 'HSET before f v', 'FLUSHDB', 'SET after 1', 'EXEC', 'KEYS *');
-    expect(answers.slice(-2)).to.deep.equal(['*3 :1 +OK +OK', '*1 $5 after']);
+    const replies = dispatcher.say('MULTI', 'HSET before f v', 'FLUSHDB', 'SET after 1', 'EXEC', 'KEYS *');
+    expect(replies.slice(-2)).to.deep.equal(['*3 :1 +OK +OK', '*1 $5 after']);
     expect(dispatcher.bench.replica.log.end.seq).to.equal(seq + 1);
     expect(dispatcher.say('SELECT 1', 'DBSIZE')).to.deep.equal(['+OK', ':1']);
   });
 
   it('empties every database if it is FLUSHALL', () => {
-    const answers = populated().say(
+    const replies = populated().say(
       'SELECT 1',
       'MULTI',
       'FLUSHALL ASYNC',
@@ -34,7 +34,7 @@ describe('a flush in a transaction', () => {
       'SELECT 0',
       'DBSIZE',
     );
-    expect(answers.slice(3)).to.deep.equal(['*1 +OK', ':0', '+OK', ':0']);
+    expect(replies.slice(3)).to.deep.equal(['*1 +OK', ':0', '+OK', ':0']);
   });
 
   for (const [options, why] of [
@@ -76,8 +76,8 @@ describe('a flush in a script', () => {
   });
 
   it('is refused where keys are in several partitions', () => {
-    const [answer] = new SlaveDispatcher({ partitions: 2 }).say(`EVAL return(redis.call('flushall')) 1 f`);
-    expect(answer).to.contain('--partitions 1');
+    const [reply] = new SlaveDispatcher({ partitions: 2 }).say(`EVAL return(redis.call('flushall')) 1 f`);
+    expect(reply).to.contain('--partitions 1');
   });
 });
 

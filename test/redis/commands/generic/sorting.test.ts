@@ -124,7 +124,7 @@ describe('SORT', () => {
       HSET h f 1          → 1
       SORT k              → ${wrong}
       SORT h BY nosort    → ${wrong}
-      ${strange.map((words) => `SORT k ${words}    → ERR syntax error`).join('\n')}
+      ${strange.map((args) => `SORT k ${args}    → ERR syntax error`).join('\n')}
       SORT_RO k STORE to  → ERR syntax error
     `);
   });
@@ -160,7 +160,7 @@ describe('SORT', () => {
     );
     looks = 0;
     const twice = "redis.call('sort','l','by','w_*') return redis.pcall('sort','l','by','w_*')";
-    expect(textOf(model.answer(['EVAL', twice, '0'].map((word) => Buffer.from(word))))).to.match(
+    expect(textOf(model.answer(['EVAL', twice, '0'].map((arg) => Buffer.from(arg))))).to.match(
       /^ERR the script takes too much time .*--script-time-limit/,
     );
   });
@@ -176,18 +176,18 @@ describe('SORT', () => {
   it('answers with no more than fits', () => {
     const model = new Model();
     const [long, large] = [Array.from({ length: 2_000 }, () => 'x'), 'y'.repeat(2 << 20)];
-    const answerTo = (...words: readonly string[]): string =>
-      textOf(model.answer(words.map((word) => Buffer.from(word))));
-    answerTo('RPUSH', 'l', ...long);
-    answerTo('SET', 'wx', large);
+    const replyTo = (...args: readonly string[]): string =>
+      textOf(model.answer(args.map((arg) => Buffer.from(arg))));
+    replyTo('RPUSH', 'l', ...long);
+    replyTo('SET', 'wx', large);
     const gets = Array.from({ length: 5_000 }, () => ['GET', '#']).flat();
-    for (const words of [
+    for (const args of [
       gets,
       ['GET', 'w*'],
       ['BY', 'w*', 'ALPHA'],
       ['GET', 'w*', 'LIMIT', '0', '300', 'STORE', 'to'],
     ])
-      expect(answerTo('SORT', 'l', 'ALPHA', ...words)).to.match(
+      expect(replyTo('SORT', 'l', 'ALPHA', ...args)).to.match(
         /^LIMIT a command's result is limited to 512 MiB/,
       );
   });

@@ -12,8 +12,8 @@ function migrated(
   isDumpedAgain = false,
 ): readonly string[] {
   const owner = new SlaveDispatcher();
-  const ask = (words: readonly (string | Buffer)[]): string =>
-    [...owner.client.sayWords(words.map((word) => Buffer.from(word))), ...owner.say()].join();
+  const ask = (args: readonly (string | Buffer)[]): string =>
+    [...owner.client.sayArgs(args.map((arg) => Buffer.from(arg))), ...owner.say()].join();
   ask(['SET', 'k', 'value']);
   const [, payload = '', fingerprint = ''] =
     /^\*1 \*3 :0 \$\d+ (.+) \$29 (.{29})$/s.exec(ask(dumpStepOf('redis', KEYS))) ?? [];
@@ -48,8 +48,7 @@ describe('the last step of a MIGRATE', () => {
 
   it('does not take the expiry of a field for a write, after which the target would be overwritten', () => {
     const owner = new SlaveDispatcher();
-    const ask = (words: readonly Buffer[]): string =>
-      [...owner.client.sayWords(words), ...owner.say()].join();
+    const ask = (args: readonly Buffer[]): string => [...owner.client.sayArgs(args), ...owner.say()].join();
     owner.say('HSET k a 1 f 2', 'HPEXPIRE k 5 FIELDS 1 f');
     const fingerprint = Buffer.from(ask(dumpStepOf('redis', KEYS)).slice(-29), 'latin1');
     owner.bench.wait(10);
@@ -58,7 +57,7 @@ describe('the last step of a MIGRATE', () => {
 
   it('is refused without a fingerprint for each key', () => {
     const owner = new SlaveDispatcher();
-    const heard = owner.client.sayWords(deleteStepOf('redis', KEYS, [Buffer.from('short')]));
+    const heard = owner.client.sayArgs(deleteStepOf('redis', KEYS, [Buffer.from('short')]));
     expect([...heard, ...owner.say()]).to.deep.equal(['-ERR syntax error']);
   });
 });

@@ -21,8 +21,8 @@ function expectJsonTalk(lines: string, model = new Model()): void {
   expect(heard).to.deep.equal(told);
 }
 
-const ask = (model: Model, ...words: readonly string[]): Reply =>
-  model.answer(words.map((word) => Buffer.from(word)));
+const ask = (model: Model, ...args: readonly string[]): Reply =>
+  model.answer(args.map((arg) => Buffer.from(arg)));
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 
@@ -203,40 +203,38 @@ describe('a JSON command on a server with 256 MiB', function () {
 
   const times = (count: number, text: string): string => Array<string>(count).fill(text).join();
 
-  function answerAt(document: string, ...words: readonly string[]): string {
+  function replyAt(document: string, ...args: readonly string[]): string {
     const model = new Model();
     ask(model, 'JSON.SET', 'k', '$', document);
-    return textOf(ask(model, ...words)).slice(0, 50);
+    return textOf(ask(model, ...args)).slice(0, 50);
   }
 
   const TOO_MUCH = /^LIMIT a JSON command takes at most/;
 
   it('is refused if its locations would fill the memory', () => {
     const triples = Array.from({ length: 3_000 }, () => ['k', '$.*', '2']);
-    expect(answerAt(`{"${'n'.repeat(200_000)}":1}`, 'JSON.MSET', ...triples.flat())).to.match(TOO_MUCH);
+    expect(replyAt(`{"${'n'.repeat(200_000)}":1}`, 'JSON.MSET', ...triples.flat())).to.match(TOO_MUCH);
   });
 
   it('is refused if the text around its matches would', () => {
     const document = `{"a":1,"${'n'.repeat(1 << 20)}":1,"z":"${'z'.repeat(5_000)}","y":1}`;
-    expect(answerAt(document, 'JSON.GET', 'k', `$[${times(200, '"a","y"')}]`)).to.match(TOO_MUCH);
+    expect(replyAt(document, 'JSON.GET', 'k', `$[${times(200, '"a","y"')}]`)).to.match(TOO_MUCH);
   });
 
   it('is refused if the matches of nested filters together would', () => {
     const filter = `${'@[?('.repeat(20)}@${')]==@..*'.repeat(20)}`;
     const document = `${'['.repeat(30)}${times(100_000, '0')}${']'.repeat(30)}`;
-    expect(answerAt(document, 'JSON.GET', 'k', `$[?(${filter})]`)).to.match(TOO_MUCH);
+    expect(replyAt(document, 'JSON.GET', 'k', `$[?(${filter})]`)).to.match(TOO_MUCH);
   });
 
   it('is refused if the changes of all its matches together would', () => {
     const object = (value: number): string =>
       `{${[...'abcdefghij'].map((name) => `"${name}":${value}`).join()}}`;
-    expect(answerAt(`[${times(90_000, object(0))}]`, 'JSON.MERGE', 'k', '$[*]', object(1))).to.match(
-      TOO_MUCH,
-    );
+    expect(replyAt(`[${times(90_000, object(0))}]`, 'JSON.MERGE', 'k', '$[*]', object(1))).to.match(TOO_MUCH);
   });
 
   it('is refused if what it adds would', () => {
-    expect(answerAt(`[${times(1_000, '0')}]`, 'JSON.SET', 'k', '$[*]', `"${'x'.repeat(100_000)}"`)).to.match(
+    expect(replyAt(`[${times(1_000, '0')}]`, 'JSON.SET', 'k', '$[*]', `"${'x'.repeat(100_000)}"`)).to.match(
       TOO_MUCH,
     );
   });
@@ -253,9 +251,9 @@ describe('a JSON command on a server with 256 MiB', function () {
 
   it('counts the text around a match once, however many steps and paths lead there', () => {
     const document = `[${times(2_000, `{"a":{"b":1},"t":"${'t'.repeat(2_000)}"}`)}]`;
-    expect(answerAt(document, 'JSON.GET', 'k', `$[*]${'[?(@)]'.repeat(2)}`)).to.match(/^"\[1,1,/);
+    expect(replyAt(document, 'JSON.GET', 'k', `$[*]${'[?(@)]'.repeat(2)}`)).to.match(/^"\[1,1,/);
     const triples = Array.from({ length: 12 }, () => ['k', '$[*].a.b', '2']);
-    expect(answerAt(document, 'JSON.MSET', ...triples.flat())).to.equal('OK');
+    expect(replyAt(document, 'JSON.MSET', ...triples.flat())).to.equal('OK');
   });
 
   it('answers with no slice that would keep a whole document in memory', () => {
@@ -268,6 +266,6 @@ describe('a JSON command on a server with 256 MiB', function () {
 
   it('does not count what a filter has let go of', () => {
     const document = `[${times(3_000, `[${times(500, '0')}]`)},[1]]`;
-    expect(answerAt(document, 'JSON.GET', 'k', '$[?(@.*==1)]')).to.equal('"[[1]]"');
+    expect(replyAt(document, 'JSON.GET', 'k', '$[?(@.*==1)]')).to.equal('"[[1]]"');
   });
 });

@@ -24,8 +24,8 @@ function plain(reply: Reply): unknown {
   return Buffer.isBuffer(reply) ? reply.toString() : reply;
 }
 
-const ask = (model: Model, ...words: readonly string[]): unknown =>
-  plain(model.answer(words.map((word) => Buffer.from(word))));
+const ask = (model: Model, ...args: readonly string[]): unknown =>
+  plain(model.answer(args.map((arg) => Buffer.from(arg))));
 
 function restore(model: Model, entries: ReadonlyMap<Key, Entry>): void {
   model.entries.clear();
@@ -43,8 +43,8 @@ function run(seed: number, recordBytes: number): void {
     const steps = tree.randomSteps(random);
     const grows = before.text.length < DOCUMENT_BYTES && below(random, 2) === 0;
     const command = tree.pick(random, grows ? GROWING : OTHERS);
-    const [name, words, reply] = command({ random, root, steps, matches: tree.matchesOf(root, steps) });
-    const line = [`JSON.${name}`, 'k', `$${steps.map(({ text }) => text).join('')}`, ...words];
+    const [name, args, reply] = command({ random, root, steps, matches: tree.matchesOf(root, steps) });
+    const line = [`JSON.${name}`, 'k', `$${steps.map(({ text }) => text).join('')}`, ...args];
     const story = `seed ${seed}: ${line.join(' ')} on ${before.text}`;
     expect(ask(model, ...line), story).to.deep.equal(reply);
     if (reply === ERROR || entries !== undefined) ({ root } = before);

@@ -115,8 +115,8 @@ describe('DUMP, RESTORE and COPY of a JSON document', () => {
   const payloadWith = (value: readonly Part[]): Buffer => sealed(7, ...value, 9, 0);
   const talkTo =
     (model: Model) =>
-    (...words: readonly (Buffer | string)[]): Reply =>
-      model.answer(words.map((word) => Buffer.from(word)));
+    (...args: readonly (Buffer | string)[]): Reply =>
+      model.answer(args.map((arg) => Buffer.from(arg)));
 
   for (const bytes of [0, 100_000, 1_000_000])
     it(`keep the text of ${bytes} bytes, whatever its history, and leave one that can be changed`, () => {

@@ -34,7 +34,7 @@ class Scene {
 
   wait(...lines: readonly string[]): this {
     for (const args of lines.map(argsOf)) {
-      const reply = (answer: Reply): void => void this.told.push(textOf(answer));
+      const reply = (response: Reply): void => void this.told.push(textOf(response));
       const defer = (): unknown => ({ answer: reply });
       const connection = {
         database: 0,

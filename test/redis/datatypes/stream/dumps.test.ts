@@ -133,11 +133,11 @@ describe('a large stream', () => {
     const to = new Model();
     let count = 0;
     for (const { value } of parts)
-      for (const { words, added } of streamType.restore.commands(
+      for (const { args, added } of streamType.restore.commands(
         record.key,
         decodeCollection(value as Buffer) as Collection,
       )) {
-        expect(textOf(to.answer(words.map((word) => Buffer.from(word))))).to.equal('OK');
+        expect(textOf(to.answer(args.map((arg) => Buffer.from(arg))))).to.equal('OK');
         count += added;
       }
     expect([parts.length > 20, count, stateOf(to)]).to.deep.equal([true, 298, stateOf(from)]);

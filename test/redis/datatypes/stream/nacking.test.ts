@@ -54,8 +54,8 @@ describe('an entry that XNACK gives back', () => {
     const line = recordText({ key: Buffer.from('s'), value, isCollection: true });
     expect(parseRecord(line)).to.deep.nested.include({ 'records[0].value': value });
     const to = new Model();
-    for (const { words } of streamType.restore.commands(Buffer.from('s'), decodeCollection(value)))
-      expect(textOf(to.answer(words.map((word) => Buffer.from(word))))).to.equal('OK');
+    for (const { args } of streamType.restore.commands(Buffer.from('s'), decodeCollection(value)))
+      expect(textOf(to.answer(args.map((arg) => Buffer.from(arg))))).to.equal('OK');
     expect(recordIn(to)).to.deep.equal(value);
   });
 
@@ -67,7 +67,7 @@ describe('an entry that XNACK gives back', () => {
     for (const args of [
       argsOf('XNACK s g FAIL IDS 1 1 FORCE'),
       [...argsOf('RESTORE t 0'), from.answer(argsOf('DUMP s')) as Buffer],
-      ...Array.from(parts, ({ words }) => words.map((word) => Buffer.from(word))),
+      ...Array.from(parts, ({ args: argv }) => argv.map((arg) => Buffer.from(arg))),
     ])
       expect(textOf(model.answer(args))).to.include('finished upgrade');
   });

@@ -66,8 +66,8 @@ describe('a message of an idempotent producer', () => {
     const line = recordText({ key: Buffer.from('s'), value, isCollection: true });
     expect(parseRecord(line)).to.deep.nested.include({ 'records[0].value': value });
     const to = at(5);
-    for (const { words } of streamType.restore.commands(Buffer.from('s'), decodeCollection(value)))
-      expect(textOf(to.answer(words.map((word) => Buffer.from(word))))).to.equal('OK');
+    for (const { args } of streamType.restore.commands(Buffer.from('s'), decodeCollection(value)))
+      expect(textOf(to.answer(args.map((arg) => Buffer.from(arg))))).to.equal('OK');
     expect(recordIn(to)).to.deep.equal(value);
   });
 });

@@ -46,7 +46,7 @@ describe('INCREX', () => {
     const model = new Model();
     const options = ['', ' EX 9', ' UBOUND 0', ' BYFLOAT 1 PERSIST', ' PERSIST', ' EXAT 1'];
     Object.assign(model, { now: 5_000 });
-    expect(options.map((words) => eventsOf(model, `INCREX a${words}`).join(' '))).to.deep.equal([
+    expect(options.map((args) => eventsOf(model, `INCREX a${args}`).join(' '))).to.deep.equal([
       'incrby',
       'incrby expire',
       '',

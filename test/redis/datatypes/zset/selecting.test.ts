@@ -81,7 +81,7 @@ describe('a part of a sorted set on many pages', () => {
   const nameOf = (place: number): string => `${place}`.padStart(3, '0');
   const members = Array.from({ length: SIZE }, (_, place) => nameOf(place));
   const model = new Model();
-  const ask = (...words: readonly string[]): Reply => model.answer(words.map((word) => Buffer.from(word)));
+  const ask = (...args: readonly string[]): Reply => model.answer(args.map((arg) => Buffer.from(arg)));
 
   before(() => {
     model.recordBytes = 0;

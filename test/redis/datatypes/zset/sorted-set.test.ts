@@ -5,14 +5,18 @@ import fc from 'fast-check';
 import { isOutgrown } from '../../../../src/redis/keyspace/record.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
-import { nowhere } from '../../../../src/redis/commands/nowhere.ts';
-import { Held } from '../../../../src/redis/keyspace/held.ts';
+import { nowhere } from '../../../../src/redis/commands/empty-view.ts';
+import { CollectionStorage } from '../../../../src/redis/keyspace/collection-storage.ts';
 import { type Scored, SortedSet } from '../../../../src/redis/datatypes/zset/sorted-set.ts';
 
-function opened(record?: Buffer): { readonly held: Held; readonly set: SortedSet } {
+function opened(record?: Buffer): { readonly storage: CollectionStorage; readonly set: SortedSet } {
   const rules = new WriteSet({ ...nowhere(stamp(0)), recordBytes: Infinity });
-  const held = new Held(SortedSet.type, record, { pages: rules.pages, rules, notePlanted: () => {} });
-  return { held, set: new SortedSet(held) };
+  const storage = new CollectionStorage(SortedSet.type, record, {
+    pages: rules.pages,
+    rules,
+    notePlanted: () => {},
+  });
+  return { storage, set: new SortedSet(storage) };
 }
 
 const byScore = (a: Scored, b: Scored): number =>
@@ -30,12 +34,12 @@ describe('a sorted set', () => {
   it('has the members and the order of a list that is sorted after every change', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
-        let { held, set } = opened();
+        let { storage, set } = opened();
         let list: readonly Scored[] = [];
         for (const each of steps) {
           if (each === 'look') {
             expect(set.members.slice()).to.deep.equal(list);
-            ({ held, set } = opened(set.size > 0 ? held.save() : undefined));
+            ({ storage, set } = opened(set.size > 0 ? storage.save() : undefined));
             continue;
           }
           const others = list.filter((known) => !known.member.equals(each.member));
@@ -54,19 +58,19 @@ describe('a sorted set', () => {
   });
 
   it('is changed only by what makes a difference', () => {
-    const { held, set } = opened();
+    const { storage, set } = opened();
     expect(set.delete(Buffer.from('a'))).to.equal(false);
-    expect(held.changes).to.equal(0);
+    expect(storage.changes).to.equal(0);
     expect(set.set(Buffer.from('a'), -0)).to.equal(true);
-    const { changes } = held;
+    const { changes } = storage;
     expect(set.set(Buffer.from('a'), 0)).to.equal(false);
-    expect(held.changes).to.equal(changes);
+    expect(storage.changes).to.equal(changes);
     expect(Object.is(set.members.at(0)?.score, 0)).to.equal(true);
   });
 
   it('has outgrown a listpack with 129 members, or with one of 65 bytes', () => {
     const [many, long] = [opened(), opened()];
-    const hasOutgrown = ({ held }: typeof many): boolean => isOutgrown(held.save());
+    const hasOutgrown = ({ storage }: typeof many): boolean => isOutgrown(storage.save());
     for (let count = 1; count <= 129; count += 1) {
       expect(hasOutgrown(many)).to.equal(false);
       many.set.set(Buffer.from(`${count}`), 0);

@@ -6,8 +6,8 @@ import type { CatalogItem } from '../../../../src/redis/dumps/indexes/catalog-it
 import { DumpReader } from '../../../../src/redis/dumps/reader.ts';
 import { moduleIdOf } from '../../../../src/redis/rdb/values/module.ts';
 import { DumpWriter } from '../../../../src/redis/dumps/writer.ts';
-import { commandOf } from '../../../../src/redis/search/definition/words.ts';
-import { definitionOf } from '../../../../src/transfer/indexes/fitness.ts';
+import { commandOf } from '../../../../src/redis/search/schema/create-command.ts';
+import { schemaOf } from '../../../../src/transfer/indexes/compatibility.ts';
 import { itemsOf, JOBS, NOTES, REDISEARCH_DUMP } from '../../../support/search-catalogs.ts';
 import { dumpOf } from '../../rdb/dump-bytes.ts';
 
@@ -51,9 +51,9 @@ describe('the search indexes of a dump', () => {
   it('are read from RediSearch, with the names of the features that Piazza lacks', () => {
     const found = catalogIn(REDISEARCH_DUMP).map((item) => [
       item.name,
-      item.kind === 'alias' ? item.index : definitionOf(item),
+      item.kind === 'alias' ? item.index : schemaOf(item),
     ]);
-    const [jobs, notes] = itemsOf(JOBS, NOTES).map(definitionOf);
+    const [jobs, notes] = itemsOf(JOBS, NOTES).map(schemaOf);
     expect(Object.fromEntries(found)).to.deep.equal({
       jobs,
       notes,

@@ -8,9 +8,9 @@ import { BlockedClients } from '../../../../src/redis/frontend/blocking/blocked-
 import { block, type BlockingClient } from '../../../../src/redis/frontend/blocking/blocking-command.ts';
 import type { BlockingRule } from '../../../../src/redis/datatypes/blocking-rule.ts';
 import { wrongType } from '../../../../src/redis/resp/errors.ts';
-import { facts } from '../../../../src/redis/commands/facts.ts';
+import { commandMetadata } from '../../../../src/redis/commands/command-metadata.ts';
 import { commandOf, commands, type CommandSpec } from '../../../../src/redis/commands/registry.ts';
-import type { Ticket } from '../../../../src/redis/resp/answer-queue.ts';
+import type { Ticket } from '../../../../src/redis/resp/reply-queue.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { K1 } from '../../../support/fakes/slave-bench.ts';
@@ -22,10 +22,13 @@ class Scene {
 
   /** Returns whether it was taken as a blocking call. `blocks`: for a command without a row. */
   send(line: string, blocks?: BlockingRule): boolean {
-    const args = line.split(' ').map((word) => Buffer.from(word));
+    const args = line.split(' ').map((arg) => Buffer.from(arg));
     const [name = ''] = line.toLowerCase().split(' ');
-    const spec = (commandOf(Buffer.from(name)) ?? { ...commands[0], ...facts.get(name) }) as CommandSpec;
-    const reply = (answer: Reply): void => void this.told.push(answer);
+    const spec = (commandOf(Buffer.from(name)) ?? {
+      ...commands[0],
+      ...commandMetadata.get(name),
+    }) as CommandSpec;
+    const reply = (response: Reply): void => void this.told.push(response);
     const connection = {
       database: 0,
       reply,

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { key } from '../../../../src/common/ids.ts';
-import { answerOf, bulkText, fakeSession, depsOf, wireOf } from '../../commands/fake-session.ts';
+import { replyOf, bulkText, fakeSession, depsOf, wireOf } from '../../commands/fake-session.ts';
 
 describe('CLIENT', () => {
   it('names a connection, and forgets the name', () => {
@@ -38,22 +38,20 @@ describe('CLIENT', () => {
       { ...fakeSession(2), name: 'me', readOnly: true, lastCommand: 'get' },
     ];
     const deps = depsOf(first, second);
-    const info = answerOf('CLIENT INFO', second, deps);
+    const info = replyOf('CLIENT INFO', second, deps);
     expect(bulkText(info)).to.equal(
       'id=2 addr=127.0.0.1:50000 laddr=127.0.0.1:7001 fd=-1 name=me age=3 idle=1 flags=r capa= db=0 sub=0 psub=0 ssub=0 ' +
         'multi=-1 watch=0 qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r ' +
         'cmd=get user=default redir=-1 resp=2 lib-name= lib-ver= tot-net-in=0 tot-net-out=0 tot-cmds=0\n',
     );
-    const list = bulkText(answerOf('CLIENT LIST', first, deps));
+    const list = bulkText(replyOf('CLIENT LIST', first, deps));
     expect(list.split('\n').map((line) => line.split(' ')[0])).to.deep.equal(['id=1', 'id=2', '']);
   });
 
   it('lists those that were asked for', () => {
     const deps = depsOf(fakeSession(1), fakeSession(2), fakeSession(3));
     const idsOf = (line: string): string =>
-      [...bulkText(answerOf(line, fakeSession(1), deps)).matchAll(/^id=(\d)/gm)]
-        .map(([, id]) => id)
-        .join(' ');
+      [...bulkText(replyOf(line, fakeSession(1), deps)).matchAll(/^id=(\d)/gm)].map(([, id]) => id).join(' ');
     expect(idsOf('CLIENT LIST ID 3 1 9')).to.equal('1 3');
     expect(idsOf('CLIENT LIST TYPE normal')).to.equal('1 2 3');
     expect(idsOf('CLIENT LIST TYPE pubsub')).to.equal('');
@@ -106,11 +104,11 @@ describe('CLIENT', () => {
         probe: (hear) => hear(true),
         end: (ending) => void told.push(ending),
       });
-    const say = (words: string): string => wireOf(`CLIENT UNBLOCK ${words}`, self, deps);
+    const say = (args: string): string => wireOf(`CLIENT UNBLOCK ${args}`, self, deps);
     expect(say('2')).to.equal(':0');
-    for (const words of ['2', '2 TIMEOUT', '2 error']) {
+    for (const args of ['2', '2 TIMEOUT', '2 error']) {
       wait();
-      expect(say(words)).to.equal(':1');
+      expect(say(args)).to.equal(':1');
     }
     expect(told.splice(0)).to.deep.equal(['timeout', 'timeout', 'unblocked']);
     expect(say('2 now')).to.equal('-ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');

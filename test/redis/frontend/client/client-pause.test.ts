@@ -25,11 +25,11 @@ describe('CLIENT PAUSE', () => {
 
   const client = { suspend: () => undefined, resume: () => (freed += 1) };
 
-  const wordsOf = (text: string): readonly Buffer[] => text.split(' ').map((word) => Buffer.from(word));
+  const argsOf = (text: string): readonly Buffer[] => text.split(' ').map((arg) => Buffer.from(arg));
 
   /** Whether this has to wait. */
   const isHeld = (text: string): boolean => {
-    const args = wordsOf(text);
+    const args = argsOf(text);
     const spec = args[0] && commandOf(args[0]);
     invariant(spec, `${text} is a command`);
     return pause.holds(client, spec, args, []);
@@ -43,7 +43,7 @@ describe('CLIENT PAUSE', () => {
 
   it('holds everything back but its own end', () => {
     expect(isHeld('GET a')).to.equal(false);
-    expect(pause.pause(wordsOf('CLIENT PAUSE 500'))).to.equal(OK);
+    expect(pause.pause(argsOf('CLIENT PAUSE 500'))).to.equal(OK);
     expect(['GET a', 'SET a 1', 'PING'].map(isHeld)).to.deep.equal([true, true, true]);
     expect(isHeld('CLIENT UNPAUSE')).to.equal(false);
     pass(499);
@@ -54,7 +54,7 @@ describe('CLIENT PAUSE', () => {
   });
 
   it('or what others could see', () => {
-    pause.pause(wordsOf('CLIENT PAUSE 500 WRITE'));
+    pause.pause(argsOf('CLIENT PAUSE 500 WRITE'));
     expect(['GET a', 'PING', 'SUBSCRIBE a', 'MULTI'].map(isHeld)).to.deep.equal([false, false, false, false]);
     expect(['SET a 1', 'FLUSHALL', 'EVAL x 0', 'PUBLISH a b'].map(isHeld)).to.deep.equal([
       true,
@@ -68,11 +68,11 @@ describe('CLIENT PAUSE', () => {
   });
 
   it('is as long and as strict as the longest and the strictest', () => {
-    pause.pause(wordsOf('CLIENT PAUSE 500 ALL'));
-    pause.pause(wordsOf('CLIENT PAUSE 100 WRITE'));
+    pause.pause(argsOf('CLIENT PAUSE 500 ALL'));
+    pause.pause(argsOf('CLIENT PAUSE 100 WRITE'));
     pass(100);
     expect(isHeld('GET a')).to.equal(true);
-    pause.pause(wordsOf('CLIENT PAUSE 1000 WRITE'));
+    pause.pause(argsOf('CLIENT PAUSE 1000 WRITE'));
     pass(400);
     expect(isHeld('GET a')).to.equal(true);
     pass(600);
@@ -80,14 +80,14 @@ describe('CLIENT PAUSE', () => {
   });
 
   it('lets a new client log in, so that it can end the pause', () => {
-    pause.pause(wordsOf('CLIENT PAUSE 500 ALL'));
+    pause.pause(argsOf('CLIENT PAUSE 500 ALL'));
     expect(['AUTH secret', 'HELLO 3', 'CLIENT UNPAUSE', 'PING'].filter((line) => isHeld(line))).to.deep.equal(
       ['PING'],
     );
   });
 
   it('ends although a timer fires a moment too early', () => {
-    pause.pause(wordsOf('CLIENT PAUSE 500'));
+    pause.pause(argsOf('CLIENT PAUSE 500'));
     isHeld('GET a');
     now += 499.5;
     for (const { then } of timers.splice(0)) then();
@@ -105,15 +105,15 @@ describe('CLIENT PAUSE', () => {
       closeAfterReplies: () => calls.push('close'),
       resume: () => calls.push('resume'),
     };
-    pause.pause(wordsOf('CLIENT PAUSE 500'));
-    pause.holds(gone, commandOf(Buffer.from('lpop')), wordsOf('LPOP jobs'), []);
+    pause.pause(argsOf('CLIENT PAUSE 500'));
+    pause.holds(gone, commandOf(Buffer.from('lpop')), argsOf('LPOP jobs'), []);
     pass(20);
     pause.unpause();
     expect(calls).to.deep.equal(['close', 'resume']);
   });
 
   it('forgets who has gone', () => {
-    pause.pause(wordsOf('CLIENT PAUSE 500'));
+    pause.pause(argsOf('CLIENT PAUSE 500'));
     isHeld('GET a');
     client.suspended.interrupt('closed');
     pause.unpause();

@@ -28,7 +28,7 @@ class Scene {
   wait(who: string, names: string, { timeoutMs = 0, group = 'list' } = {}): void {
     const keys = names.split(' ').map((name) => key(name));
     let last = '';
-    const answerTo = (hear: (finding: Finding) => void, only: Key | undefined) => (): void => {
+    const replyTo = (hear: (finding: Finding) => void, only: Key | undefined) => (): void => {
       const found = (only === undefined ? keys : [only]).find((name) => this.data.has(name));
       const finding = this.isDown ? 'refused' : this.#take(found);
       last = finding === 'answer' ? `${found}` : finding;
@@ -42,7 +42,7 @@ class Scene {
       group,
       isWokenBy: mayAddElements,
       timeoutMs,
-      ask: (hear, only) => void this.asking.push({ who, answer: answerTo(hear, only) }),
+      ask: (hear, only) => void this.asking.push({ who, answer: replyTo(hear, only) }),
       probe: (hear) => void this.asking.push({ who: `${who}?`, answer: () => hear(isEmpty()) }),
       end: (ending) => void this.told.push(`${who} ${ending === 'answered' ? last : ending}`),
     });

@@ -6,23 +6,23 @@ import { NAMES_MAX } from '../../../../src/common/message/usage.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { unknownCommand } from '../../../../src/redis/commands/unknown.ts';
 import { clientUsageOf } from '../../../../src/redis/frontend/info/client-usage.ts';
-import { CommandFigures } from '../../../../src/redis/frontend/info/command-figures.ts';
+import { CommandStats } from '../../../../src/redis/frontend/info/command-stats.ts';
 import { USAGE } from '../../../support/fakes/usage.ts';
 
 describe('what clients of a process do', () => {
-  let figures: CommandFigures;
+  let stats: CommandStats;
   const usage = () =>
     clientUsageOf({
       commandCount: 0,
-      figures,
+      stats,
       sessions: () => [],
       pause: { state: { leftMs: 0, isForAll: false } },
     });
   function refuse(name: string, failure?: Failure): void {
     const args = [Buffer.from(name)];
-    figures.note(args, 0, failure ?? unknownCommand(args), undefined);
+    stats.note(args, 0, failure ?? unknownCommand(args), undefined);
   }
-  beforeEach(() => (figures = new CommandFigures()));
+  beforeEach(() => (stats = new CommandStats()));
 
   it('names unknown commands, but nothing that may be a value', () => {
     for (const name of ['FT.SUGGET', 'TS.GET', 'ts.get', 'TS.get', 'p@ss word', 'x'.repeat(500)])
@@ -40,7 +40,7 @@ describe('what clients of a process do', () => {
       refuse(`name${number}`);
       refuse('eval', new Failure(`C${number}${'X'.repeat(200)} from a script`));
     }
-    expect(figures.unknownCommands.size).to.equal(NAMES_MAX);
+    expect(stats.unknownCommands.size).to.equal(NAMES_MAX);
     expect(usage().errors[0]).to.deep.equal({ name: 'ERR', count: 1_000 });
     const report = { kind: 'usage', usage: { ...USAGE, ...usage() }, wallMs: 1.8e12 } as const;
     expect(decodeFromSlave(encodeControl(report))).to.deep.equal(report);

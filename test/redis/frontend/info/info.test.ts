@@ -91,8 +91,8 @@ describe('INFO', () => {
 
   it('has the sections of Redis in its order, and counts for each command only if they are asked for', () => {
     const sections = infoSections(facts, [['Commandstats', [['cmdstat_get', 'calls=1']]]]);
-    const namesFor = (...words: readonly string[]): string =>
-      [...renderInfo(sections, words).matchAll(/^# (\w+)/gm)].map(([, name]) => name).join(' ');
+    const namesFor = (...args: readonly string[]): string =>
+      [...renderInfo(sections, args).matchAll(/^# (\w+)/gm)].map(([, name]) => name).join(' ');
     const usual = 'Server Clients Memory Persistence Stats Replication CPU Modules Errorstats Cluster';
     const all = usual.replace('Errorstats', 'Commandstats Errorstats Latencystats');
     expect([namesFor(), namesFor('Default')]).to.deep.equal([usual, usual]);

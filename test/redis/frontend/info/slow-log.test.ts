@@ -16,14 +16,14 @@ describe('SLOWLOG', () => {
     log = new SlowLog();
   });
 
-  const note = (...words: readonly string[]): void =>
+  const note = (...args: readonly string[]): void =>
     log.note(
-      { args: words.map((word) => Buffer.from(word)), tookMs: 123.4567, client, nowMs: 5_900 },
+      { args: args.map((arg) => Buffer.from(arg)), tookMs: 123.4567, client, nowMs: 5_900 },
       ENTRIES_MAX,
     );
 
   const say = (text: string): string =>
-    encodeReply(log.answer(text.split(' ').map((word) => Buffer.from(word))), 2)
+    encodeReply(log.answer(text.split(' ').map((arg) => Buffer.from(arg))), 2)
       .toString()
       .trimEnd()
       .replaceAll('\r\n', ' ');

@@ -6,7 +6,7 @@ import { prng } from '../../../../src/common/util/prng.ts';
 import type { BlockingClient } from '../../../../src/redis/frontend/blocking/blocking-command.ts';
 import { commandOf, type CommandSpec } from '../../../../src/redis/commands/registry.ts';
 import { DumpedKeys } from '../../../../src/redis/keyspace/dumped-keys.ts';
-import { migration, type Words } from '../../../../src/redis/frontend/migrate/migration.ts';
+import { migration, type Args } from '../../../../src/redis/frontend/migrate/migration.ts';
 import { Migrations } from '../../../../src/redis/frontend/migrate/migrations.ts';
 import { type MigrateOptions, migrateOptionsOf } from '../../../../src/redis/commands/migrate/options.ts';
 import { argsOf, expectTalk, Model, textOf } from '../../datatypes/model.ts';
@@ -42,7 +42,7 @@ function scene(answers: (line: string) => boolean) {
           close: () => undefined,
           ask(commands, _, hear) {
             const replies: Reply[] = [];
-            for (const line of commands.map((words) => words.slice(0, 2).join(' '))) {
+            for (const line of commands.map((args) => args.slice(0, 2).join(' '))) {
               if (failure === undefined && answers(line) && lines.push(line) > 0)
                 replies.push(line === 'HELLO' ? UNKNOWN : OK);
               else failure = BROKEN;
@@ -61,8 +61,8 @@ function scene(answers: (line: string) => boolean) {
     suspend: Boolean,
     resume: Boolean,
   } as unknown as BlockingClient;
-  const migrate = (words: string): string => {
-    const args = argsOf(`MIGRATE host 1 ${words}`).map((word) => (`${word}` === '-' ? Buffer.of() : word));
+  const migrate = (argv: string): string => {
+    const args = argsOf(`MIGRATE host 1 ${argv}`).map((arg) => (`${arg}` === '-' ? Buffer.of() : arg));
     migrations.takes({ connection, isServer: false }, commandOf(args[0]) as CommandSpec, args);
     while (turns.length > 0) turns.shift()?.();
     return textOf(reply);
@@ -107,12 +107,12 @@ describe('a migration whose connection breaks', () => {
 });
 
 /** A MIGRATE from database 0 that pauses behind each step: the dump, the opening, the RESTOREs, the deletion, and so on. */
-function* stepsOf(words: string, from: Owner, to: Owner): Generator<void, string> {
-  const options = migrateOptionsOf(argsOf(`MIGRATE host 1 ${words}`)) as MigrateOptions;
-  const atTarget = (command: Words): Reply =>
+function* stepsOf(args: string, from: Owner, to: Owner): Generator<void, string> {
+  const options = migrateOptionsOf(argsOf(`MIGRATE host 1 ${args}`)) as MigrateOptions;
+  const atTarget = (command: Args): Reply =>
     command[0] === 'RESTORE'
       ? to.answer(
-          command.map((word) => Buffer.from(word)),
+          command.map((arg) => Buffer.from(arg)),
           options.database,
         )
       : OK;

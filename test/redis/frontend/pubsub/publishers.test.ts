@@ -1,7 +1,7 @@
 /** When the messages of one connection leave, and when it is answered. */
 import { expect } from 'chai';
 
-import type { Ticket } from '../../../../src/redis/resp/answer-queue.ts';
+import type { Ticket } from '../../../../src/redis/resp/reply-queue.ts';
 import { Dispatcher } from '../../../../src/redis/frontend/session/dispatcher.ts';
 import { Transaction } from '../../../../src/redis/frontend/transactions/transaction.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';

@@ -47,8 +47,8 @@ class World {
     wantedEvents: () => this.wantedEvents,
   });
 
-  say({ session }: Connection, ...words: readonly string[]): void {
-    const args = words.map((word) => Buffer.from(word, 'latin1'));
+  say({ session }: Connection, ...argv: readonly string[]): void {
+    const args = argv.map((arg) => Buffer.from(arg, 'latin1'));
     const checked = checkCommand(args);
     if (checked instanceof Failure) return session.reply(checked);
     this.subscribers.markFor(session, checked.spec, args, false);
@@ -146,7 +146,7 @@ describe('the subscribers', () => {
     world.say(berta, 'PSUBSCRIBE', '*');
     world.say(berta, 'SSUBSCRIBE', 'shard');
     const cora = new Connection(3);
-    for (const words of [
+    for (const args of [
       ['CHANNELS'],
       ['CHANNELS', 's*'],
       ['NUMSUB', 'news', 'none'],
@@ -154,7 +154,7 @@ describe('the subscribers', () => {
       ['SHARDCHANNELS'],
       ['SHARDNUMSUB', 'shard'],
     ])
-      world.say(cora, 'PUBSUB', ...words);
+      world.say(cora, 'PUBSUB', ...args);
     expect(cora.heard()).to.deep.equal([
       '*2 $4 news $5 sport',
       '*1 $5 sport',
@@ -233,8 +233,8 @@ describe('the subscribers', () => {
     const cora = new Connection(3, 3);
     const everything = new Connection(4, 3);
     const follow = (client: Connection, ...options: readonly string[]): void =>
-      void world.subscribers.tracking.followers.follow(
-        ['CLIENT', 'TRACKING', 'ON', ...options].map((word) => Buffer.from(word)),
+      void world.subscribers.tracking.trackingClients.follow(
+        ['CLIENT', 'TRACKING', 'ON', ...options].map((arg) => Buffer.from(arg)),
         client.session,
         () => undefined,
       );
@@ -253,7 +253,7 @@ describe('the subscribers', () => {
 
   it('has changes told before it is answered, where it listens for them', () => {
     const asks = (line: string): boolean => {
-      const args = line.split(' ').map((word) => Buffer.from(word));
+      const args = line.split(' ').map((arg) => Buffer.from(arg));
       const checked = checkCommand(args);
       return !(checked instanceof Failure) && asksForChanges(checked.spec, args);
     };

@@ -7,13 +7,13 @@ import { fault } from '../../../../src/common/fault.ts';
 import { keyIn, type Key } from '../../../../src/common/ids.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { WriteSet, type ReadView } from '../../../../src/redis/keyspace/write-set.ts';
-import { nowhere } from '../../../../src/redis/commands/nowhere.ts';
+import { nowhere } from '../../../../src/redis/commands/empty-view.ts';
 import { Interpreter } from '../../../../src/redis/frontend/scripting/interpreter.ts';
 import { openUsers, usersFrom } from '../../../../src/redis/acl/users.ts';
 import { interpreter } from '../../../support/fakes/dispatcher-options.ts';
 import { Model, textOf } from '../../datatypes/model.ts';
 
-const words = (...texts: readonly string[]): readonly Buffer[] => texts.map((text) => Buffer.from(text));
+const args = (...texts: readonly string[]): readonly Buffer[] => texts.map((text) => Buffer.from(text));
 
 const key = (name: string): Key => name as Key; // Plain letters.
 
@@ -33,7 +33,7 @@ function run(text: string, values: Readonly<Record<string, string>> = {}, change
     ...change,
   };
   const writeSet = new WriteSet(readView);
-  const reply = textOf(writeSet.script(words('EVAL', text, '1', 'k', 'x')));
+  const reply = textOf(writeSet.script(args('EVAL', text, '1', 'k', 'x')));
   const left = writeSet.effects.map(
     (effect) => `${effect.key}=${effect.kind === 'put' ? effect.value.toString() : 'gone'}`,
   );
@@ -212,7 +212,7 @@ describe('a script', () => {
     ).get('ann');
     const tell = (text: string): string => {
       const writeSet = new WriteSet({ ...nowhere(stamp(0)), scripts: interpreter().within(1) }, 0, user);
-      return textOf(writeSet.script(words('EVAL', text, '0'))).replace(/ script: \w{40}.*/, '');
+      return textOf(writeSet.script(args('EVAL', text, '0'))).replace(/ script: \w{40}.*/, '');
     };
     expect(tell("return redis.call('set', 'k', 1)")).to.equal('OK');
     expect(tell("return redis.call('del', 'k')")).to.match(
@@ -230,7 +230,7 @@ describe('a script', () => {
 
   it('that only reads is refused any write, and every script what Redis refuses', () => {
     const model = new Model();
-    const answer = (name: string, text: string): string => textOf(model.answer(words(name, text, '1', 'k')));
+    const answer = (name: string, text: string): string => textOf(model.answer(args(name, text, '1', 'k')));
     expect(answer('EVAL_RO', "return redis.call('get', KEYS[1])")).to.equal('nil');
     expect(answer('EVAL_RO', "return redis.pcall('set', KEYS[1], 1)")).to.match(
       /^ERR Write commands are not/,
@@ -248,14 +248,14 @@ describe('a script', () => {
   });
 
   it('that is read-only does not reset the slow log', () => {
-    const answer = new Model().answer(words('EVAL_RO', "return redis.pcall('slowlog', 'RESET')", '0'));
-    expect(textOf(answer)).to.equal('ERR Write commands are not allowed from read-only scripts.');
+    const reply = new Model().answer(args('EVAL_RO', "return redis.pcall('slowlog', 'RESET')", '0'));
+    expect(textOf(reply)).to.equal('ERR Write commands are not allowed from read-only scripts.');
   });
 
   it('may say in its first line that it only reads', () => {
     const model = new Model();
     const answer = (name: string, head: string): string =>
-      textOf(model.answer(words(name, `${head}\nreturn redis.pcall('set', KEYS[1], 1)`, '1', 'k')));
+      textOf(model.answer(args(name, `${head}\nreturn redis.pcall('set', KEYS[1], 1)`, '1', 'k')));
     const refusals: Readonly<Record<string, string>> = {
       '#!lua flags=no-writes': 'ERR Write commands are not allowed from read-only scripts.',
       '#!lua flags=allow-oom,what?': 'ERR Unexpected flag in script shebang: what?',
@@ -268,23 +268,23 @@ describe('a script', () => {
     expect(answer('EVAL_RO', '#!lua')).to.equal(
       'ERR Can not execute a script with write flag using *_ro command.',
     );
-    expect(textOf(model.answer(words('EVAL', '#!lua', '0')))).to.equal('ERR Invalid script shebang');
+    expect(textOf(model.answer(args('EVAL', '#!lua', '0')))).to.equal('ERR Invalid script shebang');
   });
 
   it('is found by its name once it has run, also in capitals', () => {
     const model = new Model();
     const sha = '1b936e3fe509bcbc9cd0664897bbe8fd0cac101b';
-    expect(textOf(model.answer(words('EVALSHA', sha, '0')))).to.match(/^NOSCRIPT /);
-    expect(textOf(model.answer(words('EVAL', 'return 1', '0')))).to.equal('1');
+    expect(textOf(model.answer(args('EVALSHA', sha, '0')))).to.match(/^NOSCRIPT /);
+    expect(textOf(model.answer(args('EVAL', 'return 1', '0')))).to.equal('1');
     const known = 'e0e1f9fabfc9d4800c877a703b823ac0578ff8db';
     for (const name of [known, known.toUpperCase()])
-      expect(textOf(model.answer(words('EVALSHA', name, '0')))).to.equal('1');
+      expect(textOf(model.answer(args('EVALSHA', name, '0')))).to.equal('1');
   });
 
   it('with a wrong number of keys is refused as by Redis', () => {
     const model = new Model();
     const answer = (...rest: readonly string[]): string =>
-      textOf(model.answer(words('EVAL', 'return 1', ...rest)));
+      textOf(model.answer(args('EVAL', 'return 1', ...rest)));
     expect(answer('x')).to.equal('ERR value is not an integer or out of range');
     expect(answer('2', 'k')).to.equal("ERR Number of keys can't be greater than number of args");
     expect(answer('-1')).to.equal("ERR Number of keys can't be negative");
@@ -292,7 +292,7 @@ describe('a script', () => {
 
   it('without keys begins anew where its first key is', () => {
     const scripts = interpreter();
-    const begin = (text: string) => scripts.begin(words('EVAL', text, '0'), new WriteSet(nowhere(stamp(0))));
+    const begin = (text: string) => scripts.begin(args('EVAL', text, '0'), new WriteSet(nowhere(stamp(0))));
     expect(begin("pcall(redis.call, 'get', 'a') return 1")).to.deep.equal({ kind: 'keys', keys: ['a'] });
     expect(begin("return redis.call('dbsize')")).to.deep.equal({ kind: 'keys', keys: [''] });
     expect(begin("return type(redis.pcall('sintercard', 0, 'a'))")).to.include({ kind: 'done' });
@@ -303,7 +303,7 @@ describe('a script', () => {
     let time = 0;
     const scripts = new Interpreter({ clock: () => (time += 10), log: () => undefined });
     const writeSet = new WriteSet(nowhere(stamp(0)));
-    expect(scripts.begin(words('EVAL', 'while true do pcall(redis.call) end', '0'), writeSet)).to.deep.equal({
+    expect(scripts.begin(args('EVAL', 'while true do pcall(redis.call) end', '0'), writeSet)).to.deep.equal({
       kind: 'keys',
       keys: [''],
     });

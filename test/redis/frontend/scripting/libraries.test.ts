@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { Failure, type Reply } from '../../../../src/common/reply.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
-import { nowhere } from '../../../../src/redis/commands/nowhere.ts';
+import { nowhere } from '../../../../src/redis/commands/empty-view.ts';
 import { encodeReply } from '../../../../src/redis/resp/writer.ts';
 import {
   changedLibraries,
@@ -16,7 +16,7 @@ import {
 import { dumpOf, textsIn } from '../../../../src/redis/frontend/scripting/library-dump.ts';
 import { listOf } from '../../../../src/redis/frontend/session/functions.ts';
 import { interpreter } from '../../../support/fakes/dispatcher-options.ts';
-import answers from './functions.json' with { type: 'json' };
+import replies from './functions.json' with { type: 'json' };
 
 const wireOf = (reply: Reply): string => encodeReply(reply, 2).toString('latin1');
 
@@ -49,25 +49,25 @@ function told(libraries: Libraries, change: LibrariesChange): string {
 }
 
 describe('a library of functions', () => {
-  it(`is loaded or refused as by a real Redis, for ${Object.keys(answers.loads).length} texts`, () => {
+  it(`is loaded or refused as by a real Redis, for ${Object.keys(replies.loads).length} texts`, () => {
     const answer = (text: string): string => {
       const loaded = changedLibraries(noLibraries, load(text));
       if (loaded instanceof Failure) return wireOf(loaded);
       const [name = ''] = loaded.all.keys();
       return wireOf(Buffer.from(name)) + wireOf(listOf(loaded, []));
     };
-    for (const [text, expected] of Object.entries(answers.loads))
+    for (const [text, expected] of Object.entries(replies.loads))
       expect(answer(text), text).to.equal(expected);
   });
 
   it('has functions that answer as in a real Redis, and keeps its variables', () => {
-    const { library } = answers;
+    const { library } = replies;
     const scripts = interpreter();
     scripts.libraries = after(load(library));
     const readView = { ...nowhere(stamp(0)), scripts: scripts.within(1) };
-    for (const [words, reply] of answers.calls as readonly [readonly string[], string][]) {
-      const args = words.map((word) => Buffer.from(word));
-      expect(wireOf(new WriteSet(readView).script(args)), words.join(' ')).to.equal(reply);
+    for (const [argv, reply] of replies.calls as readonly [readonly string[], string][]) {
+      const args = argv.map((arg) => Buffer.from(arg));
+      expect(wireOf(new WriteSet(readView).script(args)), argv.join(' ')).to.equal(reply);
     }
   });
 
@@ -139,7 +139,7 @@ describe('a dump of libraries', () => {
   });
 
   it('of a real Redis can be read', () => {
-    expect(textsIn(Buffer.from(answers.dump, 'latin1'))).to.deep.equal([answers.dumped]);
+    expect(textsIn(Buffer.from(replies.dump, 'latin1'))).to.deep.equal([replies.dumped]);
   });
 
   it('that is damaged, or of something else, is refused', () => {

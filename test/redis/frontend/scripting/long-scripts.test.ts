@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { BUSY_WAIT_MS_MAX } from '../../../../src/common/busy.ts';
 import type { Failure, Reply } from '../../../../src/common/reply.ts';
 import type { Stamp } from '../../../../src/common/time.ts';
-import { nowhere } from '../../../../src/redis/commands/nowhere.ts';
+import { nowhere } from '../../../../src/redis/commands/empty-view.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { Interpreter } from '../../../../src/redis/frontend/scripting/interpreter.ts';
 import { Interruption } from '../../../../src/redis/frontend/scripting/long-scripts.ts';
@@ -28,7 +28,7 @@ describe('a script without end that gets a quarter of a processor', () => {
       processorMs: () => now / 4,
       log: () => undefined,
     });
-    const args = ['EVAL', 'while true do end', '0'].map((word) => Buffer.from(word));
+    const args = ['EVAL', 'while true do end', '0'].map((arg) => Buffer.from(arg));
     let reply: Reply;
     while (reply === undefined) {
       interpreter.long.enter(args);

@@ -17,7 +17,7 @@ describe('a transaction that searches an index during its build', () => {
     slave.sayAs(client, 'WATCH w', 'MULTI', 'INCR n', ...searches);
     client.say('EXEC', 'GET n');
     slave.turn();
-    expect([client.heard(), slave.indexNamed('i').contents.isFilled]).to.deep.equal([[], false]);
+    expect([client.heard(), slave.indexNamed('i').segment.isFilled]).to.deep.equal([[], false]);
     return { slave, client };
   }
 
@@ -120,7 +120,7 @@ describe('a transaction that searches an index during its build', () => {
       const writer = redis.clientAt(redis.members[0]);
       writer.say(create('i'), count('i'));
       // A build that never ends.
-      redis.members[0].state.replicas[0].table.search.indexes.byName.get('i').contents.isFilled = false;
+      redis.members[0].state.replicas[0].table.search.indexManager.byName.get('i').segment.isFilled = false;
       const clients = redis.members.map((slave) => redis.clientAt(slave));
       for (const client of clients) client.say('HELLO 3', 'CLIENT TRACKING ON', 'GET k');
       for (const client of clients) client.send(...lines);
@@ -166,16 +166,16 @@ describe('a command that has waited long for a build', () => {
       const redis = new OneRedis();
       const [owner] = redis.members;
       redis.clientAt(owner).say(...documents(3), create('i'), count('i'));
-      const { indexes } = owner.state.replicas[0].table.search;
-      const { contents } = indexes.byName.get('i');
+      const { indexManager } = owner.state.replicas[0].table.search;
+      const { segment } = indexManager.byName.get('i');
       const { onIndexed } = owner.state;
       // A build that ends when the test says so.
-      contents.isFilled = false;
+      segment.isFilled = false;
       owner.state.onIndexed = undefined;
       const clients = redis.members.map((slave) => redis.clientAt(slave));
       for (const client of clients) client.send(...lines);
       redis.wait(15_000);
-      contents.isFilled = true;
+      segment.isFilled = true;
       onIndexed();
       redis.wait(10);
       for (const { heard } of clients) expect([heard.at(-1)].flat(2)).to.deep.equal([3]);
@@ -237,9 +237,9 @@ describe('a script that searches an index during its build', () => {
     let nowMs = 0;
     slave.state.search.clock = () => (nowMs += 50);
     expect(slave.say(SCRIPT, 'GET n').join()).to.match(REFUSED);
-    const { end } = slave.indexNamed('i').contents;
+    const { end } = slave.indexNamed('i').segment;
     expect(slave.say(SCRIPT.replace("'i'", "'j'"), 'GET n').join()).to.match(REFUSED);
-    expect(slave.indexNamed('i').contents.end).to.be.at.most(end + 1);
+    expect(slave.indexNamed('i').segment.end).to.be.at.most(end + 1);
     const catching = SCRIPT.replace('(redis.call(', '(pcall(redis.pcall,');
     expect(slave.say(catching, 'GET n').join()).to.match(REFUSED);
     expect(slave.say('MULTI', SCRIPT, 'INCR n', 'EXEC', 'GET n').slice(3).join()).to.match(REFUSED);
@@ -253,7 +253,7 @@ describe('a script that searches an index during its build', () => {
     slave.turn();
     slave.write(...documents(200));
     const index = slave.indexNamed('i');
-    expect([index.contents.isFilled, index.isEstablished]).to.deep.equal([true, false]);
+    expect([index.segment.isFilled, index.isEstablished]).to.deep.equal([true, false]);
     let nowMs = 1e9;
     slave.state.search.clock = () => (nowMs += 50);
     index.newMarks = 0;

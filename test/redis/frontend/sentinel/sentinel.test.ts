@@ -20,8 +20,8 @@ describe('SENTINEL', () => {
   const ask = (line: string, who = client): string => wireOf(line, who, { ...depsOf(who), sentinel });
 
   const fieldsOf = (line: string): Readonly<Record<string, string>> => {
-    const words = ask(line).replace(/^\*1 /, '').split(' ');
-    const texts = words.slice(1).filter((word) => !word.startsWith('$'));
+    const args = ask(line).replace(/^\*1 /, '').split(' ');
+    const texts = args.slice(1).filter((arg) => !arg.startsWith('$'));
     return Object.fromEntries(
       texts.flatMap((text, place) => (place % 2 === 0 ? [[text, texts[place + 1] ?? '']] : [])),
     );
@@ -65,8 +65,8 @@ describe('SENTINEL', () => {
 
   it('lists replicas with their master, and flags what is down', () => {
     const replica = { ip: 'b', port: '16381', 'master-host': 'a', 'master-port': '6379' };
-    for (const word of ['REPLICAS', 'SLAVES'])
-      expect(fieldsOf(`SENTINEL ${word} shop`)).to.include({ ...replica, flags: 'slave' });
+    for (const arg of ['REPLICAS', 'SLAVES'])
+      expect(fieldsOf(`SENTINEL ${arg} shop`)).to.include({ ...replica, flags: 'slave' });
     becomes(topologyOf('a! b!'));
     expect(fieldsOf('SENTINEL REPLICAS shop')).to.include({ flags: 's_down,slave,disconnected' });
     expect(fieldsOf('SENTINEL MASTER shop')).to.include({ flags: 's_down,o_down,master,disconnected' });

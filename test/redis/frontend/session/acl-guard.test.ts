@@ -138,7 +138,7 @@ describe('what a client says to PIAZZA', () => {
       'PIAZZA TRACE GET b': '-NOPERM No permissions to access a key',
       'PIAZZA TRACE SORT a GET a*': '-ERR GET option of SORT denied due to insufficient ACL permissions.',
     };
-    for (const [line, answer] of Object.entries(table)) expect(app.say(line), line).to.deep.equal([answer]);
+    for (const [line, reply] of Object.entries(table)) expect(app.say(line), line).to.deep.equal([reply]);
   });
 
   it('needs a log-in for HELP, but no permission', () => {

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { commands } from '../../../../src/redis/commands/registry.ts';
 import { Pairs } from '../../../../src/common/reply.ts';
-import { answerOf, bulkText, elementsOf, fakeSession, wireOf } from '../../commands/fake-session.ts';
+import { replyOf, bulkText, elementsOf, fakeSession, wireOf } from '../../commands/fake-session.ts';
 
 describe('COMMAND', () => {
   it('describes a command in ten elements', () => {
@@ -19,14 +19,14 @@ describe('COMMAND', () => {
 
   it('describes all of them when none is named', () => {
     for (const line of ['COMMAND', 'COMMAND INFO']) {
-      const all = elementsOf(answerOf(line, fakeSession()));
+      const all = elementsOf(replyOf(line, fakeSession()));
       expect(all.map((one) => bulkText(elementsOf(one)[0]))).to.deep.equal(commands.map(({ name }) => name));
     }
     expect(wireOf('COMMAND COUNT')).to.equal(`:${commands.length}`);
   });
 
   it('documents those it knows', () => {
-    const docs = answerOf('COMMAND DOCS get nonesuch client', fakeSession());
+    const docs = replyOf('COMMAND DOCS get nonesuch client', fakeSession());
     const entries = docs instanceof Pairs ? docs.entries : [];
     expect(entries.map(([name]) => name)).to.deep.equal(['get', 'client']);
     expect(wireOf('COMMAND DOCS get')).to.equal(
@@ -36,8 +36,7 @@ describe('COMMAND', () => {
   });
 
   it('lists names, all or some', () => {
-    const names = (line: string): readonly string[] =>
-      elementsOf(answerOf(line, fakeSession())).map(bulkText);
+    const names = (line: string): readonly string[] => elementsOf(replyOf(line, fakeSession())).map(bulkText);
     expect(names('COMMAND LIST')).to.include.members(['get', 'client', 'client|id']);
     expect(names('COMMAND LIST FILTERBY PATTERN GETS*')).to.deep.equal(['getset']);
     expect(names('COMMAND LIST FILTERBY ACLCAT admin')).to.include.members(['client|list', 'config|get']);

@@ -12,7 +12,7 @@ import {
   Dispatcher,
   type RoleCommands,
 } from '../../../../src/redis/frontend/session/dispatcher.ts';
-import type { Ticket } from '../../../../src/redis/resp/answer-queue.ts';
+import type { Ticket } from '../../../../src/redis/resp/reply-queue.ts';
 import { librariesFrom } from '../../../../src/redis/frontend/scripting/libraries.ts';
 import { type OwnerStep, Transaction } from '../../../../src/redis/frontend/transactions/transaction.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
@@ -83,8 +83,8 @@ class FakeRole implements RoleCommands<Client> {
     connection.reply(OK);
   };
 
-  onPiazza: RoleCommands<Client>['onPiazza'] = ({ connection }, word) => {
-    this.noted.push(`piazza ${word.toString()}`);
+  onPiazza: RoleCommands<Client>['onPiazza'] = ({ connection }, arg) => {
+    this.noted.push(`piazza ${arg.toString()}`);
     connection.reply(OK);
   };
 
@@ -144,8 +144,8 @@ describe('the dispatcher', () => {
       ['GET', "-ERR wrong number of arguments for 'get' command"],
       ['NONSENSE a', "-ERR unknown command 'NONSENSE', with args beginning with: 'a'"],
     ];
-    for (const [command, answer, byRole] of table) {
-      expect(client.say(command), command).to.deep.equal([answer]);
+    for (const [command, reply, byRole] of table) {
+      expect(client.say(command), command).to.deep.equal([reply]);
       expect(role.heard(), command).to.deep.equal(byRole === undefined ? ['batch'] : [byRole, 'batch']);
     }
     expect(client.say('OBJECT HELP')[0]).to.match(/^\*\d+ \+OBJECT <subcommand>/);
@@ -238,7 +238,7 @@ describe('the dispatcher', () => {
     it('runs scripts and functions that have the flag no-writes', () => {
       const scripts = interpreter();
       const reads = '#!lua\tflags=no-writes\nreturn(1)';
-      const sha = scripts.book.load(Buffer.from(reads)) as string;
+      const sha = scripts.scriptCache.load(Buffer.from(reads)) as string;
       scripts.libraries = librariesFrom([
         "#!lua name=l\nredis.register_function{function_name='r', callback=function() end, flags={'no-writes'}}\n" +
           "redis.register_function('w', function() end)",

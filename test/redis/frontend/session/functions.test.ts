@@ -12,7 +12,7 @@ redis.register_function{function_name='get', callback=function() end, flags={'no
 
 const libraries = librariesFrom([TEXT]);
 
-const wordsOf = (line: string): readonly Buffer[] => line.split(' ').map((word) => Buffer.from(word));
+const argsOf = (line: string): readonly Buffer[] => line.split(' ').map((arg) => Buffer.from(arg));
 
 describe('FUNCTION', () => {
   const ask = (line: string): string => {
@@ -45,8 +45,8 @@ describe('FUNCTION', () => {
 
   it('gives an order to the coordination server, or the error of Redis', () => {
     const dump = dumpOf(['x']).toString('latin1');
-    const order = (words: readonly string[]) =>
-      librariesOrderIn(['FUNCTION', ...words].map((word) => Buffer.from(word, 'latin1')));
+    const order = (args: readonly string[]) =>
+      librariesOrderIn(['FUNCTION', ...args].map((arg) => Buffer.from(arg, 'latin1')));
     const changes: readonly (readonly [readonly string[], object])[] = [
       [['load', TEXT], { kind: 'load', text: TEXT, isReplacing: false }],
       [['LOAD', 'replace', 'REPLACE', TEXT], { kind: 'load', text: TEXT, isReplacing: true }],
@@ -55,7 +55,7 @@ describe('FUNCTION', () => {
       [['RESTORE', dump], { kind: 'restore', texts: ['x'], policy: 'append' }],
       [['RESTORE', dump, 'Flush'], { kind: 'restore', texts: ['x'], policy: 'flush' }],
     ];
-    for (const [words, change] of changes) expect(order(words), words.join(' ')).to.deep.include({ change });
+    for (const [args, change] of changes) expect(order(args), args.join(' ')).to.deep.include({ change });
     const again = "ERR unknown subcommand or wrong number of arguments for 'FLUSH'. Try FUNCTION HELP.";
     const errors: readonly (readonly [readonly string[], string])[] = [
       [['LOAD', 'x', TEXT], 'ERR Unknown option given: x'],
@@ -69,15 +69,14 @@ describe('FUNCTION', () => {
       ],
       [['RESTORE', 'x'], 'ERR DUMP payload version or checksum are wrong'],
     ];
-    for (const [words, text] of errors)
-      expect(order(words), words.join(' ')).to.deep.equal(new Failure(text));
+    for (const [args, text] of errors) expect(order(args), args.join(' ')).to.deep.equal(new Failure(text));
   });
 
   it('is refused where it would change something and cannot, but not where there is nothing to remove', () => {
     const refusal = new Failure('ERR functions can only be changed at the coordination server');
-    const flush = wordsOf('FUNCTION FLUSH');
+    const flush = argsOf('FUNCTION FLUSH');
     expect(answerElsewhere(flush, libraries)).to.deep.equal(refusal);
-    expect(answerElsewhere(wordsOf('FUNCTION DELETE a'), librariesFrom())).to.deep.equal(refusal);
+    expect(answerElsewhere(argsOf('FUNCTION DELETE a'), librariesFrom())).to.deep.equal(refusal);
     expect(answerElsewhere(flush, librariesFrom())).to.deep.include({ text: 'OK' });
   });
 });

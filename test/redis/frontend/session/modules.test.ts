@@ -3,13 +3,13 @@ import { expect } from 'chai';
 import { commands } from '../../../../src/redis/commands/registry.ts';
 import { wireOf } from '../../commands/fake-session.ts';
 
-const wordsIn = (wire: string): readonly string[] => wire.split(' ').filter((word) => !/^[*$]\d/.test(word));
+const argsIn = (wire: string): readonly string[] => wire.split(' ').filter((arg) => !/^[*$]\d/.test(arg));
 
 describe('the commands of a module that is built in', () => {
   it('are listed by the name of the module, in any case', () => {
     const names = commands.map(({ name }) => name).filter((name) => name.startsWith('json.'));
     for (const module of ['ReJSON', 'rejson'])
-      expect(wordsIn(wireOf(`COMMAND LIST FILTERBY MODULE ${module}`))).to.have.members([
+      expect(argsIn(wireOf(`COMMAND LIST FILTERBY MODULE ${module}`))).to.have.members([
         ...names,
         'json.debug|memory',
         'json.debug|help',
@@ -25,7 +25,7 @@ describe('the commands of a module that is built in', () => {
   });
 
   it('have no path among their keys', () => {
-    const keysOf = (line: string): readonly string[] => wordsIn(wireOf(`COMMAND GETKEYS ${line}`));
+    const keysOf = (line: string): readonly string[] => argsIn(wireOf(`COMMAND GETKEYS ${line}`));
     expect(keysOf('JSON.MGET a b .x')).to.deep.equal(['a', 'b']);
     expect(keysOf('JSON.MSET a . 1 b . 2')).to.deep.equal(['a', 'b']);
     expect(keysOf('JSON.DEBUG MEMORY a .x')).to.deep.equal(['a']);

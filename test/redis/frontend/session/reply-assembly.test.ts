@@ -11,14 +11,14 @@ import {
 const list = encodeReply([Buffer.from('x'.repeat(100))], 2);
 
 describe('a long answer that is gathered', () => {
-  let answers: string[];
+  let replies: string[];
   const ticket = {
-    answer: (reply: Reply) => void answers.push(encodeReply(reply, 2).toString()),
-    answerRaw: (bytes: Buffer) => void answers.push(bytes.toString()),
+    answer: (reply: Reply) => void replies.push(encodeReply(reply, 2).toString()),
+    answerRaw: (bytes: Buffer) => void replies.push(bytes.toString()),
   };
 
   beforeEach(() => {
-    answers = [];
+    replies = [];
   });
 
   /** Answers everything at once. */
@@ -29,7 +29,7 @@ describe('a long answer that is gathered', () => {
 
   it('is asked for part by part', () => {
     new ReplyAssembly().begin(parts(3), ticket);
-    expect(answers).to.deep.equal([`*3\r\n${list.toString('latin1', 4).repeat(3)}`]);
+    expect(replies).to.deep.equal([`*3\r\n${list.toString('latin1', 4).repeat(3)}`]);
   });
 
   it('ends with an error that comes in place of a part', () => {
@@ -38,7 +38,7 @@ describe('a long answer that is gathered', () => {
       asked.push(from);
       hear(from < 2 ? { next: from + 1, total: 9, list } : new Failure('ERR no'));
     }, ticket);
-    expect([asked, answers]).to.deep.equal([[0, 1, 2], ['-ERR no\r\n']]);
+    expect([asked, replies]).to.deep.equal([[0, 1, 2], ['-ERR no\r\n']]);
   });
 
   it('is refused if all of them take too much memory, until others have ended', () => {
@@ -47,9 +47,9 @@ describe('a long answer that is gathered', () => {
     gathering.begin((_, hear) => void waiting.push(hear), ticket);
     waiting.shift()?.({ next: 1, total: 6, list });
     gathering.begin(parts(6), ticket);
-    expect(answers.splice(0)).to.have.length(1).and.match(/LIMIT/);
+    expect(replies.splice(0)).to.have.length(1).and.match(/LIMIT/);
     waiting.shift()?.(new Failure('ERR no'));
     gathering.begin(parts(6), ticket);
-    expect(answers.splice(0).map((answer) => answer.slice(0, 4))).to.deep.equal(['-ERR', '*6\r\n']);
+    expect(replies.splice(0).map((reply) => reply.slice(0, 4))).to.deep.equal(['-ERR', '*6\r\n']);
   });
 });

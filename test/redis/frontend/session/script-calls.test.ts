@@ -7,7 +7,7 @@ import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 function countsAfter(...lines: readonly string[]): Readonly<Record<string, string>> {
   const dispatcher = new SlaveDispatcher();
   dispatcher.say('SET text a', ...lines);
-  const fields = dispatcher.commands.dispatcher.figures.info().flatMap(([, some]) => some);
+  const fields = dispatcher.commands.dispatcher.stats.info().flatMap(([, some]) => some);
   return Object.fromEntries(
     fields
       .filter(([name]) => /^(cmd|error)stat_/.test(name))
@@ -68,7 +68,7 @@ describe('the errors of commands in a script', () => {
   it('are not taken for errors that clients got, and end with a reset', () => {
     const dispatcher = new SlaveDispatcher();
     dispatcher.say("EVAL redis.pcall('multi') 0");
-    expect([...dispatcher.commands.dispatcher.figures.errors]).to.deep.equal([]);
+    expect([...dispatcher.commands.dispatcher.stats.errors]).to.deep.equal([]);
     expect(dispatcher.say('CONFIG RESETSTAT', 'INFO errorstats')[1]).not.to.include('errorstat_');
   });
 });

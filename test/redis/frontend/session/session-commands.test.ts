@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { commands } from '../../../../src/redis/commands/registry.ts';
 import { sessionCommandOf } from '../../../../src/redis/frontend/session/session-commands.ts';
-import { CommandFigures } from '../../../../src/redis/frontend/info/command-figures.ts';
+import { CommandStats } from '../../../../src/redis/frontend/info/command-stats.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { fakeSession, depsOf, wireOf } from '../../commands/fake-session.ts';
 
@@ -104,12 +104,12 @@ describe('INFO and CONFIG', () => {
 
   it('count again from 0 after CONFIG RESETSTAT', () => {
     const deps = depsOf();
-    const { figures } = deps;
-    figures.note([Buffer.from('GET'), Buffer.from('a')], 1, Buffer.from('x'), undefined);
-    figures.note([Buffer.from('NONESUCH')], 1, new Failure('ERR unknown'), undefined);
-    expect(figures.info()).not.to.deep.equal(new CommandFigures().info());
+    const { stats } = deps;
+    stats.note([Buffer.from('GET'), Buffer.from('a')], 1, Buffer.from('x'), undefined);
+    stats.note([Buffer.from('NONESUCH')], 1, new Failure('ERR unknown'), undefined);
+    expect(stats.info()).not.to.deep.equal(new CommandStats().info());
     expect(wireOf('CONFIG RESETSTAT', fakeSession(), deps)).to.equal('+OK');
-    expect(figures.info()).to.deep.equal(new CommandFigures().info());
+    expect(stats.info()).to.deep.equal(new CommandStats().info());
   });
 
   it('and TIME, ROLE and LATENCY what they know', () => {
@@ -123,7 +123,7 @@ describe('INFO and CONFIG', () => {
 describe('sessionCommandOf', () => {
   it('covers every command of a connection and of the server', () => {
     const without = commands.filter((spec) => sessionCommandOf(spec) === undefined);
-    // SAVE, SHUTDOWN and SYNC have no ordinary answer, so the dispatcher sees to them.
+    // SAVE, SHUTDOWN and SYNC have no ordinary reply, so the dispatcher sees to them.
     const expected = commands.filter(
       ({ kind, name }) =>
         ['read', 'write', 'cluster', 'ring', 'transaction', 'pubsub'].includes(kind) ||

@@ -1,6 +1,6 @@
 /**
  * What clients that keep what they read are told, in the words of Redis, where commands have no marks. With marks it is in
- * `test/gateway/commands/hearing.test.ts`.
+ * `test/gateway/commands/notification-order.test.ts`.
  */
 import { expect } from 'chai';
 
@@ -12,7 +12,7 @@ import type { Mark } from '../../../../src/common/mark.ts';
 import { commandOf } from '../../../../src/redis/commands/registry.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { encodeReply } from '../../../../src/redis/resp/writer.ts';
-import { answerOf, type FakeSession, fakeSession, depsOf } from '../../commands/fake-session.ts';
+import { replyOf, type FakeSession, fakeSession, depsOf } from '../../commands/fake-session.ts';
 
 const HERE = '__redis__:invalidate';
 
@@ -61,11 +61,11 @@ describe('CLIENT TRACKING', () => {
     const deps = { ...depsOf(anna.session, berta.session), tracking };
     return lines
       .map((line) => {
-        const args = line.split(' ').map((word) => Buffer.from(word));
+        const args = line.split(' ').map((arg) => Buffer.from(arg));
         const checked = checkCommand(args);
         if (!(checked instanceof Failure)) tracking.notice(session, checked.spec, args);
         return line.startsWith('CLIENT')
-          ? encodeReply(answerOf(line, session, deps), 2)
+          ? encodeReply(replyOf(line, session, deps), 2)
               .toString()
               .trimEnd()
           : '';
@@ -136,9 +136,9 @@ describe('CLIENT TRACKING', () => {
   });
 
   it('tells once more behind the answer of a script, which may have changed what it answers with', () => {
-    Object.assign(anna.session, { nextAnswer: 4 });
+    Object.assign(anna.session, { nextReply: 4 });
     say(anna, 'CLIENT TRACKING ON');
-    Object.assign(anna.session, { nextAnswer: 5 });
+    Object.assign(anna.session, { nextReply: 5 });
     say(anna, 'EVAL text 1 colour');
     change('colour');
     expect(anna.behind).to.deep.equal([5]);
@@ -183,9 +183,9 @@ describe('CLIENT TRACKING', () => {
   it('keeps nothing of what was read once all who track have gone', () => {
     say(anna, 'CLIENT TRACKING ON', 'GET colour');
     say(berta, 'CLIENT TRACKING ON');
-    tracking.followers.forget(anna.session);
+    tracking.trackingClients.forget(anna.session);
     expect(tracking.totals.keys).to.equal(1);
-    tracking.followers.forget(berta.session);
+    tracking.trackingClients.forget(berta.session);
     expect(tracking.totals.keys).to.equal(0);
   });
 
@@ -195,7 +195,7 @@ describe('CLIENT TRACKING', () => {
     change('colour');
     expect(anna.heard).to.deep.equal([]);
     expect(berta.heard).to.deep.equal([`*3 $7 message $20 ${HERE} *1 $6 colour`]);
-    tracking.followers.forget(berta.session);
+    tracking.trackingClients.forget(berta.session);
     say(anna, 'GET colour');
     change('colour');
     expect(anna.heard).to.deep.equal(['>2 $21 tracking-redir-broken :2']);
@@ -211,11 +211,11 @@ describe('CLIENT TRACKING', () => {
   });
 
   it('tells at once, and once more behind the last answer that may hold what was there before', () => {
-    Object.assign(anna.session, { nextAnswer: 4 });
+    Object.assign(anna.session, { nextReply: 4 });
     say(anna, 'CLIENT TRACKING ON');
-    Object.assign(anna.session, { nextAnswer: 5 });
+    Object.assign(anna.session, { nextReply: 5 });
     say(anna, 'GET colour');
-    Object.assign(anna.session, { nextAnswer: 6 });
+    Object.assign(anna.session, { nextReply: 6 });
     say(anna, 'SET colour ochre');
     change('colour');
     expect(anna.behind).to.deep.equal([5]);
@@ -281,7 +281,7 @@ describe('tracking with marks', () => {
     anna = new Client(1, 3);
     tracking = new Tracking();
     tracking.host = { name: () => 'here', listen: () => undefined };
-    answerOf('CLIENT TRACKING ON', anna.session, { ...depsOf(anna.session), tracking });
+    replyOf('CLIENT TRACKING ON', anna.session, { ...depsOf(anna.session), tracking });
     const args = [Buffer.from('GET'), Buffer.from(KEY)];
     by = tracking.notice(anna.session, commandOf(args[0]), args);
   });

@@ -1,4 +1,4 @@
-/** What happens between the EXEC of a transaction with SUBSCRIBE or CONFIG SET, and its owner's answer. */
+/** What happens between the EXEC of a transaction with SUBSCRIBE or CONFIG SET, and its owner's reply. */
 import { expect } from 'chai';
 
 import { key } from '../../../../src/common/ids.ts';
@@ -65,7 +65,9 @@ describe('a transaction that runs in steps', () => {
       'GET c',
       'EXEC',
     );
-    slave.commands.news(['a', 'b', 'c'].map((name) => ({ key: key(Buffer.from(name)), events: ['set'] })));
+    slave.commands.notifications(
+      ['a', 'b', 'c'].map((name) => ({ key: key(Buffer.from(name)), events: ['set'] })),
+    );
     expect(slave.say()).to.deep.equal(['>2 $10 invalidate *1 $1 b']);
   });
 

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 
 import { checkCommand } from '../../../../src/redis/commands/check.ts';
-import { executeOf, transactWords } from '../../../../src/redis/frontend/transactions/transact-words.ts';
+import { executeOf, transactArgs } from '../../../../src/redis/frontend/transactions/transact-args.ts';
 import {
-  answerOfAll,
+  replyOfAll,
   type Queued,
   type Step,
   Transaction,
@@ -18,7 +18,7 @@ import { slotOf } from '../../../../src/common/slot.ts';
 function said(transaction: Transaction, ...lines: readonly string[]): Step | undefined {
   let step: Step | undefined;
   for (const [number, line] of lines.entries()) {
-    const args = line.split(' ').map((word) => Buffer.from(word));
+    const args = line.split(' ').map((arg) => Buffer.from(arg));
     const checked = checkCommand(args);
     if (checked instanceof Failure) transaction.spoil();
     else step = transaction.take({ spec: checked.spec, args }, number);
@@ -157,7 +157,7 @@ describe('a transaction with commands that have no keys', () => {
     invariant(step?.kind === 'execute' && step.all !== undefined, 'some of it is for the owner');
     expect(step.commands.map(({ spec }) => spec.name)).to.deep.equal(['set']);
     const answers = (theirs: Reply): Reply =>
-      answerOfAll(step.all ?? [], theirs, ({ spec }) => Buffer.from(spec.name));
+      replyOfAll(step.all ?? [], theirs, ({ spec }) => Buffer.from(spec.name));
     expect(answers([OK])).to.deep.equal([Buffer.from('ping'), OK, Buffer.from('publish'), OK]);
     expect(answers(undefined), 'a watched key has changed').to.equal(undefined);
   });
@@ -199,38 +199,38 @@ describe('a transaction as words', () => {
     return step;
   }
 
-  const wordsFor = (...told: Parameters<typeof transactWords>): readonly Buffer[] =>
-    transactWords(...told)
+  const argsFor = (...told: Parameters<typeof transactArgs>): readonly Buffer[] =>
+    transactArgs(...told)
       .slice(2)
-      .map((word) => Buffer.from(word));
+      .map((arg) => Buffer.from(arg));
 
   for (const isPacked of [true, false])
     it(`arrives as it was sent, ${isPacked ? 'packed' : 'word by word'}`, () => {
       const step = executing('SET a 1 EX 5', 'PING', 'SET a ', `SET a ${'x'.repeat(5_000)}`, 'GET a');
       const [{ spec, args }] = step.commands as [Queued];
       const told = { ...step, commands: [...step.commands, { spec, args, database: 255 }, ...step.commands] };
-      expect(plain(executeOf(wordsFor(told, isPacked)))).to.deep.equal(plain(told));
+      expect(plain(executeOf(argsFor(told, isPacked)))).to.deep.equal(plain(told));
     });
 
   it('has few words however many commands it has, and none above the largest value', () => {
     const large = `SET a ${'x'.repeat(16 << 20)}`;
-    const words = wordsFor(executing(...Array<string>(20_000).fill('GET a'), large), true);
-    expect(words.length).to.be.below(20);
-    expect(Math.max(...words.map(({ length }) => length))).to.equal(16 << 20);
-    expect(executeOf(words)?.commands[20_000]?.args[2]).to.have.length(16 << 20);
+    const args = argsFor(executing(...Array<string>(20_000).fill('GET a'), large), true);
+    expect(args.length).to.be.below(20);
+    expect(Math.max(...args.map(({ length }) => length))).to.equal(16 << 20);
+    expect(executeOf(args)?.commands[20_000]?.args[2]).to.have.length(16 << 20);
   });
 
   it('is nothing when its packed commands are cut off', () => {
-    const words = wordsFor(executing('SET a 1'), true);
-    const packed = words.at(-1) ?? Buffer.of();
+    const args = argsFor(executing('SET a 1'), true);
+    const packed = args.at(-1) ?? Buffer.of();
     for (let end = 1; end < packed.length; end += 1)
-      expect(executeOf([...words.slice(0, -1), packed.subarray(0, end)]), `at ${end}`).to.equal(undefined);
+      expect(executeOf([...args.slice(0, -1), packed.subarray(0, end)]), `at ${end}`).to.equal(undefined);
   });
 
   it('is nothing when it is incomplete, or says what is no command', () => {
-    const wordsOf = (text: string): readonly Buffer[] => text.split(' ').map((word) => Buffer.from(word));
+    const argsOf = (text: string): readonly Buffer[] => text.split(' ').map((arg) => Buffer.from(arg));
     for (const text of ['', '1', '16384 0', '1 0 3 SET a', '1 0 2 FOO a', '1 0 0', 'x 0', '1 9 1'])
-      expect(executeOf(wordsOf(text)), text).to.equal(undefined);
-    expect(executeOf(wordsOf('1 0 2 GET a'))?.commands).to.have.length(1);
+      expect(executeOf(argsOf(text)), text).to.equal(undefined);
+    expect(executeOf(argsOf('1 0 2 GET a'))?.commands).to.have.length(1);
   });
 });

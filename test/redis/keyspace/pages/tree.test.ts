@@ -55,7 +55,7 @@ class MemoryPages implements Pages {
   }
 }
 
-const text = (word: string | number): Buffer => Buffer.from(String(word), 'latin1');
+const text = (arg: string | number): Buffer => Buffer.from(String(arg), 'latin1');
 
 /** As the next command finds it. */
 function reopened(store: MemoryPages, tree: Tree, form: typeof SORTED): Tree {
@@ -108,21 +108,21 @@ describe('a tree of pages', () => {
     const wanted: string[] = [];
     let tree = Tree.plant(store, LISTED);
     for (let step = 0; step < 6_000; step += 1) {
-      const word = String(step);
+      const arg = String(step);
       const kind = below(random, 10);
       const place = below(random, wanted.length + 1);
       if (kind < 3) {
-        tree.insert(wanted.length, [text(word)]);
-        wanted.push(word);
+        tree.insert(wanted.length, [text(arg)]);
+        wanted.push(arg);
       } else if (kind < 6) {
-        tree.insert(0, [text(word)]);
-        wanted.unshift(word);
+        tree.insert(0, [text(arg)]);
+        wanted.unshift(arg);
       } else if (kind < 8) {
-        tree.insert(place, [text(word)]);
-        wanted.splice(place, 0, word);
+        tree.insert(place, [text(arg)]);
+        wanted.splice(place, 0, arg);
       } else if (kind === 8 && place < wanted.length) {
-        tree.replace(place, [text(word)]);
-        wanted[place] = word;
+        tree.replace(place, [text(arg)]);
+        wanted[place] = arg;
       } else {
         const count = Math.min(wanted.length - place, below(random, 100) === 0 ? 2_000 : 2);
         tree.cut(place, place + count);

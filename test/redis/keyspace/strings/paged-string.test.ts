@@ -114,7 +114,7 @@ describe('a string on pages', () => {
     const model = new Model();
     const args = [...argsOf('EVAL'), Buffer.from("redis.call('SETBIT', 'a', 1e6, 1)"), ...argsOf('0')];
     const writeSet = new WriteSet(model);
-    model.evaluate({ kind: 'write', write: (words, on) => on.script(words) }, args, writeSet);
+    model.evaluate({ kind: 'write', write: (argv, on) => on.script(argv) }, args, writeSet);
     expect(writeSet.planted)
       .to.have.length(1)
       .and.deep.equal(rootsAt(model.find(key(Buffer.from('a')))));

@@ -2,14 +2,14 @@
 import { expect } from 'chai';
 
 import type { Stamp } from '../../../../src/common/time.ts';
-import { nowhere } from '../../../../src/redis/commands/nowhere.ts';
+import { nowhere } from '../../../../src/redis/commands/empty-view.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { Interpreter } from '../../../../src/redis/frontend/scripting/interpreter.ts';
 import { librariesFrom } from '../../../../src/redis/frontend/scripting/libraries.ts';
 import { Interruption } from '../../../../src/redis/frontend/scripting/long-scripts.ts';
 import { Model, textOf } from '../../datatypes/model.ts';
 
-const FCALL = ['FCALL', 'f', '0'].map((word) => Buffer.from(word));
+const FCALL = ['FCALL', 'f', '0'].map((arg) => Buffer.from(arg));
 const COUNTER = 'function() while true do coroutine.yield(redis.call("incr", "k")) end end';
 
 /** A server with the function `f`. Its clock moves by so much at each look. */

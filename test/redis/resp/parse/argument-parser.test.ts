@@ -6,7 +6,7 @@ import { notAnInteger, syntaxError } from '../../../../src/redis/resp/errors.ts'
 import { ArgumentParser } from '../../../../src/redis/resp/parse/argument-parser.ts';
 
 const parserOf = (line: string): ArgumentParser =>
-  new ArgumentParser(line.split(' ').map((word) => Buffer.from(word)));
+  new ArgumentParser(line.split(' ').map((arg) => Buffer.from(arg)));
 
 const tooSmall = new Failure('ERR too small');
 

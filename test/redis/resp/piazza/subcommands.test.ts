@@ -12,8 +12,8 @@ describe('the table of PIAZZA', () => {
       expect(piazzaSubcommandOf(Buffer.from(row.name))).to.equal(row);
       expect(piazzaSubcommandOf(row.name.toUpperCase())).to.equal(row);
     }
-    for (const word of ['', 'constructor', '__proto__', 'status '])
-      expect(piazzaSubcommandOf(word)).to.equal(undefined);
+    for (const arg of ['', 'constructor', '__proto__', 'status '])
+      expect(piazzaSubcommandOf(arg)).to.equal(undefined);
   });
 
   it('keeps strangers from all that is not for clients', () => {

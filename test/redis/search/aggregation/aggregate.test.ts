@@ -6,7 +6,7 @@ import type { Reply } from '../../../../src/common/reply.ts';
 import { decodeReply } from '../../../../src/redis/resp/scanner.ts';
 import { encodeReply } from '../../../../src/redis/resp/writer.ts';
 import { aggregate, parseAggregate } from '../../../../src/redis/search/aggregation/aggregate.ts';
-import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
+import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
 import type { Snapshot } from '../../../../src/redis/search/index/snapshot.ts';
 import { argsOf, textOf } from '../../datatypes/model.ts';
@@ -35,20 +35,20 @@ function expectAggregations(lines: string): void {
 
 /** Aggregates hashes whose field `n` has these numbers. */
 function aggregated(numbers: readonly number[], steps: string, bytesMax = Infinity) {
-  const definition = parseDefinition(argsOf('FT.CREATE i SCHEMA t TAG'));
+  const schema = parseSchema(argsOf('FT.CREATE i SCHEMA t TAG'));
   const snapshot: Snapshot = {
     ...scopeOf(numbers.length),
-    definition,
-    fields: new FieldIndexes(definition, accountOf()),
+    schema,
+    fields: new FieldIndexes(schema, accountOf()),
     memory: accountOf(bytesMax),
     totalLength: 0,
-    keyOf: (row) => Buffer.from(String(row)),
-    rowOf: Number,
-    documentOf: (row) => ({ kind: 'HASH', get: () => Buffer.from(String(numbers[row])), all: () => [] }),
+    keyOf: (docId) => Buffer.from(String(docId)),
+    docIdOf: Number,
+    documentOf: (docId) => ({ kind: 'HASH', get: () => Buffer.from(String(numbers[docId])), all: () => [] }),
   };
   const request = parseAggregate(
     argsOf(`FT.AGGREGATE i * LOAD 1 n APPLY @n+0 AS n ${steps}`),
-    definition,
+    schema,
     snapshot.settings,
   );
   let pauses = 0;
@@ -130,7 +130,9 @@ describe('FT.AGGREGATE', () => {
   it('sorts like an array', () => {
     const sortsAlike = (all: number[], offset: number, count: number): void => {
       const sorted = upTo(all.length).sort((a, b) => (all[b] ?? 0) - (all[a] ?? 0) || b - a);
-      const results = sorted.slice(offset, offset + count).map((row) => ` [n ${all[row]} __key ${row}]`);
+      const results = sorted
+        .slice(offset, offset + count)
+        .map((docId) => ` [n ${all[docId]} __key ${docId}]`);
       expect(
         shown(aggregated(all, `SORTBY 2 @n DESC LIMIT ${offset} ${count} LOAD 1 __key`).page()),
       ).to.equal(`[${all.length}${results.join('')}]`);

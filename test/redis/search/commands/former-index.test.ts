@@ -113,7 +113,7 @@ describe('the build after FT.ALTER', () => {
   it('is not shown as ended while the former index answers', () => {
     const slave = built();
     slave.write(ALTER);
-    while (!slave.indexNamed('i').contents.isFilled) slave.turn();
+    while (!slave.indexNamed('i').segment.isFilled) slave.turn();
     expect(slave.slave.say('MULTI', 'FT.INFO i', 'EXEC')[2]).to.include('indexing :1');
   });
 
@@ -131,7 +131,7 @@ describe('the build after FT.ALTER', () => {
     client.say('FT.SEARCH i @g:{g1} LIMIT 0 5');
     slave.write('FT.CONFIG SET MAXSEARCHRESULTS 1');
     expect(slave.hear(client, 1)).to.deep.equal(['-LIMIT exceeds maximum of 1']);
-    expect(slave.indexNamed('i').contents.isFilled).to.equal(true);
+    expect(slave.indexNamed('i').segment.isFilled).to.equal(true);
   });
 
   it('does not hold back a query that has waited for the build before it', () => {
@@ -150,7 +150,7 @@ describe('the build after FT.ALTER', () => {
     slave.write(ALTER);
     const heard = [...client.say('MULTI', COUNT, 'FT.SEARCH i @g:{g1} LIMIT 0 0', 'EXEC')];
     slave.turn();
-    const { fields } = slave.indexNamed('i').definition;
+    const { fields } = slave.indexNamed('i').schema;
     fields.find = () => expect.fail('a query is parsed');
     fields.slice = fields.find;
     for (let turn = 0; turn < 10; turn += 1) slave.turn();
@@ -163,7 +163,7 @@ describe('the build after FT.ALTER', () => {
     const slave = built();
     slave.write(ALTER);
     slave.write('FT.DROPINDEX i');
-    const { indexes } = slave.state.replicas[0].table.search;
-    expect([indexes.covering('d:1'), indexes.hasWork]).to.deep.equal([[], false]);
+    const { indexManager } = slave.state.replicas[0].table.search;
+    expect([indexManager.covering('d:1'), indexManager.hasWork]).to.deep.equal([[], false]);
   });
 });

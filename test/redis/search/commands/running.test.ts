@@ -36,7 +36,7 @@ describe('the pacing of searches', () => {
   it('keeps a cursor open while a read takes longer than its MAXIDLE', () => {
     const { cursors, pool } = state;
     const rows = { length: 9, page: () => workOf(100) };
-    const opening = { definition: { name: 'jobs' }, rows, count: 1, maxIdleMs: 50 };
+    const opening = { schema: { name: 'jobs' }, rows, count: 1, maxIdleMs: 50 };
     const id = cursors.open(opening, new MemoryAccount(pool), random);
     for (const attempt of ['first', 'repeated']) {
       const read = cursors.read(cursors.get(id), 'a');

@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 
-import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
+import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import { filterOf } from '../../../../src/redis/search/expressions/index-filter.ts';
 import { argsOf } from '../../datatypes/model.ts';
 
 describe('the filter of an index', () => {
   const passes = (key: string, fields: Record<string, string>, filter = '@__key=="guest"||@age>17') =>
-    filterOf(parseDefinition(argsOf(`FT.CREATE i FILTER ${filter} SCHEMA years AS age NUMERIC`)))?.(key, {
+    filterOf(parseSchema(argsOf(`FT.CREATE i FILTER ${filter} SCHEMA years AS age NUMERIC`)))?.(key, {
       kind: 'HASH',
       get: (name) => (fields[name] === undefined ? undefined : Buffer.from(fields[name])),
       all: () => [],

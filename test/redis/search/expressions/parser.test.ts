@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { Refusal } from '../../../../src/redis/keyspace/refusal.ts';
+import { CommandError } from '../../../../src/redis/keyspace/command-error.ts';
 import {
   type Expression,
   EXPRESSION_DEPTH_MAX,
@@ -76,7 +76,7 @@ describe('the parser of expressions', () => {
         try {
           return 'kind' in parseExpression(tokens.join(''));
         } catch (error) {
-          return error instanceof Refusal;
+          return error instanceof CommandError;
         }
       }),
       { numRuns: 500 },
@@ -99,6 +99,6 @@ describe('the parser of expressions', () => {
       '('.repeat(100_000),
       ' '.repeat(1 << 20),
     ])
-      expect(() => parseExpression(source)).to.throw(Refusal, /^LIMIT/);
+      expect(() => parseExpression(source)).to.throw(CommandError, /^LIMIT/);
   });
 });

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { jsonMeterOf } from '../../../../src/redis/datatypes/json/costs.ts';
-import type { TagField } from '../../../../src/redis/search/definition/definition.ts';
-import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
+import type { TagField } from '../../../../src/redis/search/schema/index-schema.ts';
+import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
 import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
 import { nodeOf } from '../../../../src/redis/datatypes/json/document/node.ts';
@@ -26,18 +26,18 @@ function documentOf(kind: 'HASH' | 'JSON', members: object): SearchDocument {
 
 /** Indexes a document for each value, which it has as `v`, beside the tag `t`. The results are about the first field. */
 function indexed(words: string, ...values: readonly unknown[]) {
-  const definition = parseDefinition(`FT.CREATE i ON ${words}`.split(' ').map((word) => Buffer.from(word)));
-  const field = definition.fields[0] as TagField;
-  const indexes = new FieldIndexes(definition, accountOf());
-  const documents = values.map((v) => documentOf(definition.keyType, v === undefined ? {} : { t: 'x', v }));
+  const schema = parseSchema(`FT.CREATE i ON ${words}`.split(' ').map((word) => Buffer.from(word)));
+  const field = schema.fields[0] as TagField;
+  const indexes = new FieldIndexes(schema, accountOf());
+  const documents = values.map((v) => documentOf(schema.keyType, v === undefined ? {} : { t: 'x', v }));
   return {
-    errors: documents.map((document, row) => indexes.add(row, document)?.message),
-    sortValues: values.map((_, row) => indexes.sortValueOf(field, row)),
-    scores: values.map((_, row) => indexes.scoreOf(row)),
+    errors: documents.map((document, docId) => indexes.add(docId, document)?.message),
+    sortValues: values.map((_, docId) => indexes.sortValueOf(field, docId)),
+    scores: values.map((_, docId) => indexes.scoreOf(docId)),
     missing: [...indexes.missing(field)],
     tags: (visible?: number[]) =>
       finished(indexes.tags(field).values(scopeOf(values.length, visible))).map(String),
-    rowsOf: (text: string) =>
+    docIdsOf: (text: string) =>
       finished(indexes.tags(field).listsOf({ kind: 'term', text }, scopeOf(values.length))).lists.join(),
   };
 }
@@ -46,13 +46,13 @@ describe('the indexes of fields', () => {
   it('split, trim and lower the tags of hashes', () => {
     const texts = fc.array(fc.string({ unit: fc.constantFrom('a', 'A', 'Ü', ';', ' ', '\t') }));
     const check = (values: string[], hasEmpty: boolean): void => {
-      const { tags, rowsOf } = indexed(
+      const { tags, docIdsOf } = indexed(
         `HASH SCHEMA v TAG SEPARATOR ;${hasEmpty ? ' INDEXEMPTY' : ''}`,
         ...values,
       );
       const model = values.map((value) => value.split(';').map((tag) => tag.trim().toLowerCase()));
       expect(tags()).to.deep.equal([...new Set(model.flat())].filter((tag) => hasEmpty || tag).sort());
-      expect(rowsOf('A')).to.equal(model.flatMap((own, row) => (own.includes('a') ? row : [])).join());
+      expect(docIdsOf('A')).to.equal(model.flatMap((own, docId) => (own.includes('a') ? docId : [])).join());
     };
     fc.assert(fc.property(texts, fc.boolean(), check));
   });
@@ -104,7 +104,7 @@ describe('the indexes of fields', () => {
   it('take no memory before the first document', () => {
     const schema =
       'a TEXT b TAG SORTABLE c NUMERIC d GEO e VECTOR FLAT 6 TYPE FLOAT32 DIM 4 DISTANCE_METRIC L2';
-    const definition = parseDefinition(
+    const definition = parseSchema(
       `FT.CREATE i SCHEMA ${schema}`.split(' ').map((word) => Buffer.from(word)),
     );
     expect(() => new FieldIndexes(definition, accountOf(0))).not.to.throw();

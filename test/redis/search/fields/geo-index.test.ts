@@ -4,7 +4,7 @@ import { GeoIndex } from '../../../../src/redis/search/fields/geo-index.ts';
 import { distanceOf } from '../../../../src/redis/datatypes/geo/shapes.ts';
 import { accountOf, finished, forSeeds, scopeOf, upTo } from '../structures/scopes.ts';
 
-const ROWS = 1_500;
+const DOC_IDS = 1_500;
 
 describe('a geo index', () => {
   it('finds to a metre what a scan finds, also across the date line and the poles, while it grows', () => {
@@ -12,17 +12,17 @@ describe('a geo index', () => {
       const degrees = (max: number): number => (draw(2) ? max : -max) * (1 - (draw(100) / 100) ** 3);
       const point = () => ({ longitude: degrees(180), latitude: degrees(85.05112878) });
       const index = new GeoIndex(accountOf());
-      const points = upTo(ROWS).map(point);
-      points.forEach((one, row) => index.add(row, [one]));
-      let next = ROWS;
+      const points = upTo(DOC_IDS).map(point);
+      points.forEach((one, docId) => index.add(docId, [one]));
+      let next = DOC_IDS;
       const grow = (): void => index.add(next++, upTo(5).map(point));
       for (const turn of upTo(46)) {
-        const query = { meters: 1.5 ** turn, ...points[draw(ROWS)] };
+        const query = { meters: 1.5 ** turn, ...points[draw(DOC_IDS)] };
         const among = draw(3) ? undefined : new Uint32Array(upTo(200));
-        const found = new Set(finished(index.match(query, among, scopeOf(ROWS)), grow));
-        const wrong = points.slice(0, among?.length).filter((one, row) => {
+        const found = new Set(finished(index.match(query, among, scopeOf(DOC_IDS)), grow));
+        const wrong = points.slice(0, among?.length).filter((one, docId) => {
           const beyond = distanceOf(query, one) - query.meters;
-          return found.has(row) ? beyond > 1 : beyond < -1;
+          return found.has(docId) ? beyond > 1 : beyond < -1;
         });
         expect(wrong).to.deep.equal([]);
       }

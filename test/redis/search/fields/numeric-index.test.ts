@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { NumericIndex } from '../../../../src/redis/search/fields/numeric-index.ts';
 import { accountOf, finished, forSeeds, scopeOf, upTo } from '../structures/scopes.ts';
 
-const ROWS = 5_000;
+const DOC_IDS = 5_000;
 
 describe('a numeric index', () => {
   for (const spread of [3, 10_000]) {
@@ -11,10 +11,10 @@ describe('a numeric index', () => {
       forSeeds(2, (draw) => {
         const number = (): number => [-Infinity, Infinity, -0][draw(15)] ?? (draw(spread) - 1) / 2;
         const index = new NumericIndex(accountOf());
-        const model = upTo(ROWS).map(() => upTo(draw(4)).map(number));
-        model.forEach((values, row) => values.length > 0 && index.add(row, values));
-        const visible = upTo(ROWS).filter(() => draw(9) > 0);
-        let next = ROWS;
+        const model = upTo(DOC_IDS).map(() => upTo(draw(4)).map(number));
+        model.forEach((values, docId) => values.length > 0 && index.add(docId, values));
+        const visible = upTo(DOC_IDS).filter(() => draw(9) > 0);
+        let next = DOC_IDS;
         const grow = (): void => index.add(next++, upTo(300).map(number));
         for (const turn of upTo(30)) {
           const range = { min: number(), max: number(), includesMin: draw(2) > 0, includesMax: draw(2) > 0 };
@@ -22,8 +22,8 @@ describe('a numeric index', () => {
             (value > range.min || (range.includesMin && value === range.min)) &&
             (value < range.max || (range.includesMax && value === range.max));
           const among = turn % 2 ? undefined : new Uint32Array(visible.filter(() => draw(turn + 1) === 0));
-          const expected = (among ?? visible).filter((row) => model[row].some(fits));
-          expect(finished(index.match(range, among, scopeOf(ROWS, visible)), grow).join()).to.equal(
+          const expected = (among ?? visible).filter((docId) => model[docId].some(fits));
+          expect(finished(index.match(range, among, scopeOf(DOC_IDS, visible)), grow).join()).to.equal(
             expected.join(),
           );
           expect(index.estimate(range)).to.be.at.least(expected.length);

@@ -11,7 +11,7 @@ const create = (name: string, prefix = `${name}:`): string =>
   `FT.CREATE ${name} PREFIX 1 ${prefix} SCHEMA t TAG SORTABLE NOINDEX`;
 
 function finishWork(slave: SearchingSlave): void {
-  for (let turn = 0; turn === 0 || slave.state.replicas[0].table.search?.indexes.hasWork; turn += 1) {
+  for (let turn = 0; turn === 0 || slave.state.replicas[0].table.search?.indexManager.hasWork; turn += 1) {
     expect(turn, 'turns without an end of the builds').to.be.below(5_000);
     slave.turn();
   }
@@ -219,10 +219,10 @@ describe('indexes with too little memory', () => {
       slave.write(...documents(30));
       crowd.resize('old', size);
       for (let turn = 0; turn < 300; turn += 1) {
-        const { contents } = slave.indexNamed('old');
-        if (contents.end > 0) slave.write(`HSET ${contents.nameOf(0)} n ${turn}`);
+        const { segment } = slave.indexNamed('old');
+        if (segment.end > 0) slave.write(`HSET ${segment.nameOf(0)} n ${turn}`);
         slave.turn();
-        builds.add(contents);
+        builds.add(segment);
       }
       expect(builds.size).to.be.at.most(12);
       expect(crowd.loaded).to.deep.equal(['new']);
@@ -240,7 +240,7 @@ describe('indexes with too little memory', () => {
       put(`old:${turn % 70}`);
       slave.slave.bench.now += 90;
       slave.turn();
-      expect(slave.indexNamed('old').contents.isFilled).to.equal(true);
+      expect(slave.indexNamed('old').segment.isFilled).to.equal(true);
     }
     expect(changes).to.deep.equal(['-new']);
   });
@@ -272,11 +272,11 @@ describe('indexes with too little memory', () => {
     crowd.resize('new', 0);
     const newer = slave.indexNamed('new');
     for (let turn = 0; turn < 400; turn += 1) {
-      const { contents } = slave.indexNamed('old');
-      if (!contents.isFilled && newer.unloaded === undefined) builds.add(contents);
+      const { segment } = slave.indexNamed('old');
+      if (!segment.isFilled && newer.unloaded === undefined) builds.add(segment);
       slave.write(`HSET old:0 n ${turn} t ${VALUE.slice(0, 20_000)}`);
       // With all its keys stale, the newer index overflows only after its table scan.
-      if (newer.unloaded === undefined && newer.contents.keys.size < 31)
+      if (newer.unloaded === undefined && newer.segment.keys.size < 31)
         for (let n = 0; n < 31; n += 1) slave.write(`HSET new:${n} n ${turn} t ${VALUE.slice(0, 34_000)}`);
       slave.turn();
     }
@@ -291,7 +291,7 @@ describe('indexes with too little memory', () => {
       slave.slave.bench.now += 30_000;
       finishWork(slave);
       expect(slave.indexNamed('new').isCurrent).to.equal(true);
-      builds.add(slave.indexNamed('new').contents);
+      builds.add(slave.indexNamed('new').segment);
     }
     expect(builds.size).to.equal(1 + 3);
   });

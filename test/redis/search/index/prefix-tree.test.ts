@@ -14,12 +14,12 @@ describe('the tree of prefixes', () => {
       if (indexes.length > below(random, 30))
         tree.delete(indexes.splice(below(random, indexes.length), 1)[0]);
       else {
-        indexes.push({ definition: { prefixes: [word(), word()] } });
+        indexes.push({ schema: { prefixes: [word(), word()] } });
         tree.add(indexes.at(-1));
       }
       const key = word();
       const found = tree.candidatesFor(Buffer.from(`a${key}aa`, 'latin1'), 1, key.length + 1);
-      expect(found).to.have.members(indexes.filter(({ definition }) => covers(definition, key)));
+      expect(found).to.have.members(indexes.filter(({ schema }) => covers(schema, key)));
     }
   });
 });

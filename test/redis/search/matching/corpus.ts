@@ -1,6 +1,6 @@
-/** An index of hashes without a keyspace, whose rows a test adds and hides. */
-import type { Definition } from '../../../../src/redis/search/definition/definition.ts';
-import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
+/** An index of hashes without a keyspace, whose docs a test adds and hides. */
+import type { IndexSchema } from '../../../../src/redis/search/schema/index-schema.ts';
+import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
 import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
 import type { Snapshot } from '../../../../src/redis/search/index/snapshot.ts';
@@ -33,14 +33,14 @@ const documentOf = (hash: Hash): SearchDocument => ({
 
 export class Corpus {
   readonly memory = accountOf();
-  readonly definition: Definition;
+  readonly schema: IndexSchema;
   readonly fields: FieldIndexes;
   readonly #hashes: Hash[] = [];
 
   /** Takes the words of FT.CREATE behind the index's name. */
   constructor(words: string, hashes: readonly Hash[] = []) {
-    this.definition = parseDefinition(`FT.CREATE i ${words}`.split(' ').map((word) => Buffer.from(word)));
-    this.fields = new FieldIndexes(this.definition, this.memory);
+    this.schema = parseSchema(`FT.CREATE i ${words}`.split(' ').map((word) => Buffer.from(word)));
+    this.fields = new FieldIndexes(this.schema, this.memory);
     for (const hash of hashes) this.add(hash);
   }
 
@@ -48,31 +48,31 @@ export class Corpus {
     this.fields.add(this.#hashes.push(hash) - 1, documentOf(hash));
   }
 
-  snapshot(isShown = (_row: number): boolean => true): Snapshot {
-    const { definition, fields } = this;
+  snapshot(isShown = (_docId: number): boolean => true): Snapshot {
+    const { schema, fields } = this;
     const end = this.#hashes.length;
-    const rows = [...this.#hashes.keys()].filter(isShown);
+    const docIds = [...this.#hashes.keys()].filter(isShown);
     const visible = new Uint32Array(Math.ceil(end / 32));
-    for (const row of rows) visible[row >>> 5] = (visible[row >>> 5] ?? 0) | (1 << row);
+    for (const docId of docIds) visible[docId >>> 5] = (visible[docId >>> 5] ?? 0) | (1 << docId);
     return {
-      definition,
+      schema,
       fields,
       visible,
       end,
       settings: SEARCH_SETTINGS_PRESET,
       memory: accountOf(),
-      count: rows.length,
-      totalLength: rows.reduce((sum, row) => sum + fields.lengthOf(row), 0),
-      keyOf: (row) => Buffer.from(String(row)),
-      rowOf: (key) => rows.find((row) => String(row) === key),
-      documentOf: (row) => documentOf(this.#hashes[row] ?? {}),
+      count: docIds.length,
+      totalLength: docIds.reduce((sum, docId) => sum + fields.lengthOf(docId), 0),
+      keyOf: (docId) => Buffer.from(String(docId)),
+      docIdOf: (key) => docIds.find((docId) => String(docId) === key),
+      documentOf: (docId) => documentOf(this.#hashes[docId] ?? {}),
     };
   }
 
   match(text: string, options: Options = {}, snapshot = this.snapshot()): Work<Matches> {
     const params = options.params ?? new Map<string, Buffer>();
     const query = parseQuery(latin1Of(text), {
-      definition: this.definition,
+      schema: this.schema,
       dialect: 2,
       params,
       hasStopwords: true,
@@ -80,8 +80,8 @@ export class Corpus {
     return match(query, { ...PRESET, ...options }, snapshot);
   }
 
-  rows(text: string, options: Options = {}): number[] {
-    return [...finished(this.match(text, options)).rows];
+  docIds(text: string, options: Options = {}): number[] {
+    return [...finished(this.match(text, options)).docIds];
   }
 
   scores(text: string, options: Options = {}): number[] {

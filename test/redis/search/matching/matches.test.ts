@@ -1,4 +1,4 @@
-/** Which rows a query matches. */
+/** Which docs a query matches. */
 import { expect } from 'chai';
 import fc from 'fast-check';
 
@@ -52,8 +52,8 @@ const vectorOf = (value: number): Buffer => Buffer.from(Float32Array.of(value).b
 describe('a query', () => {
   it('matches the documents for which its condition holds', () => {
     const property = fc.property(samples, conditions(3), (all, [query, holds]) => {
-      expect(new Corpus(SCHEMA, all).rows(query)).to.eql(
-        all.flatMap((one, row) => (holds(one) ? [row] : [])),
+      expect(new Corpus(SCHEMA, all).docIds(query)).to.eql(
+        all.flatMap((one, docId) => (holds(one) ? [docId] : [])),
       );
     });
     fc.assert(property, SEEDED);
@@ -68,13 +68,13 @@ describe('a query', () => {
         corpus.match(
           query,
           { scorer },
-          corpus.snapshot((row) => row % 3 > 0),
+          corpus.snapshot((docId) => docId % 3 > 0),
         ),
         grow,
       );
       const compacted = new Corpus(
         SCHEMA,
-        all.filter((_, row) => row % 3 > 0),
+        all.filter((_, docId) => docId % 3 > 0),
       );
       expect([...finished(matches.scores(), grow)]).to.eql(compacted.scores(query, { scorer }));
     });
@@ -83,8 +83,8 @@ describe('a query', () => {
 
   it('finds other forms of a word, unless it is verbatim', () => {
     const corpus = textsOf('walk', 'Walked', 'walking', 'wall');
-    expect(corpus.rows('walking')).to.eql([0, 1, 2]);
-    expect(corpus.rows('walking', { isVerbatim: true })).to.eql([2]);
+    expect(corpus.docIds('walking')).to.eql([0, 1, 2]);
+    expect(corpus.docIds('walking', { isVerbatim: true })).to.eql([2]);
   });
 
   it('stems each document in its own language', () => {
@@ -92,14 +92,14 @@ describe('a query', () => {
       { a: 'Häuser' },
       { a: 'Häuser', l: 'german' },
     ]);
-    expect(corpus.rows('haus', { language: 'german' })).to.eql([1]);
+    expect(corpus.docIds('haus', { language: 'german' })).to.eql([1]);
   });
 
   it('allows as many words in between as its slop, where stop words do not count', () => {
     const corpus = textsOf('ant and the bee', 'bee ant', 'ant cow bee', 'ant cow cow bee');
-    expect(corpus.rows('ant bee', { slop: 0 })).to.eql([0, 1]);
-    expect(corpus.rows('ant bee', { slop: 1, isInOrder: true })).to.eql([0, 2]);
-    expect(corpus.rows('ant bee', { isInOrder: true })).to.eql([0, 2, 3]);
+    expect(corpus.docIds('ant bee', { slop: 0 })).to.eql([0, 1]);
+    expect(corpus.docIds('ant bee', { slop: 1, isInOrder: true })).to.eql([0, 2]);
+    expect(corpus.docIds('ant bee', { isInOrder: true })).to.eql([0, 2, 3]);
   });
 
   it('needs a slop of 99 to span two values of an array', () => {
@@ -111,14 +111,14 @@ describe('a query', () => {
       index.fields.map((field) => ({ field, values })),
       'english',
     );
-    expect([98, 99].map((slop) => corpus.rows('ant bee', { slop }))).to.eql([[], [0]]);
+    expect([98, 99].map((slop) => corpus.docIds('ant bee', { slop }))).to.eql([[], [0]]);
   });
 
   it('warns if a prefix has too many visible terms', () => {
     const corpus = textsOf(...Array.from({ length: 201 }, (_, index) => `ab${index}`));
     const warningsIn = (snapshot: Snapshot) => finished(corpus.match('ab*', {}, snapshot)).warnings;
     expect(warningsIn(corpus.snapshot())).to.eql(['Max prefix expansions limit was reached']);
-    expect(warningsIn(corpus.snapshot((row) => row > 0))).to.eql([]);
+    expect(warningsIn(corpus.snapshot((docId) => docId > 0))).to.eql([]);
   });
 
   it('names the terms by which a row matches', () => {
@@ -140,7 +140,7 @@ describe('a query', () => {
 
   it('is refused if one document would hold the thread', () => {
     const corpus = textsOf(`${'ant '.repeat(1000)} cow bee`);
-    expect(() => corpus.rows(`${'ant '.repeat(200)} bee`, { slop: 0 }))
+    expect(() => corpus.docIds(`${'ant '.repeat(200)} bee`, { slop: 0 }))
       .to.throw()
       .with.nested.property('failure.text')
       .match(/too often/);
@@ -151,10 +151,10 @@ describe('a query', () => {
     const distancesOf = (query: string): number[] => {
       const corpus = new Corpus(
         schema,
-        ['x', 'x', 'y', 'y'].map((t, row) => ({ t, v: vectorOf(row) })),
+        ['x', 'x', 'y', 'y'].map((t, docId) => ({ t, v: vectorOf(docId) })),
       );
-      const { rows, distances } = finished(corpus.match(query, { params: new Map([['q', vectorOf(0)]]) }));
-      return [...rows.keys()].map(distances.get('d'));
+      const { docIds, distances } = finished(corpus.match(query, { params: new Map([['q', vectorOf(0)]]) }));
+      return [...docIds.keys()].map(distances.get('d'));
     };
 
     it('takes the nearest among the rows of its filter', () => {

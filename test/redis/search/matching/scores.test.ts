@@ -54,7 +54,9 @@ describe('the scores of a search', () => {
 
   it('add up all matching children of a wide union', () => {
     const tags = Array.from({ length: 30 }, (_, index) => `t${index}`);
-    const parts = tags.map((_, row) => tags.filter((_tag, index) => (index * 7 + row) % (row + 1) === row));
+    const parts = tags.map((_, docId) =>
+      tags.filter((_tag, index) => (index * 7 + docId) % (docId + 1) === docId),
+    );
     const wide = new Corpus(
       'SCHEMA a TEXT t TAG',
       parts.map((part) => ({ a: 'x', t: part.join() })),

@@ -1,21 +1,19 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { parseDefinition } from '../../../../src/redis/search/definition/parser.ts';
+import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import { DEPTH_MAX, parseQuery } from '../../../../src/redis/search/query/parser.ts';
 import type { Query } from '../../../../src/redis/search/query/query.ts';
 import { QUERY_BYTES_MAX, TOKENS_MAX } from '../../../../src/redis/search/query/reader.ts';
 
 const SCHEMA =
   't TEXT u TEXT INDEXEMPTY g TAG INDEXMISSING n NUMERIC l GEO v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2';
-const definition = parseDefinition(
-  `FT.CREATE i SCHEMA ${SCHEMA}`.split(' ').map((word) => Buffer.from(word)),
-);
+const schema = parseSchema(`FT.CREATE i SCHEMA ${SCHEMA}`.split(' ').map((word) => Buffer.from(word)));
 const PARAMS = { p: 'X} | Y', k: '3', b: '12345678', long: 'x'.repeat(QUERY_BYTES_MAX / 2) };
 const params = new Map(Object.entries(PARAMS).map(([name, value]) => [name, Buffer.from(value)]));
 
 const parse = (text: string, dialect = 2): Query =>
-  parseQuery(text, { definition, dialect, params, hasStopwords: true });
+  parseQuery(text, { schema, dialect, params, hasStopwords: true });
 
 function shapeOf(query: Query): string {
   const fields = query.textFields ? `${query.textFields.map(({ name }) => name).join()}:` : '';

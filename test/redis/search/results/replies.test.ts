@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { Double, Listing, Pairs, type Reply } from '../../../../src/common/reply.ts';
-import { Refusal } from '../../../../src/redis/keyspace/refusal.ts';
+import { CommandError } from '../../../../src/redis/keyspace/command-error.ts';
 import { encodeReply, weightOf } from '../../../../src/redis/resp/writer.ts';
 import { ResultList } from '../../../../src/redis/search/results/replies.ts';
 import { argsOf } from '../../datatypes/model.ts';
@@ -67,6 +67,6 @@ describe('the reply to a query', () => {
     const list = new ResultList([], accountOf(10_000));
     const add = (): void => list.add([], [Buffer.from('v'), Buffer.alloc(6_000)]);
     add();
-    expect(add).to.throw(Refusal);
+    expect(add).to.throw(CommandError);
   });
 });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { sortedPlaces } from '../../../../src/redis/search/results/sorting.ts';
-import { ROWS_PER_STEP } from '../../../../src/redis/search/work.ts';
+import { DOCS_PER_STEP } from '../../../../src/redis/search/work.ts';
 import { accountOf, finished, forSeeds, upTo } from '../structures/scopes.ts';
 
 describe('sorting results', () => {
@@ -22,6 +22,6 @@ describe('sorting results', () => {
       return (a % 97) - (b % 97);
     };
     finished(sortedPlaces(20_000, 5_000, compare, accountOf()), () => steps.unshift(0));
-    expect(Math.max(...steps)).to.be.below(3 * ROWS_PER_STEP);
+    expect(Math.max(...steps)).to.be.below(3 * DOCS_PER_STEP);
   });
 });

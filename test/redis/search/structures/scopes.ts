@@ -1,4 +1,4 @@
-/** The part of a snapshot that lists of rows need, and seeded data that is too large to be shrunk. */
+/** The part of a snapshot that lists of docs need, and seeded data that is too large to be shrunk. */
 import fc from 'fast-check';
 
 import { finalise } from '../../../../src/common/util/hash.ts';
@@ -15,10 +15,10 @@ export const accountOf = (bytesMax = Infinity): MemoryAccount =>
 
 export const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);
 
-export function scopeOf(end: number, rows: readonly number[] = upTo(end)) {
+export function scopeOf(end: number, docIds: readonly number[] = upTo(end)) {
   const visible = new Uint32Array(Math.ceil(end / 32));
-  for (const row of rows) visible[row >>> 5] |= 1 << (row & 31);
-  return { visible, end, count: rows.length, memory: accountOf(), settings: SEARCH_SETTINGS_PRESET };
+  for (const docId of docIds) visible[docId >>> 5] |= 1 << (docId & 31);
+  return { visible, end, count: docIds.length, memory: accountOf(), settings: SEARCH_SETTINGS_PRESET };
 }
 
 export function finished<Result>(work: Work<Result>, meanwhile = (): void => {}): Result {

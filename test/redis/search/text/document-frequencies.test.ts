@@ -1,14 +1,14 @@
-/** Counting the visible rows of a long list. */
+/** Counting the visible docs of a long list. */
 import { expect } from 'chai';
 
 import { DocumentFrequencies } from '../../../../src/redis/search/text/document-frequencies.ts';
 import { accountOf, finished } from '../structures/scopes.ts';
 
-/** Every third row has the term, and every second is visible. */
+/** Every third doc has the term, and every second is visible. */
 function countBelow(end: number, frequencies: DocumentFrequencies, onPause?: () => void): number {
-  const rows = new Uint32Array(end / 3).map((_, at) => 3 * at);
+  const docIds = new Uint32Array(end / 3).map((_, at) => 3 * at);
   const visible = new Uint32Array(end / 32).fill(0x5555_5555);
-  return finished(frequencies.of(rows, 'term', { visible, end, count: end / 2 }), onPause);
+  return finished(frequencies.of(docIds, 'term', { visible, end, count: end / 2 }), onPause);
 }
 
 describe('the document frequency of a common term', () => {

@@ -1,4 +1,4 @@
-/** Fuzzy words, against the definition of the Levenshtein distance. */
+/** Fuzzy words, against the schema of the Levenshtein distance. */
 import { expect } from 'chai';
 import fc from 'fast-check';
 

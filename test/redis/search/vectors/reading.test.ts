@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { VectorField } from '../../../../src/redis/search/definition/definition.ts';
+import type { VectorField } from '../../../../src/redis/search/schema/index-schema.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
 import { VectorReader } from '../../../../src/redis/search/vectors/reading.ts';
 import { fieldOf, hashOf, jsonOf } from './scene.ts';

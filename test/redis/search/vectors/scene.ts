@@ -1,6 +1,6 @@
 /** A vector index over JSON documents or hashes, without a keyspace. */
 import { jsonMeterOf } from '../../../../src/redis/datatypes/json/costs.ts';
-import type { VectorField } from '../../../../src/redis/search/definition/definition.ts';
+import type { VectorField } from '../../../../src/redis/search/schema/index-schema.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
 import { searchError } from '../../../../src/redis/search/errors.ts';
 import { MemoryAccount } from '../../../../src/common/memory/account.ts';
@@ -54,8 +54,8 @@ export function jsonOf(value: unknown): SearchDocument {
 }
 
 export function pairsOf(work: Work<Distances>, betweenSteps = (): void => {}): number[][] {
-  const { rows, distances } = advance(work, () => (betweenSteps(), false)).value as Distances;
-  return Array.from(rows, (row, at) => [row, distances[at] ?? 0]);
+  const { docIds, distances } = advance(work, () => (betweenSteps(), false)).value as Distances;
+  return Array.from(docIds, (docId, at) => [docId, distances[at] ?? 0]);
 }
 
 export class Scene {
@@ -95,11 +95,11 @@ export class Scene {
   #snapshot(): VectorScope {
     const end = this.#documents.length;
     const visible = new Uint32Array(Math.ceil(end / 32));
-    for (let row = 0; row < end; row += 1)
-      if (!this.hidden.has(row)) visible[row >>> 5] = (visible[row >>> 5] ?? 0) | (1 << row);
-    const documentOf = (row: number): SearchDocument => {
+    for (let docId = 0; docId < end; docId += 1)
+      if (!this.hidden.has(docId)) visible[docId >>> 5] = (visible[docId >>> 5] ?? 0) | (1 << docId);
+    const documentOf = (docId: number): SearchDocument => {
       this.reads += 1;
-      return this.#documents[row] as SearchDocument;
+      return this.#documents[docId] as SearchDocument;
     };
     return { memory: newAccount(), visible, end, documentOf };
   }

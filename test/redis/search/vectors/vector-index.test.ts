@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { below, prng, type Prng } from '../../../../src/common/util/prng.ts';
-import type { VectorField } from '../../../../src/redis/search/definition/definition.ts';
+import type { VectorField } from '../../../../src/redis/search/schema/index-schema.ts';
 import { distanceOf, normalize } from '../../../../src/redis/search/vectors/distance.ts';
 import { decodeVector } from '../../../../src/redis/search/vectors/elements.ts';
 import { fieldOf, floats, hashOf, jsonOf, pairsOf, Scene } from './scene.ts';
@@ -60,14 +60,14 @@ describe('a vector index', () => {
           blobOf(field, shape, random),
         );
         const scene = new Scene(field, blobs.map(hashOf));
-        const rows = [...blobs.keys()].filter((row) => random.next() < 0.8 || !scene.hidden.add(row));
+        const docIds = [...blobs.keys()].filter((docId) => random.next() < 0.8 || !scene.hidden.add(docId));
         const among =
-          random.next() < 0.5 ? undefined : Uint32Array.from(rows.filter(() => random.next() < 0.5));
+          random.next() < 0.5 ? undefined : Uint32Array.from(docIds.filter(() => random.next() < 0.5));
         const target = blobOf(field, shape, random);
         const decode = (blob = target): Float64Array => normalize(decodeVector(blob, field), field);
-        const all = Array.from(among ?? rows, (row) => [
-          row,
-          distanceOf(decode(blobs[row]), decode(), field),
+        const all = Array.from(among ?? docIds, (docId) => [
+          docId,
+          distanceOf(decode(blobs[docId]), decode(), field),
         ]);
         const count = below(random, 30);
         const nearest = all.toSorted((a, b) => rankOf(a) - rankOf(b) || 0).slice(0, count);
@@ -129,11 +129,11 @@ describe('a vector index', () => {
   it('finds near vectors among many by their bits', () => {
     const blobs = blobsOf(50_000, 256);
     const scene = new Scene(fieldOf({ algorithm: 'HNSW', dimensions: 256 }), blobs.map(hashOf));
-    const rows = [5, 2000, 20_000, 49_999];
+    const docIds = [5, 2000, 20_000, 49_999];
     const mean = Array.from({ length: 256 }, (_, at) =>
-      rows.reduce((sum, row) => sum + (blobs[row]?.readFloatLE(4 * at) ?? 0) / rows.length, 0),
+      docIds.reduce((sum, docId) => sum + (blobs[docId]?.readFloatLE(4 * at) ?? 0) / docIds.length, 0),
     );
-    expect(pairsOf(scene.nearest(floats(mean), 4)).map(([row]) => row)).to.deep.equal(rows);
+    expect(pairsOf(scene.nearest(floats(mean), 4)).map(([docId]) => docId)).to.deep.equal(docIds);
   });
 
   it('takes little memory for few vectors', () => {

@@ -34,9 +34,9 @@ describe('a write in a chain', () => {
     expect(committed(a, b, c)).to.deep.equal([0, 0, 1]);
     pass(c, b);
     expect(committed(a, b, c)).to.deep.equal([0, 1, 1]);
-    expect(a.answers.get(ticket)).to.equal(undefined);
+    expect(a.replies.get(ticket)).to.equal(undefined);
     pass(b, a);
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
   });
 
   it('of one turn makes one frame on each link, whatever is in it', () => {
@@ -62,7 +62,7 @@ describe('a chain that breaks', () => {
     exchange([a, c]);
     for (const bench of [a, c]) bench.announce(configuration(4, 'ac'));
     exchange([a, c]);
-    expect(a.answers.get(first)).to.equal('OK');
+    expect(a.replies.get(first)).to.equal('OK');
     expect(committed(a, c)).to.deep.equal([1, 1]);
   });
 
@@ -70,12 +70,12 @@ describe('a chain that breaks', () => {
     const [a, b] = chainOfThree();
     const [first = 0] = a.ask(`SET ${K1} x`);
     exchange([a, b]);
-    expect(a.answers.get(first)).to.equal(undefined);
+    expect(a.replies.get(first)).to.equal(undefined);
     for (const bench of [a, b]) bench.fence(4);
     exchange([a, b]);
     for (const bench of [a, b]) bench.announce(configuration(4, 'ab'));
     exchange([a, b]);
-    expect(a.answers.get(first)).to.equal('OK');
+    expect(a.replies.get(first)).to.equal('OK');
   });
 
   it('at the head: what it had sent on is history, what it had not is gone', () => {
@@ -101,7 +101,7 @@ describe('a chain that breaks', () => {
     a.sent = [];
     const [second = 0] = a.ask(`SET ${K1} y`);
     exchange([a, b, c]);
-    expect(a.answers.get(second)).to.equal('OK');
+    expect(a.replies.get(second)).to.equal('OK');
     expect(committed(a, b, c)).to.deep.equal([2, 2, 2]);
   });
 
@@ -109,7 +109,7 @@ describe('a chain that breaks', () => {
     const [a, b, c] = chainOfThree();
     const [ticket = 0] = a.ask(`SET ${K1} x`);
     exchange([a, b, c], (from, { message }) => from === 'b' && message.kind === 'ack');
-    expect(a.answers.get(ticket)).to.equal(undefined);
+    expect(a.replies.get(ticket)).to.equal(undefined);
     renewLeases([a, b, c]);
     for (let round = 0; round < 4; round += 1) {
       for (const bench of [a, b, c]) {
@@ -118,6 +118,6 @@ describe('a chain that breaks', () => {
       }
       exchange([a, b, c]);
     }
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
   });
 });

@@ -25,11 +25,11 @@ function stand(bench: SlaveBench, from: string, number: number, more: Partial<Ca
   bench.from(from, { kind: 'candidacy', items: [item] });
 }
 
-const answersOf = (bench: SlaveBench, to: string): readonly SupportItem[] =>
+const repliesOf = (bench: SlaveBench, to: string): readonly SupportItem[] =>
   bench.sentOf('support', to).flatMap(({ items }) => items);
 
 const saidYes = (bench: SlaveBench, to: string): readonly boolean[] =>
-  answersOf(bench, to).map(({ isGiven }) => isGiven);
+  repliesOf(bench, to).map(({ isGiven }) => isGiven);
 
 /** A member that has heard nothing from its owner for longer than a lease. */
 function forsaken(name = 'c'): SlaveBench {
@@ -81,7 +81,7 @@ describe('elections', () => {
     owner.wait(LEASE_MS / 10);
     const [ticket = 0] = owner.ask(`SET ${K1} x`);
     group.pass(LEASE_MS / 4);
-    expect([owner.answers.get(ticket), owner.replica.authorityUntil]).to.deep.equal(['OK', authorityUntil]);
+    expect([owner.replies.get(ticket), owner.replica.authorityUntil]).to.deep.equal(['OK', authorityUntil]);
   });
 
   it('§3.4: a candidate needs the votes of a majority of the full cluster', () => {
@@ -127,8 +127,8 @@ describe('elections', () => {
     stand(bench, 'a', 9);
     bench.persist();
     stand(bench, 'b', 8);
-    expect(answersOf(bench, 'b')).to.deep.include({
-      ...answersOf(bench, 'b')[0],
+    expect(repliesOf(bench, 'b')).to.deep.include({
+      ...repliesOf(bench, 'b')[0],
       isGiven: false,
       highest: 9,
     });
@@ -197,12 +197,12 @@ describe('elections', () => {
     const bench = group.at('c');
     bench.wait(2 * LEASE_MS);
     bench.tick();
-    expect(bench.replica.standing.candidacy?.isTrial).to.equal(true);
+    expect(bench.replica.electionState.candidacy?.isTrial).to.equal(true);
     group.at('a').wait(LEASE_MS / 2);
     group.at('a').tick();
     for (const { message } of group.at('a').sent.splice(0))
       if (message.kind === 'renew') bench.from('a', message);
-    const { epoch: number = epoch(0) } = bench.replica.standing.candidacy ?? {};
+    const { epoch: number = epoch(0) } = bench.replica.electionState.candidacy ?? {};
     const yes = { partition: P, epoch: number, isTrial: true, isGiven: true, highest: epoch(3) };
     bench.from('b', { kind: 'support', items: [{ ...yes, stamp: group.at('b').replica.clock.stamp }] });
     expect(isFenced(bench.replica)).to.equal(false);

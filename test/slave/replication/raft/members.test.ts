@@ -39,7 +39,7 @@ describe('members that govern themselves', () => {
     group.submit({ leads: slaveId('c') });
     const [ticket = 0] = group.at('a').ask('SET f 2');
     group.pass(1_500);
-    expect([group.owners, group.at('a').answers.get(ticket)]).to.deep.equal(['a', 'OK']);
+    expect([group.owners, group.at('a').replies.get(ticket)]).to.deep.equal(['a', 'OK']);
   });
 
   it('§4.1: one server is added at a time, and only when it has caught up (§4.2.1)', () => {
@@ -141,7 +141,7 @@ describe('members that govern themselves', () => {
       partitions: [{ partition: P, epoch: before.epoch, goes: member('c') }],
     });
     group.at('a').persist();
-    expect([replica.configuration, replica.fence, replica.standing.candidacy]).to.deep.equal([
+    expect([replica.configuration, replica.fence, replica.electionState.candidacy]).to.deep.equal([
       before,
       before.epoch,
       undefined,
@@ -177,7 +177,7 @@ describe('members that govern themselves', () => {
     const group = new RaftGroup();
     group.submit({ goes: member('c') });
     expect(group.members).to.equal('ab');
-    expect(group.at('a').restart().replica.standing.replaced).to.equal(undefined);
+    expect(group.at('a').restart().replica.electionState.replaced).to.equal(undefined);
   });
 
   it('does so also after a restart, since it knows that it has not opened with the new list', () => {

@@ -49,7 +49,7 @@ describe('raft', () => {
     group.heal();
     group.pass(2 * LEASE_MS);
     expect(endOf(group.at('a'))).to.equal(endOf(group.owner));
-    expect(group.at('a').answers.get(ticket)).to.equal('UNCERTAIN');
+    expect(group.at('a').replies.get(ticket)).to.equal('UNCERTAIN');
     expect(group.run(group.owners, 'GET f')).to.equal('kept');
   });
 
@@ -107,9 +107,9 @@ describe('raft', () => {
     a.wait(2 * LEASE_MS);
     a.sent = [];
     const [ticket = 0] = a.ask('GET f');
-    expect(a.answers.has(ticket)).to.equal(false);
+    expect(a.replies.has(ticket)).to.equal(false);
     group.talk();
-    expect(a.answers.get(ticket)).to.equal('(absent)');
+    expect(a.replies.get(ticket)).to.equal('(absent)');
   });
 
   it('§10.2.1: an entry may be committed before the leader itself has it on disk', () => {
@@ -122,7 +122,7 @@ describe('raft', () => {
       for (const { message } of copy.sent.splice(0)) a.from(copy.name, message);
     }
     expect(a.pending, 'its own disk is still writing').to.be.above(0);
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
     expect(a.replica.committed).to.be.above(a.replica.durable);
   });
 
@@ -156,10 +156,10 @@ describe('raft', () => {
     };
     const value = 'x'.repeat(4 << 20);
     const tickets = Array.from({ length: 11 }, () => setAtFollowers(value));
-    expect(tickets.filter((ticket) => a.answers.has(ticket)).length).to.be.within(7, 9);
+    expect(tickets.filter((ticket) => a.replies.has(ticket)).length).to.be.within(7, 9);
     expect(canCheckpointsRelieve(replicasOf(a.state), a.state.host)).to.equal(false);
     group.talk();
-    expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal(tickets.map(() => 'OK'));
+    expect(tickets.map((ticket) => a.replies.get(ticket))).to.deep.equal(tickets.map(() => 'OK'));
     expect(canCheckpointsRelieve(replicasOf(a.state), a.state.host)).to.equal(true);
   });
 

@@ -14,9 +14,9 @@ describe('an owner in two phases', () => {
     exchange(slaves);
     a.wait(100);
     const [ticket = 0] = a.ask(`EXISTS ${K1}`);
-    expect([a.replica.log.end.seq, a.answers.has(ticket)]).to.deep.equal([2, false]);
+    expect([a.replica.log.end.seq, a.replies.has(ticket)]).to.deep.equal([2, false]);
     exchange(slaves);
-    expect(a.answers.get(ticket)).to.equal('0');
+    expect(a.replies.get(ticket)).to.equal('0');
   });
 });
 

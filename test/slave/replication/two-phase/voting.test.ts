@@ -25,7 +25,7 @@ describe('a vote', () => {
     vote(a, c);
     expect(logged(a)).to.equal(1);
     exchange([a, b, c]);
-    expect(a.answers.get(ticket)).to.equal('OK');
+    expect(a.replies.get(ticket)).to.equal('OK');
   });
 
   it('is one for all writes that came during the last one', () => {
@@ -80,18 +80,18 @@ describe('a member that objects', () => {
     const [first = 0] = a.ask(`SET ${K1} x`);
     vote(a, b, c);
     exchange([a, b, c]);
-    expect(a.answers.get(first)).to.equal('OK');
+    expect(a.replies.get(first)).to.equal('OK');
     a.wait(1);
     c.feed(objection);
     const [ticket = 0] = a.ask(text);
     vote(a, b, c);
     exchange([a, b, c]);
-    return [String(a.answers.get(ticket)), logged(a)];
+    return [String(a.replies.get(ticket)), logged(a)];
   };
 
   it('for lack of space prevents what needs space', () => {
-    const [answer, end] = outcomeOf({ kind: 'space', isLow: true }, `SET ${K1} y`);
-    expect(answer).to.equal('ABORTED');
+    const [reply, end] = outcomeOf({ kind: 'space', isLow: true }, `SET ${K1} y`);
+    expect(reply).to.equal('ABORTED');
     expect(end).to.equal(1);
   });
 
@@ -100,8 +100,8 @@ describe('a member that objects', () => {
   });
 
   it('by a veto prevents everything', () => {
-    const [answer, end] = outcomeOf({ kind: 'control', message: { kind: 'veto', isOn: true } }, `DEL ${K1}`);
-    expect(answer).to.equal('ABORTED');
+    const [reply, end] = outcomeOf({ kind: 'control', message: { kind: 'veto', isOn: true } }, `DEL ${K1}`);
+    expect(reply).to.equal('ABORTED');
     expect(end).to.equal(1);
   });
 });

@@ -16,7 +16,7 @@ describe('a pause for an exact backup', () => {
     scene = new ServingScene();
   });
 
-  /** The words of a backup come on a link of their own, so that no answer waits behind that of a write. */
+  /** The words of a backup come on a link of their own, so that no reply waits behind that of a write. */
   const linkOf = () => {
     const link = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
     return (line: string): string => {
@@ -26,9 +26,9 @@ describe('a pause for an exact backup', () => {
     };
   };
   /** What the client that writes has heard. */
-  let answers: string[] = [];
-  const goOn = (): void => void answers.push(...scene.say());
-  const answered = (): string => answers.splice(0).join('|');
+  let replies: string[] = [];
+  const goOn = (): void => void replies.push(...scene.say());
+  const answered = (): string => replies.splice(0).join('|');
   const tick = (ms: number): void => {
     scene.bench.wait(ms);
     scene.bench.tick();
@@ -49,12 +49,12 @@ describe('a pause for an exact backup', () => {
       .replace(/[*$:]-?\d+ ?/g, '')
       .trim();
   const write = (value: string): string => {
-    answers.push(...scene.say(`SET ${K1} ${value}`));
+    replies.push(...scene.say(`SET ${K1} ${value}`));
     return answered();
   };
 
   beforeEach(() => {
-    answers = [];
+    replies = [];
     say = linkOf();
   });
 

@@ -13,10 +13,10 @@ describe('a backup of the last replica', () => {
   const say = (line: string): string => scene.say(line).join('|');
   const open = (): string => say('PIAZZA SNAPSHOT OPEN 0 0123456789abcdef').replace(/^\$\d+ /, '');
   const read = (name: string, from = '0'): string => say(`PIAZZA SNAPSHOT READ 0 ${name} ${from}`);
-  const wordsIn = (page: string): readonly string[] =>
+  const argsIn = (page: string): readonly string[] =>
     page
       .split(' ')
-      .filter((word) => /^\w/.test(word))
+      .filter((arg) => /^\w/.test(arg))
       .sort();
 
   function store(...lines: readonly string[]): void {
@@ -34,7 +34,7 @@ describe('a backup of the last replica', () => {
     scrub(scene.bench);
     const name = open();
     expect(say(`PIAZZA SNAPSHOT SALVAGE 0 ${name}`)).to.equal('+SALVAGED');
-    return wordsIn(read(name));
+    return argsIn(read(name));
   }
 
   beforeEach(() => {
@@ -75,7 +75,7 @@ describe('a backup of the last replica', () => {
 
   it('does not take for damage what its reader repeats or leaves out', () => {
     const [first = K1] = [K1, K2].sort((a, b) => slotOf(a) - slotOf(b));
-    expect(wordsIn(read(open(), `${slotOf(first)} ${first}`))).to.have.length(2);
+    expect(argsIn(read(open(), `${slotOf(first)} ${first}`))).to.have.length(2);
     const name = open();
     expect(read(name)).to.equal(read(name));
     expect(scene.bench.state.host.damage).to.equal(undefined);

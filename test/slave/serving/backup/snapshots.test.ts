@@ -25,22 +25,22 @@ describe('a snapshot of partitions', () => {
   };
   const read = (name: string, from = '0', partition = '0'): string => {
     const line = `PIAZZA SNAPSHOT READ ${partition} ${name} ${from}`;
-    const answer = say(line);
-    return answer === '+WAIT' ? say(line) : answer;
+    const reply = say(line);
+    return reply === '+WAIT' ? say(line) : reply;
   };
   /** Keys and values in a page. */
-  const wordsIn = (page: string): string => page.replace(/[*$:]-?\d+ ?/g, '').trim();
+  const argsIn = (page: string): string => page.replace(/[*$:]-?\d+ ?/g, '').trim();
 
   it('shows what was committed when it began, while clients write', () => {
     say(`SET ${K1} before`);
     const name = begin();
     expect(say(`PIAZZA SNAPSHOT READ 0 ${name} 0`), 'its table must be filled first').to.equal('+WAIT');
-    expect(wordsIn(read(name))).to.equal(`${K1} before`);
+    expect(argsIn(read(name))).to.equal(`${K1} before`);
     say(`SET ${K1} after`);
     say(`SET ${K2} after`);
     scene.bench.fill();
-    expect(wordsIn(read(name))).to.equal(`${K1} before`);
-    expect(wordsIn(read(begin())))
+    expect(argsIn(read(name))).to.equal(`${K1} before`);
+    expect(argsIn(read(begin())))
       .to.include('after')
       .and.not.include('before');
   });
@@ -65,15 +65,15 @@ describe('a snapshot of partitions', () => {
     tables.prefetchRange = () => 1;
     expect(read(name)).to.equal('*2 $4 {f}1 *3 $4 {f}1 $1 v :0');
     tables.prefetchRange = () => 0;
-    const next = (): string => wordsIn(say(`PIAZZA SNAPSHOT READ 0 ${name} ${slot} {f}1`));
+    const next = (): string => argsIn(say(`PIAZZA SNAPSHOT READ 0 ${name} ${slot} {f}1`));
     expect(Array.from({ length: 20 }, next)).to.deep.equal(Array(20).fill('+WAIT'));
     scene.bench.wait(3_000);
     expect(next()).to.equal('{f}2 v {f}3 v');
   });
 
   it('shows a large collection in several pages, while it is changed', () => {
-    const words = Array.from({ length: 1_000 }, (_, index) => `${index}`.padEnd(800, '.'));
-    for (let round = 0; round < 3; round += 1) say(`RPUSH ${K1} ${words.join(' ')}`);
+    const args = Array.from({ length: 1_000 }, (_, index) => `${index}`.padEnd(800, '.'));
+    for (let round = 0; round < 3; round += 1) say(`RPUSH ${K1} ${args.join(' ')}`);
     const name = begin();
     const slot = Number(say(`CLUSTER KEYSLOT ${K1}`).slice(1));
     const found: string[] = [];
@@ -86,9 +86,7 @@ describe('a snapshot of partitions', () => {
       pages += 1;
       say(`LPOP ${K1}`);
     }
-    expect(found.map(Number)).to.deep.equal(
-      [...words, ...words, ...words].map((word) => Number.parseInt(word)),
-    );
+    expect(found.map(Number)).to.deep.equal([...args, ...args, ...args].map((arg) => Number.parseInt(arg)));
     expect(pages).to.equal(10);
   });
 
@@ -183,7 +181,7 @@ describe('a snapshot of partitions', () => {
     const name = begin();
     expect(read(name), 'the copy has not confirmed the write').to.equal('+WAIT');
     exchange([scene.bench, ...scene.others]);
-    expect(wordsIn(read(name))).to.equal(`${K1} x`);
+    expect(argsIn(read(name))).to.equal(`${K1} x`);
   });
 
   it('has nothing of a partition whose owner nobody confirms', () => {
@@ -258,7 +256,7 @@ describe('a snapshot of partitions', () => {
   });
 
   it('is refused if its words make no sense', () => {
-    for (const words of [
+    for (const args of [
       '',
       'OPEN',
       'OPEN 0',
@@ -268,7 +266,7 @@ describe('a snapshot of partitions', () => {
       'SHOW 0 x',
       'READ 0 x',
     ])
-      expect(say(`PIAZZA SNAPSHOT ${words}`.trim()), words).to.match(/^-ERR/);
+      expect(say(`PIAZZA SNAPSHOT ${args}`.trim()), args).to.match(/^-ERR/);
     expect(read('x')).to.equal('+GONE');
   });
 });

@@ -35,7 +35,7 @@ class Scene {
   readonly #data: DataCommands;
   readonly #client = new Client({
     readOnly: false,
-    nextAnswer: 0,
+    nextReply: 0,
     reply: (reply) => void this.heard.push(textOf(reply)),
     defer: () => ({ answer: (reply) => void this.heard.push(textOf(reply)) }),
   });
@@ -71,7 +71,7 @@ class Scene {
 
   /** Returns the ticket. */
   say(line: string): number {
-    const args = line.split(' ').map((word) => Buffer.from(word));
+    const args = line.split(' ').map((arg) => Buffer.from(arg));
     const spec = args[0] && commandOf(args[0]);
     invariant(spec !== undefined, 'it is a command');
     this.#data.take(this.#client, spec, args);

@@ -145,7 +145,7 @@ describe('a flush at the owner', () => {
     ];
     bench.feed({ kind: 'requests', requests });
     bench.persist();
-    expect(requests.map(({ ticket }) => bench.answers.get(ticket))).to.deep.equal(['OK', '1', '1', '1']);
+    expect(requests.map(({ ticket }) => bench.replies.get(ticket))).to.deep.equal(['OK', '1', '1', '1']);
   });
 
   it('holds after a crash at any point, however many follow each other', () => {

@@ -41,18 +41,18 @@ describe('FLUSHALL at a slave', () => {
       const ending = turns.splice(0);
       for (const then of ending) then();
       bench.persist();
-      const answers = bench.effects
+      const replies = bench.effects
         .splice(0)
-        .flatMap((effect) => (effect.kind === 'answer' ? effect.answers : []));
-      data.answer(answers);
-      isBusy = ending.length + answers.length > 0;
+        .flatMap((effect) => (effect.kind === 'answer' ? effect.replies : []));
+      data.answer(replies);
+      isBusy = ending.length + replies.length > 0;
     }
   }
 
   function say(line: string): string {
-    let answer: Reply;
-    const hear = (reply: Reply): void => void (answer = reply);
-    const args = line.split(' ').map((word) => Buffer.from(word));
+    let response: Reply;
+    const hear = (reply: Reply): void => void (response = reply);
+    const args = line.split(' ').map((arg) => Buffer.from(arg));
     const checked = checkCommand(args);
     invariant(!(checked instanceof Failure), line);
     const client = new Client({
@@ -62,19 +62,19 @@ describe('FLUSHALL at a slave', () => {
     });
     data.take(client, checked.spec, args);
     settle();
-    return textOf(answer);
+    return textOf(response);
   }
 
   const flush = (): string => {
-    let answer: Reply;
+    let response: Reply;
     const deps = { state: bench.state, data, now: () => instant(bench.now), since: instant(bench.now) };
     flushOwned(
       deps,
       { partitions: bench.settings.partitions, database: undefined },
-      (reply) => void (answer = reply),
+      (reply) => void (response = reply),
     );
     settle();
-    return textOf(answer);
+    return textOf(response);
   };
 
   it('deletes what it owns, as writes do', () => {

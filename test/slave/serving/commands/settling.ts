@@ -10,8 +10,8 @@ export function settleAt(slave: SlaveCommands, bench: SlaveBench, turns: (() => 
     bench.persist();
     const effects = bench.effects.splice(0);
     for (const effect of effects) {
-      if (effect.kind === 'answer') slave.data.answer(effect.answers);
-      else if (effect.kind === 'news') slave.news(effect.changes);
+      if (effect.kind === 'answer') slave.data.answer(effect.replies);
+      else if (effect.kind === 'notifications') slave.notifications(effect.changes);
     }
     isBusy = ending.length + effects.length > 0;
   }

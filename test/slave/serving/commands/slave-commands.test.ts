@@ -127,19 +127,17 @@ describe('commands at a slave', () => {
       'deliver',
       'SNAPSHOT OPEN 0 0123456789abcdef',
     ];
-    const answers = say(stranger, ...theirs.map((words) => `PIAZZA ${words}`));
-    for (const answer of answers) expect(answer).to.match(/^-ERR only servers of this cluster may send this/);
-    expect(answers).to.have.length(theirs.length);
+    const replies = say(stranger, ...theirs.map((args) => `PIAZZA ${args}`));
+    for (const reply of replies) expect(reply).to.match(/^-ERR only servers of this cluster may send this/);
+    expect(replies).to.have.length(theirs.length);
     expect(say(stranger, `PIAZZA TRACE GET ${K1}`)[0]).to.match(/^\*2 /);
   });
 
   it('of servers are refused to a visitor, whose connection has shown the secret', () => {
     const visitor = new DispatcherClient(slave.dispatcher, { id: 8, isFromServer: true });
     expect(say(visitor, 'PIAZZA VISITOR', 'RESET')).to.deep.equal(['+OK', '+RESET']);
-    for (const words of ['READER', 'IN 0 PIAZZA READER', 'RELAY MESH a b', 'AS default GET a'])
-      expect(say(visitor, `PIAZZA ${words}`)[0], words).to.match(
-        /^-ERR (only servers|this is not the server)/,
-      );
+    for (const args of ['READER', 'IN 0 PIAZZA READER', 'RELAY MESH a b', 'AS default GET a'])
+      expect(say(visitor, `PIAZZA ${args}`)[0], args).to.match(/^-ERR (only servers|this is not the server)/);
     expect(say(visitor, 'ACL WHOAMI')).to.deep.equal(['$7 default']);
   });
 
@@ -161,9 +159,9 @@ describe('commands at a slave', () => {
   });
 
   it('say where their time went if that is asked, and never what was written', () => {
-    const [answer = ''] = say(client, `PIAZZA TRACE SET ${K1} secret`);
-    const json = answer.slice(answer.indexOf('['));
-    expect(answer).to.match(/^\*2 \+OK \$/);
+    const [reply = ''] = say(client, `PIAZZA TRACE SET ${K1} secret`);
+    const json = reply.slice(reply.indexOf('['));
+    expect(reply).to.match(/^\*2 \+OK \$/);
     const [span] = decodeSpans(json) ?? [];
     expect(span).to.include({ by: 'a', partition: 0, epoch: 3 });
     expect(span?.marks.map(({ what }) => what)).to.deep.equal(['in its log', 'on its disk', 'committed']);
@@ -192,17 +190,12 @@ describe('commands at a slave', () => {
   it('that took a value away in a transaction, too', () => {
     const value = 'x'.repeat(2_000);
     say(client, `SET ${K1} ${value}`);
-    const words = ['PIAZZA GATEWAY 0123456789abcdef 1 HEARD', 'PIAZZA RESUME 0 7'];
+    const args = ['PIAZZA GATEWAY 0123456789abcdef 1 HEARD', 'PIAZZA RESUME 0 7'];
     const transact = `PIAZZA TRANSACT ${slotOf(key(Buffer.from(K1)))} 0 2 GET ${K1} 2 DEL ${K1}`;
-    const answer = say(new DispatcherClient(slave.dispatcher, { id: 8 }), ...words, transact).at(-1);
-    expect(answer).to.include(value);
-    const again = say(
-      new DispatcherClient(slave.dispatcher, { id: 9 }),
-      ...words,
-      'PIAZZA AGAIN 8',
-      transact,
-    );
-    expect(again.at(-1)).to.equal(answer);
+    const reply = say(new DispatcherClient(slave.dispatcher, { id: 8 }), ...args, transact).at(-1);
+    expect(reply).to.include(value);
+    const again = say(new DispatcherClient(slave.dispatcher, { id: 9 }), ...args, 'PIAZZA AGAIN 8', transact);
+    expect(again.at(-1)).to.equal(reply);
   });
 
   it('are answered in RESP3 if the gateway asks for that', () => {
@@ -211,8 +204,8 @@ describe('commands at a slave', () => {
     const lcs = `LCS ${K1} ${K1} IDX`;
     const [plain, shaped, after] = say(gateway, lcs, `PIAZZA THREE ${lcs}`, lcs);
     expect([plain?.[0], shaped?.[0], after]).to.deep.equal(['*', '%', plain]);
-    const words = `5 LCS ${K1} ${K1} IDX`.replace('5', '4');
-    const once = `PIAZZA THREE PIAZZA TRANSACT ${slotOf(K1)} 0 3 SET ${K1} ohmy ${words}`;
+    const args = `5 LCS ${K1} ${K1} IDX`.replace('5', '4');
+    const once = `PIAZZA THREE PIAZZA TRANSACT ${slotOf(K1)} 0 3 SET ${K1} ohmy ${args}`;
     const [first] = say(gateway, once);
     expect(first).to.match(/^\*2[^%]*%2/);
   });
@@ -306,7 +299,7 @@ describe('commands at a slave', () => {
       const heard = [1, 4, 1, 4].map((ms) => {
         bench.wait(ms);
         bench.tick();
-        return say(client).map((answer) => answer.replace(ENDED, 'ended').slice(0, 5));
+        return say(client).map((reply) => reply.replace(ENDED, 'ended').slice(0, 5));
       });
       expect(heard).to.deep.equal([[], ['ended'], [], ['+OK', '$1 1']]);
     });

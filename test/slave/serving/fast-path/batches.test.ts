@@ -1,7 +1,7 @@
 /** Writes that gather while an entry is open. */
 import { expect } from 'chai';
 
-import { Batches } from '../../../../src/slave/serving/fast-path/batches.ts';
+import { CommandBatches } from '../../../../src/slave/serving/fast-path/batches.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 import { cluster, configuration, SETTINGS } from '../../../support/fakes/slave-bench.ts';
 
@@ -10,7 +10,7 @@ function scene(partitions = 1) {
   const [owner] = cluster(configuration(3, 'ab'), { settings: { ...SETTINGS, partitions } });
   owner.run('SET f 0');
   const [clock, turns] = [new HandClock(), []];
-  const batches = new Batches({ state: owner.state, feedSoon: (take) => turns.push(take) }, { clock });
+  const batches = new CommandBatches({ state: owner.state, feedSoon: (take) => turns.push(take) }, { clock });
   const add = (line: string): void => batches.add(owner.request(line));
   add('SET f 1');
   add('SET f 2');

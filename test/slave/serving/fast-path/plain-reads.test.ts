@@ -37,13 +37,13 @@ describe('plain reads', () => {
       reads: fc.array(read, { minLength: 1, maxLength: 8 }),
       cut: fc.nat({ max: 20 }),
     });
-    const wordsOf = (command: string): string => ({ DEL: '', PSETEX: ' 5 x', HSET: ' f v' })[command] ?? ' v';
+    const argsOf = (command: string): string => ({ DEL: '', PSETEX: ' 5 x', HSET: ' f v' })[command] ?? ' v';
     fc.assert(
       fc.property(fc.array(round, { maxLength: 5 }), (rounds) => {
         for (const { writes, reads, cut } of rounds) {
-          scene.say(...writes.map(([command, key]) => `${command} ${key}${wordsOf(command)}`));
+          scene.say(...writes.map(([command, key]) => `${command} ${key}${argsOf(command)}`));
           scene.bench.now = after(instant(scene.bench.now), 3);
-          const whole = Buffer.concat(reads.map((words) => encodeCommand(words)));
+          const whole = Buffer.concat(reads.map((args) => encodeCommand(args)));
           const { text, read: length, count } = scene.inPlace(whole.subarray(0, whole.length - cut));
           const parser = new RequestParser();
           parser.push(whole.subarray(0, length));
@@ -66,7 +66,7 @@ describe('plain reads', () => {
       ['STRLEN', K1],
       ['GET', K1],
     ];
-    const bytes = commands.map((words) => encodeCommand(words));
+    const bytes = commands.map((args) => encodeCommand(args));
     const { text, read, count } = scene.inPlace(Buffer.concat(bytes));
     expect(text).to.equal('$3\r\none\r\n*2\r\n$3\r\none\r\n$-1\r\n:0\r\n+PONG\r\n');
     expect(count).to.equal(4);
@@ -78,7 +78,7 @@ describe('plain reads', () => {
     scene.say(`SET {${K1}}large ${'x'.repeat(5_000)}`);
     const commands = [['GET', K1], ['GET', `{${K1}}x`], ['EXISTS', K1], ['MGET', K1, `{${K1}}x`], ['PING']];
     const last = ['MGET', K1, `{${K1}}large`];
-    const bytes = [...commands, last].map((words) => encodeCommand(words));
+    const bytes = [...commands, last].map((args) => encodeCommand(args));
     expect(scene.inPlace(Buffer.concat(bytes)).count).to.equal(commands.length);
     expect([host.hits, host.misses]).to.deep.equal([3, 2]);
     const [text = ''] = scene.say('INFO commandstats');

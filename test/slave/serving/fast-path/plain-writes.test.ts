@@ -7,7 +7,7 @@ import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { K1, K2, K3 } from '../../../support/fakes/slave-bench.ts';
 
-const plain = (...words: readonly string[]): Buffer => encodeCommand(words);
+const plain = (...args: readonly string[]): Buffer => encodeCommand(args);
 
 describe('plain writes', () => {
   let scene: ServingScene;
@@ -16,7 +16,7 @@ describe('plain writes', () => {
     scene = new ServingScene();
   });
 
-  const isTaken = (...words: readonly string[]): boolean => scene.takeInPlace(plain(...words)) > 0;
+  const isTaken = (...args: readonly string[]): boolean => scene.takeInPlace(plain(...args)) > 0;
 
   it('are answered like all others, or are left to them', () => {
     const name = fc.constantFrom(K1, K1, K2, K3, ELSEWHERE, 'x'.repeat(1_025));
@@ -36,12 +36,12 @@ describe('plain writes', () => {
     fc.assert(
       fc.property(fc.array(pipeline, { maxLength: 5 }), (pipelines) => {
         for (const { lines, cut } of pipelines) {
-          const commands = lines.map((words) => plain(...words));
+          const commands = lines.map((args) => plain(...args));
           const bytes = Buffer.concat(commands);
           let taken = one.takeInPlace(bytes.subarray(0, bytes.length - cut));
           const rest = lines.filter((_, index) => (taken -= commands[index]?.length ?? 0) < 0);
-          expect(one.say(...rest.map((words) => words.join(' ')))).to.deep.equal(
-            other.say(...lines.map((words) => words.join(' '))),
+          expect(one.say(...rest.map((args) => args.join(' ')))).to.deep.equal(
+            other.say(...lines.map((args) => args.join(' '))),
           );
         }
         const reads = [K1, K2, K3].map((key) => `GET ${key}`);

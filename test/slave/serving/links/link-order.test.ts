@@ -49,10 +49,10 @@ const isTurnedAway = (reply: Reply): boolean => isRefusal(reply) || reply === OV
 
 describe('isRefusal', () => {
   it('knows the four words after which a gateway sends again, and no other', () => {
-    for (const word of ['MOVED', 'TRYAGAIN', 'CLUSTERDOWN', 'NOREPLICAS'])
-      expect(isRefusal(new Failure(`${word} x`))).to.equal(true);
-    for (const word of ['UNCERTAIN', 'NOSPACE', 'ERR', 'LIMIT', 'MOVEDX'])
-      expect(isRefusal(new Failure(`${word} x`))).to.equal(false);
+    for (const arg of ['MOVED', 'TRYAGAIN', 'CLUSTERDOWN', 'NOREPLICAS'])
+      expect(isRefusal(new Failure(`${arg} x`))).to.equal(true);
+    for (const arg of ['UNCERTAIN', 'NOSPACE', 'ERR', 'LIMIT', 'MOVEDX'])
+      expect(isRefusal(new Failure(`${arg} x`))).to.equal(false);
     expect(isRefusal(Buffer.from('MOVED 1 x'))).to.equal(false);
   });
 });

@@ -8,11 +8,10 @@ import { ColdCommands, WAIT_MS_MAX } from '../../../../src/slave/serving/prefetc
 import { readingCommandOf } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 import { suspend } from '../../../../src/redis/resp/suspension/suspended-command.ts';
 
-const wordsOf = (line: string): readonly Buffer[] => line.split(' ').map((word) => Buffer.from(word));
-const batchOf = (...lines: readonly string[]): readonly Request[] => lines.map(wordsOf).map(requestOf);
+const argsOf = (line: string): readonly Buffer[] => line.split(' ').map((arg) => Buffer.from(arg));
+const batchOf = (...lines: readonly string[]): readonly Request[] => lines.map(argsOf).map(requestOf);
 
-const keysReadBy = (words, selected, isCache = false) =>
-  readingCommandOf(words, selected, isCache)?.keys ?? [];
+const keysReadBy = (args, selected, isCache = false) => readingCommandOf(args, selected, isCache)?.keys ?? [];
 
 class Client {
   readonly database = 0;
@@ -61,7 +60,7 @@ class Bench {
 
 describe('commands on keys that are not in memory', () => {
   it('include a plain SET only under maxmemory', () => {
-    expect([false, true].map((isCache) => keysReadBy(wordsOf('SET k v'), 0, isCache))).to.deep.equal([
+    expect([false, true].map((isCache) => keysReadBy(argsOf('SET k v'), 0, isCache))).to.deep.equal([
       [],
       ['k'],
     ]);
@@ -149,12 +148,12 @@ describe('the keys that a command is going to read', () => {
   };
   for (const [line, keys] of Object.entries(cases))
     it(line, () => {
-      const found = keysReadBy(wordsOf(line), 2).map((key) => `${databaseOf(key)} ${nameOf(key)}`);
+      const found = keysReadBy(argsOf(line), 2).map((key) => `${databaseOf(key)} ${nameOf(key)}`);
       expect(found).to.deep.equal(keys);
     });
 
   it('are found under any number of wrappers, without recursion', () => {
-    const words = wordsOf(`${'PIAZZA TRACE '.repeat(20_000)}GET k`);
-    expect(keysReadBy(words, 0)).to.deep.equal(['k']);
+    const args = argsOf(`${'PIAZZA TRACE '.repeat(20_000)}GET k`);
+    expect(keysReadBy(args, 0)).to.deep.equal(['k']);
   });
 });

@@ -45,7 +45,7 @@ describe('a collection that is not in memory', () => {
     const { bench } = disk.dispatcher;
     const { seq } = bench.replica.log.end;
     const command = readingCommandOf(
-      'LSET list 1500 new'.split(' ').map((word) => Buffer.from(word)),
+      'LSET list 1500 new'.split(' ').map((arg) => Buffer.from(arg)),
       0,
     );
     const awaited = prefetchPages(bench.state, command);

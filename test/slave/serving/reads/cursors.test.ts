@@ -16,19 +16,19 @@ function filled(names: readonly string[]): SlaveDispatcher {
   return dispatcher;
 }
 
-/** The texts and numbers of the last answer. */
-const wordsOf = (answers: readonly string[]): readonly string[] =>
-  (answers.at(-1) ?? '').split(' ').flatMap((word) => (/^[*$]/.test(word) ? [] : word.replace(/^:/, '')));
+/** The texts and numbers of the last reply. */
+const argsOf = (replies: readonly string[]): readonly string[] =>
+  (replies.at(-1) ?? '').split(' ').flatMap((arg) => (/^[*$]/.test(arg) ? [] : arg.replace(/^:/, '')));
 
 describe('SCAN within one slot', () => {
   it('gives pages of COUNT keys, whoever asks for the next one', () => {
     const all = [...numbered(90, '{t}:'), ...numbered(10, `{t}${'x'.repeat(2_000)}`)];
     const dispatcher = filled(all);
     const ways = [
-      (cursor: string) => wordsOf(dispatcher.say(`PIAZZA CURSORPART 0 ${cursor} 7 *`)).toSpliced(1, 1),
-      (cursor: string) => wordsOf(dispatcher.say(`SCAN ${cursor} COUNT 7`)),
-      (cursor: string) => wordsOf(dispatcher.say('MULTI', `SCAN ${cursor} COUNT 7`, 'EXEC')),
-      (cursor: string) => wordsOf(dispatcher.say(script(`return redis.call('scan', ${cursor}, 'count', 7)`))),
+      (cursor: string) => argsOf(dispatcher.say(`PIAZZA CURSORPART 0 ${cursor} 7 *`)).toSpliced(1, 1),
+      (cursor: string) => argsOf(dispatcher.say(`SCAN ${cursor} COUNT 7`)),
+      (cursor: string) => argsOf(dispatcher.say('MULTI', `SCAN ${cursor} COUNT 7`, 'EXEC')),
+      (cursor: string) => argsOf(dispatcher.say(script(`return redis.call('scan', ${cursor}, 'count', 7)`))),
     ];
     const pages: (readonly string[])[] = [];
     let cursor = '0';
@@ -76,10 +76,10 @@ describe('SCAN within one slot', () => {
   });
 
   it('refuses a gateway a cursor of another partition, or none', () => {
-    const answers = new SlaveDispatcher({ partitions: 2 }).say(
+    const replies = new SlaveDispatcher({ partitions: 2 }).say(
       ...['9000', '-1', 'x'].map((cursor) => `PIAZZA CURSORPART 0 ${cursor} 7 *`),
     );
-    expect(answers).to.deep.equal(new Array(3).fill('-ERR invalid position in the partition'));
+    expect(replies).to.deep.equal(new Array(3).fill('-ERR invalid position in the partition'));
   });
 });
 
@@ -90,7 +90,7 @@ describe('RANDOMKEY', () => {
   ])
     it(`comes to the keys of one slot as often as to others, ${where}`, () => {
       const dispatcher = filled([...numbered(300, '{t}:'), ...numbered(100, 'k')]);
-      const drawn = Array.from({ length: 400 }, () => wordsOf(dispatcher.say(command))[0]);
+      const drawn = Array.from({ length: 400 }, () => argsOf(dispatcher.say(command))[0]);
       expect(drawn.filter((name) => name.startsWith('k')).length).to.be.within(70, 130);
       expect(drawn.filter((name) => /^\{t}:[5-9]/.test(name)).length).to.be.above(0);
     });

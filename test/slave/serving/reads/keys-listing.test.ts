@@ -1,4 +1,4 @@
-/** A KEYS that waits for the disk between its pages gives the answer of one moment. */
+/** A KEYS that waits for the disk between its pages gives the reply of one moment. */
 import { expect } from 'chai';
 
 import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
@@ -10,10 +10,10 @@ import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 const fill = (prefix: string, count = 5_000): string =>
   `MSET ${Array.from({ length: count }, (_, at) => `${prefix}${at} v`).join(' ')}`;
 
-const namesIn = (answer: string): readonly string[] =>
-  answer
+const namesIn = (reply: string): readonly string[] =>
+  reply
     .split(' ')
-    .filter((word) => !word.startsWith('$'))
+    .filter((arg) => !arg.startsWith('$'))
     .sort();
 
 class ColdScene {
@@ -48,7 +48,7 @@ class ColdScene {
     }
   }
 
-  /** Compares the answer with that of a KEYS behind it. Returns the number of waits. */
+  /** Compares the reply with that of a KEYS behind it. Returns the number of waits. */
   expectOneMoment(command: string, meanwhile: (wait: number) => void): number {
     const { answer, waits } = this.ask(command, meanwhile);
     expect(answer).to.match(/^\*/);

@@ -24,7 +24,7 @@ describe('the members of a partition that is handed over', () => {
       benches.map(({ state, now }) => textOf(countOwned(state, 0, instant(now)))).join(' ');
     const [ticket = 0] = a.ask(`SET ${K1} x`);
     exchange(benches);
-    expect([a.answers.get(ticket), counts()]).to.deep.equal(['OK', '1 0']);
+    expect([a.replies.get(ticket), counts()]).to.deep.equal(['OK', '1 0']);
     a.fence(4);
     expect(counts()).to.equal('CLUSTERDOWN 0');
     b.fence(4);

@@ -25,9 +25,9 @@ const named = (benches: readonly SlaveBench[], name: string): SlaveBench => {
   return bench;
 };
 
-/** The answers so far, in the order of the tickets. */
+/** The replies so far, in the order of the tickets. */
 const heard = (bench: SlaveBench, tickets: readonly number[]): readonly (string | undefined)[] =>
-  tickets.map((ticket) => bench.answers.get(ticket));
+  tickets.map((ticket) => bench.replies.get(ticket));
 
 describe('an owner whose promises have run out', () => {
   it('asks the other members at once, and answers when they have (P4)', () => {

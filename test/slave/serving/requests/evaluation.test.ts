@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { slaveId } from '../../../../src/common/ids.ts';
 import { invariant } from '../../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../../src/common/store/sealed.ts';
-import { nowhere } from '../../../../src/redis/commands/nowhere.ts';
+import { nowhere } from '../../../../src/redis/commands/empty-view.ts';
 import { NO_TIME } from '../../../../src/redis/keyspace/time.ts';
 import { type Write, WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { fingerprintOf } from '../../../../src/slave/quarantine/fingerprints.ts';
@@ -29,9 +29,9 @@ describe('a command', () => {
   });
 
   const fingerprint = (text: string): number =>
-    fingerprintOf(bench.request(text).args, bench.state.config.scripts.book);
+    fingerprintOf(bench.request(text).args, bench.state.config.scripts.scriptCache);
 
-  /** Runs it in one step with another write, and returns both answers. */
+  /** Runs it in one step with another write, and returns both replies. */
   function beside(write: Write): readonly (string | undefined)[] {
     const requests = [
       bench.request(`SET ${K1} 1`, { run: { kind: 'write', write } }),
@@ -39,7 +39,7 @@ describe('a command', () => {
     ];
     bench.feed({ kind: 'requests', requests });
     bench.persist();
-    return requests.map(({ ticket }) => bench.answers.get(ticket));
+    return requests.map(({ ticket }) => bench.replies.get(ticket));
   }
 
   it('that breaks an invariant fails alone, leaves nothing behind, and is named in the log', () => {
@@ -56,7 +56,7 @@ describe('a command', () => {
     const read = () => {
       throw new BrokenStore('a checksum does not match');
     };
-    expect(beside(read).map((answer) => answer?.split(' ')[0])).to.deep.equal(['DAMAGED', 'DAMAGED']);
+    expect(beside(read).map((reply) => reply?.split(' ')[0])).to.deep.equal(['DAMAGED', 'DAMAGED']);
     expect(logged).to.deep.equal([]);
   });
 

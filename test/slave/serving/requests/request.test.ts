@@ -25,10 +25,10 @@ function write(bench: SlaveBench, text: string, number: number, after = 0): numb
   return request.ticket;
 }
 
-function answerTo(bench: SlaveBench, text: string, number: number, after = 0): string | undefined {
+function replyTo(bench: SlaveBench, text: string, number: number, after = 0): string | undefined {
   const ticket = write(bench, text, number, after);
   bench.persist();
-  return bench.answers.get(ticket);
+  return bench.replies.get(ticket);
 }
 
 /** The owner starts again, with what its disk has. */
@@ -44,38 +44,38 @@ describe('a write that comes again', () => {
     const [a, b] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
     const tickets = [write(a, `INCR ${K1}`, 5), write(a, `INCR ${K1}`, 5)];
     a.persist();
-    expect(a.answers.size).to.equal(0);
+    expect(a.replies.size).to.equal(0);
     exchange([a, b]);
-    expect(tickets.map((ticket) => a.answers.get(ticket))).to.deep.equal(['1', '1']);
+    expect(tickets.map((ticket) => a.replies.get(ticket))).to.deep.equal(['1', '1']);
     expect(a.run(`GET ${K1}`)).to.equal('1');
   });
 
   it('is known after a restart, from the log or from the table (E3, E6)', () => {
     let [a] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
-    expect(answerTo(a, `INCR ${K1}`, 5)).to.equal('1');
+    expect(replyTo(a, `INCR ${K1}`, 5)).to.equal('1');
     a = again(a, 4);
-    expect(answerTo(a, `INCR ${K1}`, 5)).to.equal('1');
-    expect(answerTo(a, `INCR ${K1}`, 6, 5)).to.equal('2');
+    expect(replyTo(a, `INCR ${K1}`, 5)).to.equal('1');
+    expect(replyTo(a, `INCR ${K1}`, 6, 5)).to.equal('2');
     a.fill();
     a = again(a, 5);
-    expect(answerTo(a, `INCR ${K1}`, 6)).to.equal('2');
+    expect(replyTo(a, `INCR ${K1}`, 6)).to.equal('2');
     expect(a.run(`GET ${K1}`)).to.equal('2');
   });
 
   it('is known though it changed nothing, once something came after it (E4)', () => {
     const [a] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
-    expect(answerTo(a, `DEL ${K1}`, 5)).to.equal('0');
-    expect(answerTo(a, `SET ${K1} x`, 6, 5)).to.equal('OK');
+    expect(replyTo(a, `DEL ${K1}`, 5)).to.equal('0');
+    expect(replyTo(a, `SET ${K1} x`, 6, 5)).to.equal('OK');
     const later = again(a, 4);
-    expect(answerTo(later, `DEL ${K1}`, 5)).to.equal('0');
+    expect(replyTo(later, `DEL ${K1}`, 5)).to.equal('0');
     expect(later.run(`GET ${K1}`)).to.equal('x');
   });
 
   it('is refused together with those behind it if the one before it was not done (E1)', () => {
     const [a] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
-    expect(answerTo(a, `INCR ${K1}`, 9, 8)).to.equal('TRYAGAIN');
-    expect(answerTo(a, `INCR ${K1}`, 8)).to.equal('1');
-    expect(answerTo(a, `INCR ${K1}`, 9, 8)).to.equal('2');
+    expect(replyTo(a, `INCR ${K1}`, 9, 8)).to.equal('TRYAGAIN');
+    expect(replyTo(a, `INCR ${K1}`, 8)).to.equal('1');
+    expect(replyTo(a, `INCR ${K1}`, 9, 8)).to.equal('2');
   });
 });
 
@@ -87,7 +87,7 @@ describe('a value that was taken away', () => {
     const request = bench.request(text, { once: { ...gateway, number, after: 0 } });
     bench.feed({ kind: 'requests', requests: [request] });
     bench.persist();
-    return bench.answers.get(request.ticket);
+    return bench.replies.get(request.ticket);
   }
 
   function hear(bench: SlaveBench, upTo: number): void {
@@ -141,7 +141,7 @@ describe('a write that its client has numbered', () => {
     const request = bench.request(text, { own: { once: onceOfClient({ writer: WRITER, number }), until } });
     bench.feed({ kind: 'requests', requests: [request] });
     bench.persist();
-    return bench.answers.get(request.ticket);
+    return bench.replies.get(request.ticket);
   }
 
   it('is done once, and answered alike, also after a restart (O1)', () => {
@@ -190,7 +190,7 @@ describe('a write that its client has numbered', () => {
       const request = a.request(`INCR ${K1}`, { ...mine, once });
       a.feed({ kind: 'requests', requests: [request] });
       a.persist();
-      expect(a.answers.get(request.ticket)).to.equal('1');
+      expect(a.replies.get(request.ticket)).to.equal('1');
     }
   });
 

@@ -33,8 +33,8 @@ function alone(settings = SETTINGS): SlaveBench {
   return a;
 }
 
-const answersOf = (bench: SlaveBench, tickets: readonly number[]): readonly (string | undefined)[] =>
-  tickets.map((ticket) => bench.answers.get(ticket));
+const repliesOf = (bench: SlaveBench, tickets: readonly number[]): readonly (string | undefined)[] =>
+  tickets.map((ticket) => bench.replies.get(ticket));
 
 const commits = (bench: SlaveBench): number => bench.effects.filter(({ kind }) => kind === 'commit').length;
 
@@ -69,7 +69,7 @@ describe('a write', () => {
     const tickets = a.ask(`SET ${K1} 5`, `INCR ${K1}`);
     expect(readNow(a, K1)).to.equal('(absent)');
     exchange([a, b]);
-    expect(answersOf(a, tickets)).to.deep.equal(['OK', '6']);
+    expect(repliesOf(a, tickets)).to.deep.equal(['OK', '6']);
     expect(readNow(a, K1)).to.equal('6');
   });
 
@@ -77,9 +77,9 @@ describe('a write', () => {
     const [a, b] = pair();
     const tickets = a.ask(`SET ${K1} x`, `SETNX ${K1} y`, `DEL ${K2}`, `INCR ${K1}`);
     a.persist();
-    expect(a.answers.size).to.equal(0);
+    expect(a.replies.size).to.equal(0);
     exchange([a, b]);
-    expect(answersOf(a, tickets)).to.deep.equal(['OK', '0', '0', 'ERR']);
+    expect(repliesOf(a, tickets)).to.deep.equal(['OK', '0', '0', 'ERR']);
   });
 
   it('that changes nothing waits also for what was prepared in earlier turns (W1)', () => {
@@ -87,15 +87,15 @@ describe('a write', () => {
     a.ask(`SET ${K1} x`);
     const [ticket = 0] = a.ask(`SETNX ${K1} y`);
     a.persist();
-    expect(a.answers.has(ticket)).to.equal(false);
+    expect(a.replies.has(ticket)).to.equal(false);
     exchange([a, b]);
-    expect(a.answers.get(ticket)).to.equal('0');
+    expect(a.replies.get(ticket)).to.equal('0');
   });
 
   it('that changes nothing is answered at once where nothing is prepared', () => {
     const [a] = pair();
     const [ticket = 0] = a.ask(`DEL ${K1}`);
-    expect(a.answers.get(ticket)).to.equal('0');
+    expect(a.replies.get(ticket)).to.equal('0');
     expect(a.pending).to.equal(0);
   });
 
@@ -113,7 +113,7 @@ describe('a write', () => {
     const request = a.request(`DEL ${K1}`, { grows: false });
     a.feed({ kind: 'requests', requests: [request] });
     a.persist();
-    expect(a.answers.get(request.ticket)).to.equal('1');
+    expect(a.replies.get(request.ticket)).to.equal('1');
   });
 
   it('is given up when its time is over: uncertain, since it was logged (W2)', () => {
@@ -122,10 +122,10 @@ describe('a write', () => {
     // The follower has promised to go on with it a moment ago, so it may be slow.
     a.wait(2 * SETTINGS.requestTimeoutMs);
     a.tick();
-    expect(answersOf(a, [logged, unlogged])).to.deep.equal([undefined, undefined]);
+    expect(repliesOf(a, [logged, unlogged])).to.deep.equal([undefined, undefined]);
     a.wait(1);
     a.tick();
-    expect(answersOf(a, [logged, unlogged])).to.deep.equal(['UNCERTAIN', 'CLUSTERDOWN']);
+    expect(repliesOf(a, [logged, unlogged])).to.deep.equal(['UNCERTAIN', 'CLUSTERDOWN']);
   });
 });
 
@@ -162,7 +162,7 @@ describe('a turn of many writes', () => {
     expect([first, second].map((one) => one && effectsOf(one)?.length)).to.deep.equal([2, 1]);
     expect(second?.previousEpoch).to.equal(3);
     a.persist();
-    expect(answersOf(a, tickets)).to.deep.equal(['OK', 'OK', 'OK', String(large.length), '0']);
+    expect(repliesOf(a, tickets)).to.deep.equal(['OK', 'OK', 'OK', String(large.length), '0']);
   });
 
   it('is answered in one effect when all of it is history', () => {
@@ -171,7 +171,7 @@ describe('a turn of many writes', () => {
     a.effects = [];
     a.persist();
     expect(a.effects.filter(({ kind }) => kind === 'answer')).to.have.length(1);
-    expect(answersOf(a, tickets)).to.deep.equal(['OK', '1']);
+    expect(repliesOf(a, tickets)).to.deep.equal(['OK', '1']);
   });
 });
 
@@ -180,9 +180,9 @@ describe('a read that passes the machine', () => {
     const [a, b] = pair();
     const tickets = a.ask(`SET ${K1} x`, `GET ${K1}`, `SET ${K1} y`);
     a.persist();
-    expect(a.answers.size).to.equal(0);
+    expect(a.replies.size).to.equal(0);
     exchange([a, b]);
-    expect(answersOf(a, tickets)).to.deep.equal(['OK', 'x', 'OK']);
+    expect(repliesOf(a, tickets)).to.deep.equal(['OK', 'x', 'OK']);
   });
 
   it('makes the end of a key history when a write has met it: nobody sees again what he was told is gone (W4)', () => {
@@ -208,16 +208,16 @@ describe('a read that passes the machine', () => {
     const [ticket = 0] = a.ask(`GET ${K1}`);
     expect(a.replica.log.end.seq).to.equal(2);
     a.persist();
-    expect(a.answers.has(ticket)).to.equal(false);
+    expect(a.replies.has(ticket)).to.equal(false);
     exchange([a, b]);
-    expect(a.answers.get(ticket)).to.equal('(absent)');
+    expect(a.replies.get(ticket)).to.equal('(absent)');
     expect(readNow(a, K1)).to.equal('(absent)');
   });
 
   it('of a key that was removed already waits for nothing', () => {
     const a = alone();
     const [ticket = 0] = a.ask(`GET ${K1}`);
-    expect(a.answers.get(ticket)).to.equal('(absent)');
+    expect(a.replies.get(ticket)).to.equal('(absent)');
     expect(a.pending).to.equal(0);
   });
 
@@ -227,9 +227,9 @@ describe('a read that passes the machine', () => {
     const look = a.request(`GET ${K1}`, { run: { kind: 'look', look: () => Buffer.from(readNow(a, K1)) } });
     a.feed({ kind: 'requests', requests: [look] });
     a.persist();
-    expect(a.answers.has(look.ticket)).to.equal(false);
+    expect(a.replies.has(look.ticket)).to.equal(false);
     exchange([a, b]);
-    expect(a.answers.get(look.ticket)).to.equal('x');
+    expect(a.replies.get(look.ticket)).to.equal('x');
   });
 });
 
@@ -262,10 +262,10 @@ describe('a slave that does not answer for a slot', () => {
     const [ticket = 0] = a.ask(`SET ${K1} x`);
     a.wait(1_499);
     a.tick();
-    expect(a.answers.get(ticket)).to.equal(undefined);
+    expect(a.replies.get(ticket)).to.equal(undefined);
     a.wait(1);
     a.tick();
-    expect(a.answers.get(ticket)).to.equal('CLUSTERDOWN');
+    expect(a.replies.get(ticket)).to.equal('CLUSTERDOWN');
     expect(a.replica.log.end.seq).to.equal(0);
   });
 
@@ -282,7 +282,7 @@ describe('a slave that does not answer for a slot', () => {
     const other = a.request('GET a', { partition: (P + 1) as typeof P, slot: slotOf('a') });
     const own = a.request(`DEL ${K1}`);
     a.feed({ kind: 'requests', requests: [other, own] });
-    expect(answersOf(a, [other.ticket, own.ticket])).to.deep.equal(['CLUSTERDOWN', '0']);
+    expect(repliesOf(a, [other.ticket, own.ticket])).to.deep.equal(['CLUSTERDOWN', '0']);
   });
 });
 

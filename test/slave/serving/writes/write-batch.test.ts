@@ -6,7 +6,7 @@ import { LIMITS } from '../../../../src/slave/limits.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
-const WORDS = Array.from({ length: 500 }, (_, index) => `word-${index}`);
+const ARGS = Array.from({ length: 500 }, (_, index) => `word-${index}`);
 
 /** All records of its table, also those that no client sees. */
 function recordsOf(bench: SlaveBench): number {
@@ -29,7 +29,7 @@ describe('a collection on pages', () => {
 
   beforeEach(() => {
     scene = new ServingScene();
-    for (let round = 0; round < 10; round += 1) say(`RPUSH ${K1} ${WORDS.join(' ')}`);
+    for (let round = 0; round < 10; round += 1) say(`RPUSH ${K1} ${ARGS.join(' ')}`);
   });
 
   it('is one key for its clients, and a change writes few of its pages', () => {
@@ -61,7 +61,7 @@ describe('a collection on pages', () => {
 
   it('leaves nothing behind if it was only there for a moment, in a transaction', () => {
     const before = recordsOf(scene.bench);
-    const push = `RPUSH ${K2} ${WORDS.join(' ')}`;
+    const push = `RPUSH ${K2} ${ARGS.join(' ')}`;
     scene.say('MULTI', push, push, `DEL ${K2}`, 'EXEC');
     tidy(scene.bench);
     expect(recordsOf(scene.bench)).to.equal(before);
@@ -80,10 +80,10 @@ describe('the writes of one step', () => {
       commits.push(Math.max(...bytes));
       commit(changes, done);
     };
-    const answers = scene.say(
+    const replies = scene.say(
       ...Array.from({ length: 20 }, (_, index) => `SET {f}${index} ${'x'.repeat(300)}`),
     );
-    expect(answers).to.deep.equal(Array(20).fill('+OK'));
+    expect(replies).to.deep.equal(Array(20).fill('+OK'));
     expect(Math.max(...commits)).to.be.within(1_000, 1_500);
     expect(scene.say('GET {f}0', 'DBSIZE')[1]).to.equal(':20');
   });

@@ -2,9 +2,9 @@
  * Loads a JSON document lazily, one page of a container's children at a time. Each value's size is queried first, to
  * decide whether to fetch its text.
  */
-import type { Answer, Command, Cut } from '../../../../common/message/console.ts';
+import type { ConsoleReply, Command, Cut } from '../../../../common/message/console.ts';
 import { messageOf } from '../../../../common/util/thrown.ts';
-import { errorIn, isCut, listOf, scalarOf, type Text, textsOf, wordOf } from '../../../answers.ts';
+import { errorIn, isCut, listOf, scalarOf, type Text, textsOf, argOf } from '../../../replies.ts';
 import { runOne } from '../../../io/commands.ts';
 import { bytesOf } from '../../../keys.ts';
 import { CELL_BYTES } from '../../io/elements.ts';
@@ -62,7 +62,7 @@ export async function readMatch({ database, key }: Located, { path, bytes }: Val
 
 /** Reads the type, size and text at each path. Paths that match nothing are left out. */
 async function inspect({ database, key }: Located, places: readonly Place[]): Promise<readonly Found[]> {
-  const facts = await answersTo(
+  const facts = await repliesTo(
     database,
     places.flatMap(({ path }) => [
       ['JSON.TYPE', key, path],
@@ -77,27 +77,27 @@ async function inspect({ database, key }: Located, places: readonly Place[]): Pr
     match: bytes > ROW_BYTES_MAX ? undefined : ['JSON.GET', key, path],
   }));
   const commands = questions.flatMap(({ count, match }) => [count, match]).filter((one) => one !== undefined);
-  const answers = await answersTo(database, commands);
-  const answerTo = new Map(commands.map((command, at) => [command, answers[at]]));
+  const replies = await repliesTo(database, commands);
+  const replyTo = new Map(commands.map((command, at) => [command, replies[at]]));
   return sized.map((value, at) => {
     const { count, match } = questions[at] ?? {};
     return {
       ...value,
-      count: count && Number(onlyIn(answerTo.get(count))),
-      match: match && scalarOf(answerTo.get(match)),
+      count: count && Number(onlyIn(replyTo.get(count))),
+      match: match && scalarOf(replyTo.get(match)),
     };
   });
 }
 
 /** The first match in the reply to a command with a path, or an empty string. */
-const onlyIn = (answer: Answer | undefined): string => wordOf(listOf(answer)[0]);
+const onlyIn = (reply: ConsoleReply | undefined): string => argOf(listOf(reply)[0]);
 
 /** Runs the commands, and rejects with the first error reply, if there is one. */
-async function answersTo(database: number, commands: readonly Command[]): Promise<readonly Answer[]> {
-  const answers = await runAll(commands, { database, cutAt: CELL_BYTES });
-  const error = answers.map(errorIn).find((text) => text !== undefined);
+async function repliesTo(database: number, commands: readonly Command[]): Promise<readonly ConsoleReply[]> {
+  const replies = await runAll(commands, { database, cutAt: CELL_BYTES });
+  const error = replies.map(errorIn).find((text) => text !== undefined);
   if (error !== undefined) throw new Error(error);
-  return answers;
+  return replies;
 }
 
 /**
@@ -119,7 +119,7 @@ async function namesIn({ database, key }: Located, object: Value, from: number):
   if (few.length > 0 || count === 0) return few;
   const script = (rows: number): Command => ['EVAL_RO', SOME_NAMES, '1', key, path, `${from}`, `${rows}`];
   try {
-    return textsOf((await askFitting(script, PAGE_ROWS, { database })).answer);
+    return textsOf((await askFitting(script, PAGE_ROWS, { database })).reply);
   } catch (thrown) {
     const names = messageOf(thrown).startsWith('NOPERM ') ? await amongAll() : [];
     if (names.length === 0) throw thrown;

@@ -2,10 +2,10 @@
 import { useState } from 'preact/hooks';
 
 import { bytesText } from '../../../../common/text/amounts.ts';
-import { isCut, shownText } from '../../../answers.ts';
-import { useAsked } from '../../../io/asking.ts';
-import { Refusal } from '../../../parts/widgets.tsx';
-import { amount } from '../../../words.ts';
+import { isCut, shownText } from '../../../replies.ts';
+import { useAsked } from '../../../io/requests.ts';
+import { ErrorMessage } from '../../../parts/widgets.tsx';
+import { amount } from '../../../state-text.ts';
 import type { Located } from '../../io/keyspace.ts';
 import { INDEX_HINT, PAGE_ROWS } from '../../kind.ts';
 import { FIRST_PAGE, Pager, Search } from '../../parts/paging.tsx';
@@ -75,7 +75,7 @@ function Children(props: BranchProps) {
   return (
     <div class="level">
       {isPaged ? <Search hint={type === 'array' ? INDEX_HINT : 'Name of a member'} go={go} /> : undefined}
-      <Refusal text={error} />
+      <ErrorMessage text={error} />
       <ul aria-busy={isWaiting}>
         {level?.rows.map((row) =>
           'path' in row ? (

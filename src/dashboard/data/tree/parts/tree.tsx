@@ -1,8 +1,8 @@
 /** Shows a JSON document as a tree. Each row can be opened in a dialog, to edit or delete its value. */
 import { useState } from 'preact/hooks';
 
-import { useAction, useAsked } from '../../../io/asking.ts';
-import { Refusal } from '../../../parts/widgets.tsx';
+import { useAction, useAsked } from '../../../io/requests.ts';
+import { ErrorMessage } from '../../../parts/widgets.tsx';
 import type { Chosen, Editing } from '../../kind.ts';
 import { ElementDialog } from '../../parts/element-dialog.tsx';
 import type { ValueProps } from '../../parts/fields.tsx';
@@ -30,7 +30,7 @@ export function Tree({ located, facts, onChanged }: ValueProps) {
   const onAdd = (parent: Value): void => open({ editing: addingTo(parent) });
   return (
     <div class="tree">
-      <Refusal text={error ?? opening.error} />
+      <ErrorMessage text={error ?? opening.error} />
       {root && (
         <ul aria-label="Document">
           <Branch located={located} value={root} onOpen={onOpen} onAdd={onAdd} />

@@ -16,7 +16,7 @@ import type { Data } from '../../../keyspace/data.ts';
 import { type Entry, isOfType } from '../../../keyspace/entry.ts';
 import { isLarge, type Large, largeIn } from '../../../keyspace/pages/large.ts';
 import { decodeContents, encodeContents } from '../../../keyspace/record.ts';
-import { DAMAGED, tooEarly } from '../../../keyspace/refusal.ts';
+import { DAMAGED, tooEarly } from '../../../keyspace/command-error.ts';
 import { NEVER } from '../../../keyspace/time.ts';
 import type { WriteSet } from '../../../keyspace/write-set.ts';
 import { DOCUMENT_TOO_LARGE, WRONG_KEY_TYPE } from '../errors.ts';
@@ -31,14 +31,14 @@ import { type Splice, spliced, totalGrowthOf } from './text.ts';
 
 export const isDocument = (entry: Entry | undefined): entry is Entry => isOfType(entry, jsonType);
 
-/** @throws Refusal if the key holds another type. */
+/** @throws CommandError if the key holds another type. */
 export function entryOfDocument(name: Key, data: Data): Entry | undefined {
   const found = data.entry(name);
   if (found !== undefined && !isOfType(found, jsonType)) throw WRONG_KEY_TYPE;
   return found;
 }
 
-/** @throws Refusal if the key holds another type. */
+/** @throws CommandError if the key holds another type. */
 export function documentAt(name: Key, data: Data): Document | undefined {
   const found = entryOfDocument(name, data);
   return found && new Document(name, found, data);
@@ -46,7 +46,7 @@ export function documentAt(name: Key, data: Data): Document | undefined {
 
 /**
  * Stores a document, replacing the key's value.
- * @throws Refusal if the text is too long, or if a server of the cluster does not support JSON.
+ * @throws CommandError if the text is too long, or if a server of the cluster does not support JSON.
  */
 export function storeText(name: Key, text: Buffer, writeSet: WriteSet, expiresAt = NEVER): void {
   putElements(name, elementsOf(checked(text), sizesFor(writeSet.recordBytes)), writeSet, expiresAt);
@@ -72,7 +72,7 @@ export class Document {
   readonly #elements: readonly Buffer[] = [];
   #root: Node | undefined;
 
-  /** @throws Refusal if the stored document is damaged. */
+  /** @throws CommandError if the stored document is damaged. */
   constructor(name: Key, { value, expiresAt }: Entry, data: Data) {
     this.name = name;
     this.#data = data;
@@ -93,7 +93,7 @@ export class Document {
 
   /**
    * Stores the changed text. The document and its nodes must not be used afterwards.
-   * @throws Refusal if the text would be too long.
+   * @throws CommandError if the text would be too long.
    */
   change(splices: readonly Splice[], writeSet: WriteSet): void {
     const { source, end } = this.root;

@@ -6,7 +6,7 @@
 import { type Token, Tokenizer, Type } from 'cborg';
 
 import { NESTING_MAX } from '../text/compact.ts';
-import { type Flaw, FlawError, Printout } from './printout.ts';
+import { type Flaw, FlawError, TextBuffer } from './text-buffer.ts';
 import { floatText, NUMBER_TYPES } from './typed-arrays.ts';
 
 const OPTIONS = { allowBigInt: true, allowIndefinite: false, allowUndefined: false, rejectInvalidUtf8: true };
@@ -30,25 +30,25 @@ export function textOfCbor(cbor: Buffer, bytesMax: number): Buffer | Flaw {
 
 class Printer {
   readonly #tokens: Tokenizer;
-  readonly #printout: Printout;
+  readonly #buffer: TextBuffer;
 
   constructor(cbor: Buffer, bytesMax: number) {
     this.#tokens = new Tokenizer(cbor, OPTIONS);
-    this.#printout = new Printout(bytesMax, 'utf8');
+    this.#buffer = new TextBuffer(bytesMax, 'utf8');
   }
 
   print(): Buffer {
     this.#value(0);
     if (!this.#tokens.done()) throw new FlawError('invalid');
-    return this.#printout.end();
+    return this.#buffer.end();
   }
 
   #value(depth: number): void {
     const token = this.#tokens.next();
     const { type } = token;
-    if (PLAIN.has(type)) this.#printout.put(String(token.value));
-    else if (type === Type.float) this.#printout.put(floatText(Number(token.value)));
-    else if (type === Type.string) this.#printout.putString(String(token.value));
+    if (PLAIN.has(type)) this.#buffer.put(String(token.value));
+    else if (type === Type.float) this.#buffer.put(floatText(Number(token.value)));
+    else if (type === Type.string) this.#buffer.putString(String(token.value));
     else if (depth === NESTING_MAX) throw new FlawError('too deep');
     else if (type === Type.array) this.#list('[]', Number(token.value), () => this.#value(depth + 1));
     else if (type === Type.map) this.#list('{}', Number(token.value), () => this.#member(depth + 1));
@@ -61,19 +61,19 @@ class Printer {
    * the input.
    */
   #list(brackets: '[]' | '{}', count: number, putElement: (index: number) => void): void {
-    this.#printout.put(brackets.charAt(0));
+    this.#buffer.put(brackets.charAt(0));
     for (let index = 0; index < count; index += 1) {
-      if (index > 0) this.#printout.put(',');
+      if (index > 0) this.#buffer.put(',');
       putElement(index);
     }
-    this.#printout.put(brackets.charAt(1));
+    this.#buffer.put(brackets.charAt(1));
   }
 
   #member(depth: number): void {
     const name = this.#tokens.next();
     if (name.type !== Type.string) throw new FlawError('invalid');
-    this.#printout.putString(String(name.value));
-    this.#printout.put(':');
+    this.#buffer.putString(String(name.value));
+    this.#buffer.put(':');
     this.#value(depth);
   }
 
@@ -84,7 +84,7 @@ class Printer {
       throw new FlawError('invalid');
     const bytes = Buffer.from(content.buffer, content.byteOffset, content.length);
     this.#list('[]', bytes.length / type.bytes, (index) =>
-      this.#printout.put(type.textAt(bytes, index * type.bytes)),
+      this.#buffer.put(type.textAt(bytes, index * type.bytes)),
     );
   }
 }

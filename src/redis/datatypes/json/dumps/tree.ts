@@ -5,10 +5,10 @@
  *     null     boolean │ "0" or "1"     integer │ n     number │ double     string │ text
  *     array │ count │ value …           object │ count │ each: member │ name │ value
  */
-import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
+import type { DumpInput, Reading } from '../../../rdb/dump-input.ts';
 import { readDoublePart, readIntegerPart, readStringPart } from '../../../rdb/values/module.ts';
 import { NESTING_MAX } from '../text/compact.ts';
-import { type Flaw, FlawError, Printout } from './printout.ts';
+import { type Flaw, FlawError, TextBuffer } from './text-buffer.ts';
 import { floatText } from './typed-arrays.ts';
 
 const KIND = {
@@ -26,8 +26,8 @@ const KIND = {
  * Reads the tree, and returns JSON text of at most `bytesMax` bytes. After an error (`Flaw`), the caller must still
  * skip the rest of the module value.
  */
-export function* readTree(bytes: Arrivals, bytesMax: number): Reading<Buffer | Flaw> {
-  const printout = new Printout(bytesMax, 'latin1');
+export function* readTree(bytes: DumpInput, bytesMax: number): Reading<Buffer | Flaw> {
+  const buffer = new TextBuffer(bytesMax, 'latin1');
 
   function* readText(): Reading<string> {
     const string = yield* readStringPart(bytes, bytesMax);
@@ -37,29 +37,29 @@ export function* readTree(bytes: Arrivals, bytesMax: number): Reading<Buffer | F
 
   function* putName(): Reading<void> {
     if ((yield* readIntegerPart(bytes)) !== KIND.member) throw new FlawError('invalid');
-    printout.putString(yield* readText());
-    printout.put(':');
+    buffer.putString(yield* readText());
+    buffer.put(':');
   }
 
   function* putContainer(isObject: boolean, depth: number): Reading<void> {
     if (depth > NESTING_MAX) throw new FlawError('too deep');
     const count = Number(yield* readIntegerPart(bytes));
-    printout.put(isObject ? '{' : '[');
+    buffer.put(isObject ? '{' : '[');
     for (let index = 0; index < count; index += 1) {
-      if (index > 0) printout.put(',');
+      if (index > 0) buffer.put(',');
       if (isObject) yield* putName();
       yield* putValue(depth);
     }
-    printout.put(isObject ? '}' : ']');
+    buffer.put(isObject ? '}' : ']');
   }
 
   function* putValue(depth: number): Reading<void> {
     const kind = yield* readIntegerPart(bytes);
-    if (kind === KIND.null) printout.put('null');
-    else if (kind === KIND.string) printout.putString(yield* readText());
-    else if (kind === KIND.number) printout.put(floatText(yield* readDoublePart(bytes)));
-    else if (kind === KIND.integer) printout.put(String(yield* readIntegerPart(bytes)));
-    else if (kind === KIND.boolean) printout.put(String((yield* readText()) === '1'));
+    if (kind === KIND.null) buffer.put('null');
+    else if (kind === KIND.string) buffer.putString(yield* readText());
+    else if (kind === KIND.number) buffer.put(floatText(yield* readDoublePart(bytes)));
+    else if (kind === KIND.integer) buffer.put(String(yield* readIntegerPart(bytes)));
+    else if (kind === KIND.boolean) buffer.put(String((yield* readText()) === '1'));
     else if (kind === KIND.object || kind === KIND.array)
       yield* putContainer(kind === KIND.object, depth + 1);
     else throw new FlawError('invalid');
@@ -67,7 +67,7 @@ export function* readTree(bytes: Arrivals, bytesMax: number): Reading<Buffer | F
 
   try {
     yield* putValue(0);
-    return printout.end();
+    return buffer.end();
   } catch (error) {
     if (error instanceof FlawError) return error.flaw;
     throw error;

@@ -45,7 +45,7 @@ export function parsePath(bytes: Buffer): Path | Failure {
   if (text.includes('\ufffd') && !Buffer.from(text).equals(bytes)) return notUtf8;
   const prefix = isLegacy(bytes) ? (bytes[0] === DOT ? '$' : '$.') : '';
   try {
-    return { isLegacy: prefix !== '', steps: new Parser(prefix + text).parse() };
+    return { isLegacy: prefix !== '', steps: new PathParser(prefix + text).parse() };
   } catch (error) {
     if (error instanceof PathSyntaxError) return new Failure(error.message);
     throw error;
@@ -56,7 +56,7 @@ class PathSyntaxError extends Error {
   override readonly name = 'PathSyntaxError';
 }
 
-class Parser {
+class PathParser {
   readonly #text: string;
   #at = 1;
   #nesting = 0;

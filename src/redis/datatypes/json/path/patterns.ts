@@ -66,7 +66,7 @@ export class Patterns {
   /**
    * Tests `string` against the pattern `source`; both must be JSON strings. As in RedisJSON, a pattern with a syntax
    * error matches nothing.
-   * @throws Refusal if compiling or matching would take too long.
+   * @throws CommandError if compiling or matching would take too long.
    */
   matches(string: Node, source: Node): boolean {
     const pattern = this.#patternOf(source);

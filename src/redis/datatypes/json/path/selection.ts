@@ -8,7 +8,7 @@ import type { Node } from '../document/node.ts';
 import type { Filter, Operator, Step, Term } from './path.ts';
 import { Patterns } from './patterns.ts';
 
-/** @throws Refusal if the search takes too long, or finds too many values. */
+/** @throws CommandError if the search takes too long, or finds too many values. */
 export const select = (root: Node, steps: readonly Step[], meter: Meter): readonly Node[] =>
   new Selection(root, meter).from(root, steps);
 

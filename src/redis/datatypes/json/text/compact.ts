@@ -9,7 +9,7 @@ import { Failure } from '../../../../common/reply.ts';
 import { putBytes } from '../../../../common/util/short-copy.ts';
 import { hashOfName, repeatedIn, withoutRepeated } from './repeated-names.ts';
 import * as sign from './signs.ts';
-import { JsonSyntaxError, Tokens } from './tokens.ts';
+import { JsonSyntaxError, JsonTokens } from './tokens.ts';
 
 /**
  * The maximum nesting of arrays and objects, as in Redis 8. Counting the innermost values, a document has 128 levels.
@@ -38,22 +38,22 @@ export function compact(input: Buffer): Compact | Failure {
   if ((first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff)) return UTF16;
   const hasMark = first === 0xef && second === 0xbb && input[2] === 0xbf;
   try {
-    return new Parser(hasMark ? input.subarray(3) : input).parse();
+    return new JsonParser(hasMark ? input.subarray(3) : input).parse();
   } catch (error) {
     if (error instanceof JsonSyntaxError) return new Failure(error.message);
     throw error;
   }
 }
 
-class Parser {
-  readonly #tokens: Tokens;
+class JsonParser {
+  readonly #tokens: JsonTokens;
   /** A stack with the hashes of the names in all objects that are still open. */
   readonly #hashes: number[] = [];
   #nesting = 0;
   #recopyBytesLeft: number;
 
   constructor(input: Buffer) {
-    this.#tokens = new Tokens(input);
+    this.#tokens = new JsonTokens(input);
     this.#recopyBytesLeft = RECOPY_BYTES_MIN + RECOPY_FACTOR * input.length;
   }
 

@@ -1,7 +1,7 @@
 /** Pretty-prints compact text, as `JSON.GET` does with INDENT, NEWLINE and SPACE. */
 import { noteWork } from '../../../../common/memory/drawing.ts';
 import { putBytes, putPart, roomFor } from '../../../../common/util/short-copy.ts';
-import { Gathering } from '../../../keyspace/gathering.ts';
+import { ResultBudget } from '../../../keyspace/result-budget.ts';
 import { COLON, COMMA, END, isClosing, isOpening, QUOTE } from './signs.ts';
 import { endOfString } from './skip.ts';
 
@@ -14,15 +14,15 @@ export interface Indentation {
 /** The depth that is reported for the gap after a colon, which gets a space instead of a line break. */
 const AFTER_COLON = -1;
 
-/** @throws Refusal if the result is too large for a reply. */
+/** @throws CommandError if the result is too large for a reply. */
 export function indented(text: Buffer, { indent, newline, space }: Indentation): Buffer {
   if (indent.length + newline.length + space.length === 0) return text;
-  const gathering = new Gathering();
-  gathering.add(text.length);
+  const budget = new ResultBudget();
+  budget.add(text.length);
   forEachGap(text, (_, depth) =>
-    gathering.add(depth === AFTER_COLON ? space.length : newline.length + depth * indent.length),
+    budget.add(depth === AFTER_COLON ? space.length : newline.length + depth * indent.length),
   );
-  const output = roomFor(gathering.bytes);
+  const output = roomFor(budget.bytes);
   let from = 0;
   let end = 0;
   forEachGap(text, (to, depth) => {

@@ -39,7 +39,7 @@ function linesIn(text: Buffer): number {
  */
 const RUN_BYTES = 1 << 16;
 
-export class Tokens {
+export class JsonTokens {
   /** The output buffer, which always has room for the rest of the input. */
   output: Buffer;
   end = 0;

@@ -2,7 +2,7 @@
 import { noteWork } from '../../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import {
-  type Contents,
+  type RecordContents,
   decodeContents,
   encodeContents,
   PAIRS,
@@ -10,7 +10,7 @@ import {
 } from '../../../keyspace/record.ts';
 import { invariant } from '../../../../common/invariant.ts';
 import { withSpare } from '../../../../common/limits.ts';
-import type { Items } from '../../../rdb/values/items.ts';
+import type { ItemCollector } from '../../../rdb/values/items.ts';
 import { higherOf, type Id, ID_MIN, isBelow } from '../id.ts';
 import type { Summary } from '../lag.ts';
 import {
@@ -53,7 +53,7 @@ import {
   rememberedAt,
   SETTINGS_KEY,
 } from '../producer-layout.ts';
-import { bytesOfElement, countWhile, Packed } from '../../../keyspace/packed.ts';
+import { bytesOfElement, countWhile, PackedElements } from '../../../keyspace/packed.ts';
 
 /** The highest `entriesAdded`, as for XSETID. A higher count is capped in a dump, so that the dump can be restored. */
 const ADDED_MAX = 2n ** 63n - 1n;
@@ -87,14 +87,14 @@ export interface WholeStream {
   readonly groups: readonly WholeGroup[];
 }
 
-export function rowsOf({ texts }: Contents): StreamRow[] {
+export function rowsOf({ texts }: RecordContents): StreamRow[] {
   return Array.from({ length: texts.length / 2 }, (_, row) => [
     texts[2 * row] ?? EMPTY,
     texts[2 * row + 1] ?? EMPTY,
   ]);
 }
 
-export function contentsOf(record: Buffer): Contents {
+export function contentsOf(record: Buffer): RecordContents {
   const contents = decodeContents(PAIRS, record);
   invariant(contents !== undefined, 'a record is whole');
   return contents;
@@ -102,13 +102,13 @@ export function contentsOf(record: Buffer): Contents {
 
 /** Whether a stream has idempotent producers. If so, their settings are its second row. */
 export const hasProducers = (record: Buffer): boolean => {
-  const rows = Packed.of(record, PAIRS);
+  const rows = PackedElements.of(record, PAIRS);
   return rows !== undefined && rows.size > 1 && rows.isAt(1, SETTINGS_KEY);
 };
 
 /** Whether any pending id has no consumer, after XNACK. */
 export function hasNacked(record: Buffer): boolean {
-  const rows = Packed.of(record, PAIRS);
+  const rows = PackedElements.of(record, PAIRS);
   if (rows === undefined) return false;
   const placeOf = (kind: number): number =>
     countWhile(rows.size, (place) => rows.compareAt(place, Buffer.of(kind)) < 0);
@@ -120,7 +120,7 @@ export function hasNacked(record: Buffer): boolean {
 export const recordOf = (type: RecordForm, rows: readonly StreamRow[]): Buffer =>
   encodeContents(type, false, { texts: rows.flat(), scores: [] });
 
-export function wholeStreamOf(contents: Contents): WholeStream {
+export function wholeStreamOf(contents: RecordContents): WholeStream {
   const outline = new StreamOutline();
   const entries = outline.add(contents);
   const { summary, groups, producers } = outline;
@@ -156,7 +156,7 @@ export class StreamOutline implements Omit<WholeStream, 'entries'> {
   }
 
   /** Adds the next part of the stream, and returns the entries in that part. */
-  add(part: Contents): readonly StreamRow[] {
+  add(part: RecordContents): readonly StreamRow[] {
     const entries: StreamRow[] = [];
     for (const row of rowsOf(part)) {
       noteWork();
@@ -216,11 +216,11 @@ export function shiftedValue([key, value]: StreamRow, ms: number): Buffer {
 export class StreamBuilder {
   length = 0;
   firstId = ID_MIN;
-  readonly #items: Items;
+  readonly #items: ItemCollector;
   readonly #groups = new Set<string>();
   #topId = ID_MIN;
 
-  constructor(items: Items) {
+  constructor(items: ItemCollector) {
     this.#items = items;
   }
 

@@ -11,11 +11,11 @@
  * ids of the pending entries that have no consumer.
  */
 import { EMPTY } from '../../../../common/util/empty.ts';
-import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
+import type { DumpInput, Reading } from '../../../rdb/dump-input.ts';
 import { damaged } from '../../../rdb/dump-error.ts';
 import { readExactLength, readLength, readString } from '../../../rdb/strings.ts';
 import { type Encodings, type Read } from '../../../rdb/values/encoding.ts';
-import type { Items } from '../../../rdb/values/items.ts';
+import type { ItemCollector } from '../../../rdb/values/items.ts';
 import type { RdbForm } from '../../descriptor.ts';
 import { StreamBuilder, type WholeGroup } from './contents.ts';
 import { type Id, ID_BYTES, ID_MIN, idOf } from '../id.ts';
@@ -37,11 +37,11 @@ interface Open {
 
 class StreamReader {
   readonly #type: number;
-  readonly #bytes: Arrivals;
-  readonly #items: Items;
+  readonly #bytes: DumpInput;
+  readonly #items: ItemCollector;
   readonly #builder: StreamBuilder;
 
-  constructor(type: number, bytes: Arrivals, items: Items) {
+  constructor(type: number, bytes: DumpInput, items: ItemCollector) {
     this.#type = type;
     this.#bytes = bytes;
     this.#items = items;

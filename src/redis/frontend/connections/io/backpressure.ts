@@ -6,14 +6,14 @@
  * other such clients, and must read its replies.
  */
 import { LARGE_COMMAND_BYTES } from '../admission.ts';
-import type { AnswerQueue } from '../../../resp/answer-queue.ts';
-import { Pace, type Throttle } from '../../../../common/io/throttle/throttle.ts';
-import { Intake } from '../../../../common/wire/intake.ts';
+import type { ReplyQueue } from '../../../resp/reply-queue.ts';
+import { ConnectionThrottle, type PortThrottle } from '../../../../common/io/throttle/throttle.ts';
+import { ConcurrencyLimit } from '../../../../common/wire/concurrency-limit.ts';
 import type { WireRequest } from '../../../resp/request.ts';
 import type { ClientLimits } from '../../../resp/client-limits.ts';
-import type { Inbox } from '../inbox.ts';
+import type { QueryBuffer } from '../query-buffer.ts';
 import { LargeCommand, type LargeCommands } from './large-commands.ts';
-import type { ConnectionLimits, Open, Work } from './shared.ts';
+import type { ConnectionLimits, OpenCommands, Work } from './shared.ts';
 
 /** The target limit for the total size of a batch's deferred replies, as estimated from recent replies. */
 const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
@@ -26,8 +26,8 @@ const LONG_MS = 1_000;
 
 interface BackpressureDeps {
   readonly limits: ConnectionLimits;
-  readonly holdings: { readonly isRoomy: boolean };
-  readonly throttle: Throttle;
+  readonly clientMemory: { readonly isRoomy: boolean };
+  readonly throttle: PortThrottle;
   readonly large: LargeCommands;
   readonly guard: { readonly limits: ClientLimits; cutForOutput(client: Listener, why: string): void };
 }
@@ -45,11 +45,11 @@ interface Sender {
 }
 
 export class Backpressure {
-  readonly #answers: AnswerQueue<WireRequest>;
-  readonly #inbox: Inbox;
-  readonly #open: Open;
+  readonly #replies: ReplyQueue<WireRequest>;
+  readonly #queryBuffer: QueryBuffer;
+  readonly #open: OpenCommands;
   readonly #deps: BackpressureDeps;
-  readonly #intake: Intake;
+  readonly #concurrencyLimit: ConcurrencyLimit;
   /** The bytes of push messages that may not have been read yet. */
   #pushed = 0;
   /**
@@ -57,27 +57,32 @@ export class Backpressure {
    * while the next arrives.
    */
   #largestPushed = 0;
-  #pace: Pace | undefined;
+  #pace: ConnectionThrottle | undefined;
   /** Created at the connection's first large command. */
   #large: LargeCommand | undefined;
 
-  constructor(answers: AnswerQueue<WireRequest>, inbox: Inbox, open: Open, deps: BackpressureDeps) {
-    this.#answers = answers;
-    this.#inbox = inbox;
+  constructor(
+    replies: ReplyQueue<WireRequest>,
+    queryBuffer: QueryBuffer,
+    open: OpenCommands,
+    deps: BackpressureDeps,
+  ) {
+    this.#replies = replies;
+    this.#queryBuffer = queryBuffer;
     this.#open = open;
     this.#deps = deps;
-    this.#intake = new Intake(deps.limits.commandsMax, LONG_MS);
+    this.#concurrencyLimit = new ConcurrencyLimit(deps.limits.commandsMax, LONG_MS);
   }
 
   /** Records how long a deferred command took. */
   onAnswered(tookMs: number): void {
-    this.#intake.onAnswered(tookMs, this.#answers.length);
+    this.#concurrencyLimit.onAnswered(tookMs, this.#replies.length);
   }
 
   /** Whether it is this connection's turn. If not, `resume` is called when it is. */
   hasTurn(isStranger: boolean, resume: Work): boolean {
     if (!this.#isThrottled(isStranger)) return true;
-    this.#pace ??= new Pace(this.#deps.throttle, resume);
+    this.#pace ??= new ConnectionThrottle(this.#deps.throttle, resume);
     return this.#pace.admits();
   }
 
@@ -95,8 +100,8 @@ export class Backpressure {
 
   /** The limits for the next batch. Before login a batch is one command, so nothing is parsed until AUTH has run. */
   batchMax(isStranger: boolean): { readonly commands: number; readonly bytes: number } {
-    const commands = this.#isThrottled(isStranger) ? 1 : this.#commandsMax() - this.#answers.length;
-    return { commands, bytes: this.#open.bytesMax - this.#answers.requestBytes };
+    const commands = this.#isThrottled(isStranger) ? 1 : this.#commandsMax() - this.#replies.length;
+    return { commands, bytes: this.#open.bytesMax - this.#replies.requestBytes };
   }
 
   /**
@@ -106,15 +111,15 @@ export class Backpressure {
    * command is not counted.
    */
   noteLarge({ keptBytes, isBlocked }: Sender, isServer: boolean, resume: Work): void {
-    const answers = this.#answers;
-    const bytes = (isBlocked ? 0 : this.#inbox.expectedBytes + keptBytes) + answers.requestBytes;
+    const replies = this.#replies;
+    const bytes = (isBlocked ? 0 : this.#queryBuffer.expectedBytes + keptBytes) + replies.requestBytes;
     if (bytes <= LARGE_COMMAND_BYTES && this.#open.largeBytes === 0) return;
     const large = (this.#large ??= new LargeCommand(this.#deps.large, resume));
-    if (bytes > LARGE_COMMAND_BYTES) large.weigh(bytes, this.#inbox.announced > 0 && !isServer);
-    else large.endBehind({ next: answers.next - Number(isBlocked), written: answers.written });
-    if (answers.requestBytes > LARGE_COMMAND_BYTES) large.take();
+    if (bytes > LARGE_COMMAND_BYTES) large.weigh(bytes, this.#queryBuffer.announced > 0 && !isServer);
+    else large.endBehind({ next: replies.next - Number(isBlocked), written: replies.written });
+    if (replies.requestBytes > LARGE_COMMAND_BYTES) large.take();
     this.#open.largeBytes = large.bytes;
-    this.#open.note(answers);
+    this.#open.note(replies);
   }
 
   get awaitsAdmission(): boolean {
@@ -128,7 +133,7 @@ export class Backpressure {
 
   /** Whether enough outstanding commands have been answered to accept another. */
   hasServers(isStalled: boolean): boolean {
-    const { length, requestBytes } = this.#answers;
+    const { length, requestBytes } = this.#replies;
     if (this.#open.isOverBudget(length) || this.#pace?.isWaiting === true || this.awaitsAdmission)
       return false;
     if (length === 0) return true;
@@ -140,10 +145,10 @@ export class Backpressure {
    * Whether unread output allows another command to run. Also true if too much input is buffered to wait any longer.
    */
   hasReader(outputBytes: number, isStalled: boolean): boolean {
-    const { limits, holdings } = this.#deps;
+    const { limits, clientMemory } = this.#deps;
     if (outputBytes < limits.outputPauseBytes * (isStalled ? 0.5 : 1)) return true;
     if (this.#open.isForMany) return false;
-    return this.#inbox.bytes >= limits.requestBytesMax || !holdings.isRoomy;
+    return this.#queryBuffer.bytes >= limits.requestBytesMax || !clientMemory.isRoomy;
   }
 
   /** Counts the bytes of a push message. If too many are unread, ends the connection and returns false. */
@@ -160,7 +165,7 @@ export class Backpressure {
   }
 
   #commandsMax(): number {
-    const fitting = Math.floor(BATCH_OUTPUT_BYTES / this.#answers.usualAnswerBytes);
-    return Math.max(1, Math.min(this.#intake.size, fitting, this.#open.commandsMax));
+    const fitting = Math.floor(BATCH_OUTPUT_BYTES / this.#replies.usualReplyBytes);
+    return Math.max(1, Math.min(this.#concurrencyLimit.size, fitting, this.#open.commandsMax));
   }
 }

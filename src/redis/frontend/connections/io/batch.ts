@@ -9,7 +9,7 @@ export function restartTiming(command: WireRequest | undefined): void {
   if (command !== undefined) command.takenAt = micros(performance.now());
 }
 
-export class Batch {
+export class DispatchBatch {
   /** When the previous command was answered or deferred, by the monotonic clock. */
   claimedAt = performance.now();
   #commands: readonly WireRequest[] = NO_COMMANDS;

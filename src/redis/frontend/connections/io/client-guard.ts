@@ -8,7 +8,7 @@ import {
   needsLooks,
   SoftLimits,
 } from '../../../resp/client-limits.ts';
-import type { Holder } from '../holdings.ts';
+import type { Holder } from '../client-memory.ts';
 import type { ConnectionLimits } from './shared.ts';
 
 /** The interval between checks. One check takes about a millisecond with ten thousand clients. */

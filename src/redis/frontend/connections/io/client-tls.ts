@@ -15,7 +15,7 @@ import { type Certificate, expiryOf, followCertificate } from '../../../../commo
 import { type ClusterSecret, knowsSecret, SECRET_CIPHER } from '../../../../common/io/cluster-secret.ts';
 import { throttleHandshakes } from '../../../../common/io/throttle/handshakes.ts';
 import type { Log } from '../../../../common/io/log.ts';
-import { SeldomLine } from '../../../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../../../common/io/rate-limited-log.ts';
 import type { Agreed, Encryption } from './tls-or-plain.ts';
 
 /** The handshake timeout. It is generous, since clients may be far away and this server busy. */
@@ -98,7 +98,7 @@ export class ClientTls implements Encryption {
       rejectUnauthorized: mustProve,
     });
     throttleHandshakes(this.#server, HANDSHAKE_MS_MAX);
-    const complaints = new SeldomLine(log);
+    const complaints = new RateLimitedLog(log);
     const hint = cert === undefined ? '; this server has no --tls-cert' : '';
     this.#server
       .on('secureConnection', (encrypted) => this.#onAgreed(encrypted))

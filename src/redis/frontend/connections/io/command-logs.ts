@@ -5,17 +5,17 @@ import type { ConnectionDeps } from './connection-deps.ts';
 import type { Input } from '../../../../common/wire/in-place.ts';
 import { MICROS, micros } from './shared.ts';
 import type { Limited } from '../../../resp/client-limits.ts';
-import type { Holder } from '../holdings.ts';
-import type { CommandFigures } from '../../info/command-figures.ts';
+import type { Holder } from '../client-memory.ts';
+import type { CommandStats } from '../../info/command-stats.ts';
 import type { User } from '../../../keyspace/rights.ts';
 
 type Logged = Holder &
   Limited &
-  Parameters<NonNullable<CommandFigures['onError']>>[0] &
-  Parameters<CommandFigures['noteSizes']>[0]['client'] & {
+  Parameters<NonNullable<CommandStats['onError']>>[0] &
+  Parameters<CommandStats['noteSizes']>[0]['client'] & {
     readonly protocol: 2 | 3;
     readonly user: User | undefined;
-    readonly figures: CommandFigures | undefined;
+    readonly stats: CommandStats | undefined;
   };
 
 /**
@@ -27,8 +27,8 @@ const TOGETHER_MS = 1;
 /** The maximum size of a fast-path command, and of its reply. */
 const IN_PLACE_BYTES_MAX = 8_192;
 
-/** The arguments of a placeholder request, which only holds back later answers. */
-export const NO_WORDS: readonly Buffer[] = [];
+/** The arguments of a placeholder request, which only holds back later replies. */
+export const NO_ARGS: readonly Buffer[] = [];
 
 export class CommandLogs<Client extends Logged> {
   readonly #client: Client;
@@ -47,16 +47,16 @@ export class CommandLogs<Client extends Logged> {
 
   noteTime(command: WireRequest, tookMs: number, reply: Reply, raw: Buffer | undefined): void {
     const client = this.#client;
-    const { user, figures } = client;
+    const { user, stats } = client;
     const args = command.realArgs ?? command.args;
     // Unknown commands are not counted before login, or anybody could fill the statistics with made-up names.
-    if (user === undefined && figures?.knows(args) === false) return;
-    const error = figures?.note(args, tookMs, replyIn(client.protocol, reply), raw);
-    if (error !== undefined) figures?.onError?.(client, args, error);
+    if (user === undefined && stats?.knows(args) === false) return;
+    const error = stats?.note(args, tookMs, replyIn(client.protocol, reply), raw);
+    if (error !== undefined) stats?.onError?.(client, args, error);
     if (tookMs >= this.#deps.guard.limits.slowMs) this.#deps.handler.slow?.(client, args, tookMs);
   }
 
-  /** Records a command whose answer was deferred. Returns how many milliseconds it took. */
+  /** Records a command whose reply was deferred. Returns how many milliseconds it took. */
   noteDeferred(command: WireRequest, reply: Reply, raw: Buffer | undefined): number {
     const tookMs = ((micros(performance.now()) - command.takenAt) & MICROS) / 1_000;
     this.#deps.latencies?.note(tookMs);
@@ -77,8 +77,8 @@ export class CommandLogs<Client extends Logged> {
     const { limits } = this.#deps.guard;
     if (command.size <= limits.largeRequests.bytes && replyBytes <= limits.largeReplies.bytes) return;
     const client = this.#client;
-    if (command.args === NO_WORDS || client.user === undefined) return;
+    if (command.args === NO_ARGS || client.user === undefined) return;
     const logged = { args: command.realArgs ?? command.args, client, nowMs: Date.now() };
-    client.figures?.noteSizes(logged, { requestBytes: command.size, replyBytes }, limits);
+    client.stats?.noteSizes(logged, { requestBytes: command.size, replyBytes }, limits);
   }
 }

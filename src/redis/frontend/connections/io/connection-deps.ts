@@ -1,8 +1,8 @@
 /** What a connection (`connection.ts`) gets from its server. */
-import type { Throttle } from '../../../../common/io/throttle/throttle.ts';
+import type { PortThrottle } from '../../../../common/io/throttle/throttle.ts';
 import type { Latencies } from '../../../../common/latencies.ts';
 import type { Limited } from '../../../resp/client-limits.ts';
-import type { Holder, Holdings } from '../holdings.ts';
+import type { Holder, ClientMemory } from '../client-memory.ts';
 import type { SegmentPool } from '../../../resp/writer.ts';
 import type { ClientGuard } from './client-guard.ts';
 import type { Handler } from './handler.ts';
@@ -15,13 +15,13 @@ export interface ConnectionDeps<Connection extends Holder & Limited> {
   readonly pool: SegmentPool;
   readonly turn: TickEnd;
   /** Throttles the commands of clients that have not logged in. */
-  readonly throttle: Throttle;
+  readonly throttle: PortThrottle;
   readonly inFlight: InFlight;
   readonly large: LargeCommands;
   /** Notes how long commands took that were not answered at once. */
   readonly latencies: Latencies | undefined;
   readonly traffic: Traffic;
-  readonly holdings: Holdings<Connection>;
+  readonly clientMemory: ClientMemory<Connection>;
   readonly guard: ClientGuard<Connection>;
   /** Disconnects a misbehaving client. `why` is a human-readable reason. */
   readonly cut: (connection: Connection, why: string) => void;

@@ -1,14 +1,14 @@
 /**
- * The connection of one client: turns bytes into batches of commands, and writes the answers in order.
+ * The connection of one client: turns bytes into batches of commands, and writes the replies in order.
  *
- *      socket ──► parser ──► batch ──► handler ──► answers in order ──► writer ──► socket
+ *      socket ──► parser ──► batch ──► handler ──► replies in order ──► writer ──► socket
  *         ▲         ▲          │
- *         │         └─ waits ◄─┤ while the client does not read its answers
+ *         │         └─ waits ◄─┤ while the client does not read its replies
  *         └──── not read ◄─────┘ while too much is unanswered
  *
- * Many libraries write a whole pipeline before they read any answer. So when a client is not reading, we keep reading
- * its socket and queue its commands, which are usually smaller than their answers. If too many are queued, they run
- * anyway, and `holdings.ts` bounds the memory of the answers. A connection from another server is simply paused,
+ * Many libraries write a whole pipeline before they read any reply. So when a client is not reading, we keep reading
+ * its socket and queue its commands, which are usually smaller than their replies. If too many are queued, they run
+ * anyway, and `client-memory.ts` bounds the memory of the replies. A connection from another server is simply paused,
  * because servers always read.
  *
  * The handler runs the commands, and `backpressure.ts` decides how many it gets at a time. This file also deals with
@@ -19,7 +19,7 @@
  *      Or it holds a command back, with all after it, and is given them again later.
  *   2. While there is no room for another command, what has arrived stays in the parser.
  *   3. A paused client socket resumes once its pending commands are answered, whether or not the client reads.
- *   4. After `destroy`, or once the connection has closed, answers are ignored.
+ *   4. After `destroy`, or once the connection has closed, replies are ignored.
  */
 import type { Mark } from '../../../../common/mark.ts';
 import type { User } from '../../../keyspace/rights.ts';
@@ -27,22 +27,22 @@ import { SERVER } from '../../../acl/user.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { invariant } from '../../../../common/invariant.ts';
 import type { Reply } from '../../../../common/reply.ts';
-import type { CommandFigures } from '../../info/command-figures.ts';
-import { AnswerQueue, silent, type Ticket, unheard } from '../../../resp/answer-queue.ts';
-import type { Diversion } from '../diversion.ts';
-import type { Holder } from '../holdings.ts';
+import type { CommandStats } from '../../info/command-stats.ts';
+import { ReplyQueue, silent, type Ticket, unheard } from '../../../resp/reply-queue.ts';
+import type { ReplyCapture } from '../reply-capture.ts';
+import type { Holder } from '../client-memory.ts';
 import type { ClientSocket } from '../../../../common/io/sockets/socket.ts';
 import type { Input } from '../../../../common/wire/in-place.ts';
 import { copyOfPart } from '../../../../common/util/short-copy.ts';
 import { WireRequest } from '../../../resp/request.ts';
-import { failureOf, Inbox, type Offence } from '../inbox.ts';
+import { failureOf, QueryBuffer, type Offence } from '../query-buffer.ts';
 import { RespWriter } from '../../../resp/writer.ts';
 import { Backpressure } from './backpressure.ts';
-import { Batch, restartTiming } from './batch.ts';
-import { CommandLogs, NO_WORDS } from './command-logs.ts';
+import { DispatchBatch, restartTiming } from './batch.ts';
+import { CommandLogs, NO_ARGS } from './command-logs.ts';
 import type { Dismiss, Handler } from './handler.ts';
-import { Outlet } from './outlet.ts';
-import { type Arrival, Open, requestLimitsOf, type Traffic, type Work } from './shared.ts';
+import { ConnectionOutput } from './connection-output.ts';
+import { type Arrival, OpenCommands, requestLimitsOf, type Traffic, type Work } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import type { SuspendedCommand } from '../../../resp/suspension/suspended-command.ts';
 
@@ -70,10 +70,10 @@ export class RespConnection implements Holder {
   /** The logged-in user; undefined before login. Set by the handler. */
   user: User | undefined;
   /** The statistics for commands that do not take the fast path. Set by the handler. */
-  figures: CommandFigures | undefined;
+  stats: CommandStats | undefined;
   /** Called when a command is refused because it is too large. Set by the handler. */
   onOversized: (() => void) | undefined;
-  /** Called in each turn in which a deferred answer has come. Set by the handler. */
+  /** Called in each turn in which a deferred reply has come. Set by the handler. */
   onAnswered: (() => void) | undefined;
   /** Whether the client connected to a read-only port. */
   readonly isForReads: boolean;
@@ -86,24 +86,24 @@ export class RespConnection implements Holder {
   isNoEvict = false;
   isNoTouch = false;
   /** While set, receives the replies of a transaction's commands in place of the connection. Set by the handler. */
-  diversion: Diversion | undefined;
+  replyCapture: ReplyCapture | undefined;
   mark: Mark | undefined;
   isSuspended = false;
   suspended: SuspendedCommand | undefined;
-  readonly tellOrigins = (): void => this.#answers.tellOrigins();
+  readonly tellOrigins = (): void => this.#replies.tellOrigins();
 
   readonly #socket: ClientSocket;
   readonly #deps: ConnectionDeps<RespConnection>;
   readonly #logs: CommandLogs<RespConnection>;
-  readonly #inbox: Inbox;
+  readonly #input: QueryBuffer;
   readonly #writer: RespWriter;
-  readonly #outlet: Outlet;
-  readonly #answers: AnswerQueue<WireRequest>;
+  readonly #output: ConnectionOutput;
+  readonly #replies: ReplyQueue<WireRequest>;
   readonly #backpressure: Backpressure;
-  readonly open: Open;
+  readonly open: OpenCommands;
   readonly #work: Work = () => this.#onTurn();
   #stage: 'open' | 'closing' | 'closed' = 'open';
-  readonly #batch = new Batch();
+  readonly #batch = new DispatchBatch();
   /** Set while the client is blocked: its blocking command, and the function that ends the wait. */
   #blocked: { readonly command: WireRequest | undefined; readonly dismiss: Dismiss } | undefined;
   /** The amount of output at which the rest of the current batch is held back for a moment. */
@@ -126,13 +126,13 @@ export class RespConnection implements Holder {
     this.remoteAddress = socket.remoteAddress;
     this.localAddress = socket.localAddress;
     this.#logs = new CommandLogs<RespConnection>(this, deps);
-    this.#inbox = new Inbox(deps.limits.request);
+    this.#input = new QueryBuffer(deps.limits.request);
     this.#writer = new RespWriter(deps.pool);
-    this.#outlet = new Outlet(socket, this.#writer, deps);
-    this.#answers = new AnswerQueue(this.#writer, (...settled) => this.#onSettling(...settled));
-    this.#answers.onMeasured = (command, bytes) => this.#logs.noteSizes(command, bytes);
-    this.open = new Open(deps.inFlight);
-    this.#backpressure = new Backpressure(this.#answers, this.#inbox, this.open, deps);
+    this.#output = new ConnectionOutput(socket, this.#writer, deps);
+    this.#replies = new ReplyQueue(this.#writer, (...settled) => this.#onSettling(...settled));
+    this.#replies.onMeasured = (command, bytes) => this.#logs.noteSizes(command, bytes);
+    this.open = new OpenCommands(deps.inFlight);
+    this.#backpressure = new Backpressure(this.#replies, this.#input, this.open, deps);
   }
 
   /**
@@ -143,12 +143,12 @@ export class RespConnection implements Holder {
   }
 
   get traffic(): Traffic {
-    return { read: this.#readBytes, written: this.#outlet.writtenBytes };
+    return { read: this.#readBytes, written: this.#output.writtenBytes };
   }
 
-  /** The number of deferred commands without an answer. */
+  /** The number of deferred commands without a reply. */
   get pending(): number {
-    return this.#answers.pending;
+    return this.#replies.pending;
   }
 
   /** The bytes of received but undispatched input, plus `keptBytes`. */
@@ -156,9 +156,9 @@ export class RespConnection implements Holder {
     return this.#gathered;
   }
 
-  /** Bytes of answers that the operating system has not taken yet. */
+  /** Bytes of replies that the operating system has not taken yet. */
   get outputBytes(): number {
-    return this.#outlet.waitingBytes + this.#answers.heldBytes;
+    return this.#output.waitingBytes + this.#replies.heldBytes;
   }
 
   /** Like `outputBytes`, but 0 once the connection is closed. */
@@ -175,9 +175,9 @@ export class RespConnection implements Holder {
 
   /** Answers the next command at once. */
   reply(reply: Reply): void {
-    if (this.diversion !== undefined) return this.diversion.reply(reply);
+    if (this.replyCapture !== undefined) return this.replyCapture.reply(reply);
     if (!this.#claimNow(reply) || this.#isSwallowed()) return;
-    this.#answers.reply(reply, this.protocol, this.#batch.last);
+    this.#replies.reply(reply, this.protocol, this.#batch.last);
   }
 
   /**
@@ -185,82 +185,82 @@ export class RespConnection implements Holder {
    * afterwards. They may include push messages, so they are sent even if the client wants no replies.
    */
   replyRaw(bytes: Buffer): void {
-    if (this.diversion !== undefined) return this.diversion.replyRaw(bytes);
+    if (this.replyCapture !== undefined) return this.replyCapture.replyRaw(bytes);
     if (!this.#claimNow(undefined, bytes)) return;
     this.#isSwallowed();
-    this.#answers.replyRaw(bytes);
+    this.#replies.replyRaw(bytes);
   }
 
   /**
-   * Sends a push message after the answers to all commands so far, including pending ones, but ahead of a blocked
-   * command's answer.
+   * Sends a push message after the replies to all commands so far, including pending ones, but ahead of a blocked
+   * command's reply.
    */
   push(bytes: Buffer): void {
     if (this.#stage !== 'open' || !this.#backpressure.admitsPush(this, bytes.length)) return;
-    this.#answers.push(bytes);
+    this.#replies.push(bytes);
     this.#deps.turn.add(this.#work);
   }
 
-  /** The number of the next answer. While commands are being handled, this is the answer to the current one. */
-  get nextAnswer(): number {
-    return this.#answers.next;
+  /** The number of the next reply. While commands are being handled, this is the reply to the current one. */
+  get nextReply(): number {
+    return this.#replies.next;
   }
 
-  /** The number of the first answer that is not written yet. */
+  /** The number of the first reply that is not written yet. */
   get firstUnwritten(): number {
-    return this.#answers.written;
+    return this.#replies.written;
   }
 
   /**
-   * Sends a push message at once, ahead of the pending answers. The message must also follow the answer with the number
-   * `behind`, so if that answer is still pending, the message is sent again after the pending answers. A RESP2 client
-   * would mistake an early message for an answer, so it gets only the later copy.
+   * Sends a push message at once, ahead of the pending replies. The message must also follow the reply with the number
+   * `behind`, so if that answer is still pending, the message is sent again after the pending replies. A RESP2 client
+   * would mistake an early message for a reply, so it gets only the later copy.
    */
   pushFirst(bytes: Buffer, behind: number): void {
     if (this.#stage !== 'open' || !this.#backpressure.admitsPush(this, bytes.length)) return;
-    const isFirst = this.#answers.overtake(bytes);
-    if (!isFirst || behind >= this.#answers.written) this.#answers.replyRaw(bytes);
+    const isFirst = this.#replies.overtake(bytes);
+    if (!isFirst || behind >= this.#replies.written) this.#replies.replyRaw(bytes);
     this.#flush();
   }
 
-  /** Sends a push message as soon as all answers before number `answer` have been written. */
-  pushBefore(bytes: Buffer, answer: number): void {
+  /** Sends a push message as soon as all replies before number `reply` have been written. */
+  pushBefore(bytes: Buffer, reply: number): void {
     if (this.#stage !== 'open' || !this.#backpressure.admitsPush(this, bytes.length)) return;
-    this.#answers.insertBefore(answer, bytes);
+    this.#replies.insertBefore(reply, bytes);
     this.#flush();
   }
 
   /**
-   * Sends a gateway an out-of-band notice about its blocked clients, ahead of the pending answers. Unlike push
+   * Sends a gateway an out-of-band notice about its blocked clients, ahead of the pending replies. Unlike push
    * messages, notices need no output limit, since they result only from the gateway's own commands.
    */
   notify(bytes: Buffer): void {
     if (this.#stage !== 'open') return;
-    this.#answers.notify(bytes);
+    this.#replies.notify(bytes);
     this.#deps.turn.add(this.#work);
   }
 
   /**
-   * Defers the next command's answer, and returns a ticket for it. Later answers wait until that ticket is answered.
+   * Defers the next command's reply, and returns a ticket for it. Later replies wait until that ticket is answered.
    */
   defer(blocks = false): Ticket {
-    if (this.diversion !== undefined) return this.diversion.defer();
+    if (this.replyCapture !== undefined) return this.replyCapture.defer();
     const command = this.#claim();
     if (command === undefined) return unheard;
-    const ticket = this.#answers.defer(this.protocol, command);
-    if (blocks && this.protocol === 3) this.#answers.noteBlocking();
-    this.open.note(this.#answers);
+    const ticket = this.#replies.defer(this.protocol, command);
+    if (blocks && this.protocol === 3) this.#replies.noteBlocking();
+    this.open.note(this.#replies);
     return this.#isSwallowed() ? silent(ticket) : ticket;
   }
 
   /**
-   * Holds back all further answers until the returned function is called. Meanwhile `bytes` count as unanswered input.
+   * Holds back all further replies until the returned function is called. Meanwhile `bytes` count as unanswered input.
    */
   withhold(bytes: number): () => void {
-    if (this.diversion !== undefined) return this.diversion.withhold();
+    if (this.replyCapture !== undefined) return this.replyCapture.withhold();
     if (this.#stage !== 'open') return () => undefined;
-    const ticket = this.#answers.defer(this.protocol, new WireRequest(NO_WORDS, bytes));
-    this.open.note(this.#answers);
+    const ticket = this.#replies.defer(this.protocol, new WireRequest(NO_ARGS, bytes));
+    this.open.note(this.#replies);
     return () => ticket.answerRaw(EMPTY);
   }
 
@@ -276,7 +276,7 @@ export class RespConnection implements Holder {
    * is popped for a dead client.
    */
   suspend(dismiss?: Dismiss): void {
-    if (this.diversion !== undefined) return this.diversion.suspend();
+    if (this.replyCapture !== undefined) return this.replyCapture.suspend();
     this.isSuspended = true;
     this.#blocked = dismiss && { command: this.#batch.last, dismiss };
     if (this.#inputOver || this.#stage !== 'open') dismiss?.(this.#inputOver);
@@ -284,7 +284,7 @@ export class RespConnection implements Holder {
 
   /** Polls a held-back client. Each call lets one more chunk be read, since the end comes after all that was sent. */
   hasHungUp(): boolean {
-    if (this.#stage === 'open' && this.#inbox.bytes < READ_AHEAD_BYTES) this.#socket.resume();
+    if (this.#stage === 'open' && this.#input.bytes < READ_AHEAD_BYTES) this.#socket.resume();
     return this.#inputOver;
   }
 
@@ -302,7 +302,7 @@ export class RespConnection implements Holder {
   }
 
   resume(): void {
-    if (this.diversion !== undefined) return this.diversion.resume();
+    if (this.replyCapture !== undefined) return this.replyCapture.resume();
     if (!this.isSuspended) return;
     this.isSuspended = false;
     this.#blocked = undefined;
@@ -310,7 +310,7 @@ export class RespConnection implements Holder {
   }
 
   /**
-   * Takes no more commands, writes all answers to those so far, including deferred ones, and then ends the connection.
+   * Takes no more commands, writes all replies to those so far, including deferred ones, and then ends the connection.
    * Anything that is answered after this call, such as the rest of a batch, is dropped.
    */
   closeAfterReplies(): void {
@@ -324,8 +324,8 @@ export class RespConnection implements Holder {
 
   /** The current command is the last one. Those after it are dropped. */
   closeAfterThis(): void {
-    if (this.diversion === undefined) this.#isLast = true;
-    else this.diversion.isLast = true;
+    if (this.replyCapture === undefined) this.#isLast = true;
+    else this.replyCapture.isLast = true;
   }
 
   /** Whether the handler should go on with the next command: the connection has not ended and is not held back. */
@@ -341,18 +341,18 @@ export class RespConnection implements Holder {
     return this.#stage !== 'open';
   }
 
-  /** Called when the server closes: writes the known answers, drops the rest, and ends the connection. */
+  /** Called when the server closes: writes the known replies, drops the rest, and ends the connection. */
   finish(): void {
-    if (this.#stage === 'closed' || this.#outlet.isEnding) return;
+    if (this.#stage === 'closed' || this.#output.isEnding) return;
     this.#stage = 'closing';
     this.#socket.resume();
     this.#blocked?.dismiss(false);
-    this.#outlet.end();
-    this.#outlet.linger();
+    this.#output.end();
+    this.#output.linger();
   }
 
   /**
-   * Ends the connection at once. Answers that the client has not received are lost, and it cannot know what was done.
+   * Ends the connection at once. Replies that the client has not received are lost, and it cannot know what was done.
    */
   destroy(): void {
     this.#release();
@@ -369,9 +369,9 @@ export class RespConnection implements Holder {
         else if (!this.#stalled) this.closeAfterReplies();
       },
       drained: () => {
-        if (this.#stalled || this.#outlet.hasBacklog) this.#deps.turn.add(this.#work);
+        if (this.#stalled || this.#output.hasBacklog) this.#deps.turn.add(this.#work);
       },
-      finished: () => this.#outlet.linger(),
+      finished: () => this.#output.linger(),
       closed: () => {
         this.#release();
         this.#deps.closed(this);
@@ -387,7 +387,7 @@ export class RespConnection implements Holder {
     this.#answerInPlace(input);
     if (input.at < input.end) {
       const { bytes, at, end } = input;
-      this.#inbox.push(this.#socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end));
+      this.#input.push(this.#socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end));
       if (!this.#stalled) this.#pump();
       else if (this.isSuspended && !this.isBlocked) this.#socket.pause();
     }
@@ -407,20 +407,20 @@ export class RespConnection implements Holder {
       if (count === 0) return;
       this.#batch.claimedAt = startedAt;
       this.commandCount += count;
-      this.#answers.written += count;
+      this.#replies.written += count;
       this.#logs.noteTogether(input, start, performance.now() - startedAt);
     }
   }
 
   /** Hands over commands straight from the input buffer, up to the first for which that is not possible. */
   #takeInPlace(input: Input): void {
-    while (input.at < input.end && this.#inbox.isEmpty && !this.#stalled && this.#hasRoom())
+    while (input.at < input.end && this.#input.isEmpty && !this.#stalled && this.#hasRoom())
       if (this.#deps.handler.takeInPlace?.(this, input) !== true) return;
   }
 
-  /** Whether the client has no pending answers and no queued input, and has not turned replies off. */
+  /** Whether the client has no pending replies and no queued input, and has not turned replies off. */
   #isCaughtUp(): boolean {
-    const isIdle = this.#answers.length === 0 && this.#inbox.isEmpty && !this.isSuspended && !this.#stalled;
+    const isIdle = this.#replies.length === 0 && this.#input.isEmpty && !this.isSuspended && !this.#stalled;
     return isIdle && this.muted === 0 && this.outputBytes < this.#deps.limits.outputPauseBytes;
   }
 
@@ -428,7 +428,7 @@ export class RespConnection implements Holder {
     this.onAnswered?.();
     if (this.pending === 0) this.suspended?.interrupt('drained');
     this.#flush();
-    this.#deps.holdings.answered(this.#answers.takeNewlyHeld());
+    this.#deps.clientMemory.answered(this.#replies.takeNewlyHeld());
     if (this.open.largeBytes > 0) this.#noteLarge();
     if (!this.#stalled || this.#stage !== 'open') return;
     this.#pump();
@@ -443,9 +443,9 @@ export class RespConnection implements Holder {
   }
 
   #onSettling(command: WireRequest, reply: Reply, raw: Buffer | undefined): void {
-    this.open.note(this.#answers);
+    this.open.note(this.#replies);
     this.#deps.turn.add(this.#work);
-    if (command.args === NO_WORDS) return;
+    if (command.args === NO_ARGS) return;
     this.#backpressure.onAnswered(this.#logs.noteDeferred(command, reply, raw));
   }
 
@@ -454,7 +454,7 @@ export class RespConnection implements Holder {
     while (this.#hasRoom() && this.#backpressure.hasTurn(this.user === undefined, this.#work)) {
       this.#passOn();
       this.#noteLarge();
-      if (this.#inbox.isRead && !this.isSuspended && !this.#backpressure.awaitsAdmission) return this.#goOn();
+      if (this.#input.isRead && !this.isSuspended && !this.#backpressure.awaitsAdmission) return this.#goOn();
     }
     if (this.#stage === 'open') this.#stall();
   }
@@ -462,8 +462,8 @@ export class RespConnection implements Holder {
   /** Dispatches one batch. */
   #passOn(): void {
     const isStranger = this.user === undefined;
-    this.#inbox.limitTo(requestLimitsOf(this.#deps.limits, this.user === SERVER));
-    const next = this.#inbox.take(this.#backpressure.batchMax(isStranger), isStranger);
+    this.#input.limitTo(requestLimitsOf(this.#deps.limits, this.user === SERVER));
+    const next = this.#input.take(this.#backpressure.batchMax(isStranger), isStranger);
     if ('kind' in next) this.#refuse(next);
     else if (next.length > 0) this.#give(next);
   }
@@ -483,7 +483,7 @@ export class RespConnection implements Holder {
       isOver || !this.isOpen,
       'each command of a batch is answered, deferred or held back before the next batch',
     );
-    if (!isOver) this.#inbox.putBack(batch.slice(claimed));
+    if (!isOver) this.#input.putBack(batch.slice(claimed));
     this.#outputEnough = Infinity;
   }
 
@@ -514,7 +514,7 @@ export class RespConnection implements Holder {
   /** Answers input that is not a valid command, or is too large. */
   #refuse(parsed: Offence): void {
     if (parsed.kind !== 'broken') this.onOversized?.();
-    this.#answers.reply(failureOf(parsed), this.protocol);
+    this.#replies.reply(failureOf(parsed), this.protocol);
     if (parsed.kind === 'broken') this.closeAfterReplies();
   }
 
@@ -544,29 +544,29 @@ export class RespConnection implements Holder {
   }
 
   #count(): void {
-    const bytes = this.#stage === 'open' ? this.#inbox.bytes + this.keptBytes : 0;
+    const bytes = this.#stage === 'open' ? this.#input.bytes + this.keptBytes : 0;
     if (bytes === this.#gathered) return;
     const grown = bytes - this.#gathered;
     this.#gathered = bytes;
-    this.#deps.holdings.gathered(grown);
+    this.#deps.clientMemory.gathered(grown);
     if (grown > 0 && !this.#stalled) this.#deps.guard.checkInput(this);
   }
 
   #flush(): void {
     if (this.#stage === 'closed' || this.#deps.guard.stops(this)) return;
-    if (this.#outlet.send()) this.#deps.turn.add(this.#work);
-    if (this.#stage === 'closing' && this.#answers.length === 0) this.#outlet.end();
+    if (this.#output.send()) this.#deps.turn.add(this.#work);
+    if (this.#stage === 'closing' && this.#replies.length === 0) this.#output.end();
   }
 
-  /** Releases the resources shared with other connections. Later answers are ignored. */
+  /** Releases the resources shared with other connections. Later replies are ignored. */
   #release(): void {
-    this.#outlet.close();
+    this.#output.close();
     if (this.#stage === 'closed') return;
     this.#stage = 'closed';
     this.#count();
     this.#deps.inFlight.forget(this.#work);
-    this.#answers.close();
+    this.#replies.close();
     this.#backpressure.close();
-    this.open.note(this.#answers);
+    this.open.note(this.#replies);
   }
 }

@@ -38,7 +38,7 @@ export class LargeCommand {
   isWaiting = false;
   readonly #all: LargeCommands;
   readonly #applicant: Applicant;
-  /** The admission ends when this many answers have been written. Undefined while the command is still buffered. */
+  /** The admission ends when this many replies have been written. Undefined while the command is still buffered. */
   #endsAt: number | undefined;
 
   /** If the connection has to wait, `resume` is scheduled when it is admitted. */

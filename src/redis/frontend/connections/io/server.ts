@@ -5,9 +5,9 @@
  * `connection.ts` reads and answers a single connection. The handler runs the commands.
  *
  * Invariants
- *   1. There are at most `connectionsMax` connections. A client that `places.ts` does not admit gets an error and is
- *      disconnected, unless a client that has not logged in can be evicted instead. `maxclients` further limits the
- *      clients, but not other servers (`surplus.ts`).
+ *   1. There are at most `connectionsMax` connections. A client that `connection-limit.ts` does not admit gets an error
+ *      and is disconnected, unless a client that has not logged in can be evicted instead. `maxclients` further limits
+ *      the clients, but not other servers (`excess-connection.ts`).
  *   2. `handler.closed` is called once for each `handler.opened`, also when the server closes.
  */
 import { type Address, hostIn, isLocal, isLoopback } from '../../../../common/address.ts';
@@ -15,23 +15,28 @@ import { Deque } from '../../../../common/util/deque.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import type { Log } from '../../../../common/io/log.ts';
 import { scaledToMemory, shareOfMemory } from '../../../../common/memory/limits.ts';
-import { SeldomLine } from '../../../../common/io/seldom-line.ts';
-import type { ClientSocket, Door, PlainSocket, Sockets } from '../../../../common/io/sockets/socket.ts';
-import { openUnixDoor, type UnixPlace } from '../../../../common/io/sockets/unix-door.ts';
-import { Throttle } from '../../../../common/io/throttle/throttle.ts';
+import { RateLimitedLog } from '../../../../common/io/rate-limited-log.ts';
+import type {
+  ClientSocket,
+  SocketListener,
+  PlainSocket,
+  Sockets,
+} from '../../../../common/io/sockets/socket.ts';
+import { openUnixListener, type UnixPlace } from '../../../../common/io/sockets/unix-listener.ts';
+import { PortThrottle } from '../../../../common/io/throttle/throttle.ts';
 import { clientsMaxOf, FILES_ENOUGH, filesMax } from './open-files.ts';
 import { socketsOf } from '../../../../common/io/sockets/sockets.ts';
-import { Surplus, tooManyClients } from './surplus.ts';
+import { ExcessConnection, tooManyClients } from './excess-connection.ts';
 import { type Encryption, noEncryption, TlsOrPlain } from './tls-or-plain.ts';
-import { isWord } from '../../../resp/parse/word.ts';
+import { isKeyword } from '../../../resp/parse/keyword.ts';
 import { CLIENTS_MAX, payloadBytesOf, VALUE_BYTES_MAX, wholeBytesMax } from '../../../../common/limits.ts';
 import type { ClientLimits, Dismissals } from '../../../resp/client-limits.ts';
 import { ClientGuard } from './client-guard.ts';
 import type { Latencies } from '../../../../common/latencies.ts';
 import { SERVER } from '../../../acl/user.ts';
-import { Holdings, type HoldingLimits } from '../holdings.ts';
+import { ClientMemory, type HoldingLimits } from '../client-memory.ts';
 import { IdleClients } from '../idle-clients.ts';
-import { hasPlace, type Places } from '../places.ts';
+import { hasPlace, type Places } from '../connection-limit.ts';
 import { type Request, requestLimits } from '../../../resp/request.ts';
 import { encodeReply, SegmentPool } from '../../../resp/writer.ts';
 import { RespConnection, type RespHandler } from './connection.ts';
@@ -40,7 +45,7 @@ import { InFlight, type ConnectionLimits, type Traffic, TickEnd } from './shared
 import type { ConnectionDeps } from './connection-deps.ts';
 import { HANDSHAKE_MS_MAX } from '../../../../common/io/cluster-secret.ts';
 
-export type { Ticket } from '../../../resp/answer-queue.ts';
+export type { Ticket } from '../../../resp/reply-queue.ts';
 export type { Request } from '../../../resp/request.ts';
 export { RespConnection, type RespHandler } from './connection.ts';
 
@@ -52,7 +57,7 @@ const MiB = 1024 * 1024;
 
 /**
  * The default limits. Together they bound the memory that clients can tie up: 2.1 GiB on a server with at least 4 GiB.
- * Each limit may be exceeded by one event-loop turn's input, and the limit on unread answers by 1/16.
+ * Each limit may be exceeded by one event-loop turn's input, and the limit on unread replies by 1/16.
  */
 export const respLimits: RespLimits = {
   connectionsMax: CLIENTS_MAX,
@@ -149,7 +154,7 @@ export interface RespServer {
   keepAliveAfter(ms: number): void;
   follow(limits: ClientLimits): void;
   readonly dismissals: Readonly<Dismissals>;
-  /** Accepts no more clients, writes the answers that are known, and closes every connection. */
+  /** Accepts no more clients, writes the replies that are known, and closes every connection. */
   close(): Promise<void>;
 }
 
@@ -180,7 +185,7 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     options,
   );
   const sockets = await socketsOf(given);
-  const manner = {
+  const tuning = {
     backlog: BACKLOG,
     keepAliveMs: KEEP_ALIVE_MS,
     onRefused: (why: string) => clients.onRefused(why),
@@ -191,11 +196,11 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     if ((socket.file ?? 0) >= files - LAST_FILES) clients.turnAway(one, entrance, 'EMFILE');
     else clients.accept(one, entrance);
   };
-  const open = (address: Address, isForReads: boolean, tls = encryption): Promise<Door> =>
-    sockets.listen({ ...address, ...manner }, acceptor(tls, isForReads));
+  const open = (address: Address, isForReads: boolean, tls = encryption): Promise<SocketListener> =>
+    sockets.listen({ ...address, ...tuning }, acceptor(tls, isForReads));
   const first = await open({ host, port }, false);
   if (clients.max === clientsMaxOf(files) && clients.max < CLIENTS_MAX) log?.warn(fewerClients(files));
-  const doors = [first];
+  const listeners = [first];
   const hosts = [host];
   return {
     port: first.port,
@@ -215,29 +220,30 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
       return clients.rejected;
     },
     listenForReads: async (readPort) => {
-      const door = await open({ host, port: readPort }, true);
-      doors.push(door);
-      return door.port;
+      const listener = await open({ host, port: readPort }, true);
+      listeners.push(listener);
+      return listener.port;
     },
     listenAt: async (address, isTlsRequired = false) => {
-      doors.push(await open(address, false, isTlsRequired ? encryption && required(encryption) : encryption));
+      const tls = isTlsRequired ? encryption && required(encryption) : encryption;
+      listeners.push(await open(address, false, tls));
       hosts.push(address.host);
     },
     listenAtPath: async (place) => {
-      doors.push(await openUnixDoor(sockets, { ...place, ...manner }, acceptor(noEncryption, false)));
+      listeners.push(await openUnixListener(sockets, { ...place, ...tuning }, acceptor(noEncryption, false)));
     },
     limitClients: (max) => clients.limit(max, files),
     limitBulks: (bytesMax) => clients.limitBulks(bytesMax),
     closeIdleAfter: (ms) => clients.closeIdleAfter(ms),
     keepAliveAfter: (ms) => {
-      manner.keepAliveMs = Math.min(ms, KEEP_ALIVE_MS_MAX);
-      for (const door of doors) door.keepAliveAfter(manner.keepAliveMs);
+      tuning.keepAliveMs = Math.min(ms, KEEP_ALIVE_MS_MAX);
+      for (const listener of listeners) listener.keepAliveAfter(tuning.keepAliveMs);
     },
     follow: (wanted) => clients.guard.follow(wanted),
     dismissals: clients.guard.dismissals,
     close: async () => {
       // The list is emptied, since later settings must not be applied to a closed listener.
-      for (const door of doors.splice(0)) door.close();
+      for (const listener of listeners.splice(0)) listener.close();
       await clients.close();
     },
   };
@@ -261,14 +267,14 @@ class Clients {
   #connectionsMax: number;
   /** `maxclients`. If undefined, only the total of connections is limited, whether of clients or servers. */
   #clientsMax: number | undefined;
-  readonly #surplus = new Map<RespConnection, Surplus>();
+  readonly #surplus = new Map<RespConnection, ExcessConnection>();
   readonly #openedAt = new WeakMap<RespConnection, number>();
   #idleLook: NodeJS.Timeout | undefined;
   /** Whether servers must authenticate with the cluster's secret. */
   readonly #hasSecret: boolean;
   readonly #deps: ConnectionDeps<RespConnection>;
-  readonly #cuts: SeldomLine | undefined;
-  readonly #refusals: SeldomLine | undefined;
+  readonly #cuts: RateLimitedLog | undefined;
+  readonly #refusals: RateLimitedLog | undefined;
   /** The last clients that were turned away. */
   readonly #refused = new Deque<ClientSocket>();
   /** How many clients each host has. */
@@ -283,8 +289,8 @@ class Clients {
     this.#nextId = nextId ?? (() => this.accepted);
     const turn = new TickEnd();
     const cut = (connection: RespConnection, why: string): void => this.#cut(connection, why);
-    this.#cuts = log && new SeldomLine(log);
-    this.#refusals = log && new SeldomLine(log);
+    this.#cuts = log && new RateLimitedLog(log);
+    this.#refusals = log && new RateLimitedLog(log);
     this.#hasSecret = encryption !== undefined;
     this.#connectionsMax = limits.connectionsMax;
     const all = { [Symbol.iterator]: () => this.connections.values() };
@@ -295,12 +301,12 @@ class Clients {
       handler,
       pool: new SegmentPool(),
       turn,
-      throttle: new Throttle(),
+      throttle: new PortThrottle(),
       inFlight: new InFlight(limits, turn),
       large: new LargeCommands(limits.largeBytesMax, turn),
       latencies,
       traffic: this.traffic,
-      holdings: new Holdings(limits, all, cut),
+      clientMemory: new ClientMemory(limits, all, cut),
       cut,
       closed: (connection) => {
         this.#remove(connection);
@@ -346,8 +352,8 @@ class Clients {
     this.accepted += 1;
     this.#take(host, 1);
     if (this.#isFull) this.#expelStranger((one) => this.#isLingering(one));
-    const surplus = this.#isFull ? this.#newSurplus() : undefined;
-    const deps = surplus === undefined ? this.#deps : { ...this.#deps, handler: surplus };
+    const excess = this.#isFull ? this.#newExcess() : undefined;
+    const deps = excess === undefined ? this.#deps : { ...this.#deps, handler: excess };
     const connection = new RespConnection(
       { id: this.#nextId(), isForReads: entrance.isForReads },
       socket,
@@ -355,7 +361,7 @@ class Clients {
     );
     this.connections.set(connection.id, connection);
     this.#openedAt.set(connection, performance.now());
-    if (surplus !== undefined) this.#surplus.set(connection, surplus);
+    if (excess !== undefined) this.#surplus.set(connection, excess);
     connection.start();
     deps.handler.opened(connection);
   }
@@ -376,9 +382,9 @@ class Clients {
     );
   }
 
-  #newSurplus(): Surplus {
-    const isGreeting = (first: Request | undefined): boolean => isWord(first?.args[0] ?? EMPTY, 'piazza');
-    return new Surplus({
+  #newExcess(): ExcessConnection {
+    const isGreeting = (first: Request | undefined): boolean => isKeyword(first?.args[0] ?? EMPTY, 'piazza');
+    return new ExcessConnection({
       handler: this.#deps.handler,
       isServer: (connection, first) => (this.#hasSecret ? connection.isFromServer : isGreeting(first)),
       onRefused: () => (this.rejected += 1),

@@ -1,11 +1,11 @@
 /** What all connections of a server share: their limits, a list of work for the end of the turn, and a budget of bytes. */
 import { beforeOutput } from '../../../../common/io/sockets/sockets.ts';
 import type { RequestLimits } from '../../../resp/request.ts';
-import { Pool, Share } from '../shares.ts';
+import { SharedBudget, BudgetShare } from '../shares.ts';
 
 export interface ConnectionLimits {
   /**
-   * The maximum number of dispatched commands whose answers are not yet written. The active connections share this
+   * The maximum number of dispatched commands whose replies are not yet written. The active connections share this
    * limit (`shares.ts`); a single active connection may use all of it.
    */
   readonly commandsMax: number;
@@ -89,17 +89,17 @@ export class TickEnd {
 const COMMANDS_LEAST = 16;
 const BYTES_LEAST = 64 * 1024;
 
-/** Commands without an answer, over all connections. When the limit of bytes is reached, no client is read. */
+/** Commands without a reply, over all connections. When the limit of bytes is reached, no client is read. */
 export class InFlight {
-  readonly commands: Pool;
-  readonly bytes: Pool;
+  readonly commands: SharedBudget;
+  readonly bytes: SharedBudget;
   readonly #max: number;
   readonly #turn: TickEnd;
   #waiting = new Set<Work>();
 
   constructor({ commandsMax, requestBytesMax, processRequestBytesMax }: ConnectionLimits, turn: TickEnd) {
-    this.commands = new Pool(commandsMax, COMMANDS_LEAST);
-    this.bytes = new Pool(requestBytesMax, BYTES_LEAST);
+    this.commands = new SharedBudget(commandsMax, COMMANDS_LEAST);
+    this.bytes = new SharedBudget(requestBytesMax, BYTES_LEAST);
     this.#max = processRequestBytesMax;
     this.#turn = turn;
   }
@@ -128,8 +128,8 @@ export class InFlight {
   }
 }
 
-/** The commands of one connection that have no answer yet, and how many it may have. */
-export class Open {
+/** The commands of one connection that have no reply yet, and how many it may have. */
+export class OpenCommands {
   /** Whether this is another server's link. That server has already shared the capacity among its clients. */
   isForMany = false;
   /**
@@ -143,13 +143,13 @@ export class Open {
    */
   largeBytes = 0;
   readonly #inFlight: InFlight;
-  readonly #commands: Share;
-  readonly #bytes: Share;
+  readonly #commands: BudgetShare;
+  readonly #bytes: BudgetShare;
 
   constructor(inFlight: InFlight) {
     this.#inFlight = inFlight;
-    this.#commands = new Share(inFlight.commands);
-    this.#bytes = new Share(inFlight.bytes);
+    this.#commands = new BudgetShare(inFlight.commands);
+    this.#bytes = new BudgetShare(inFlight.bytes);
   }
 
   get commandsMax(): number {
@@ -161,12 +161,12 @@ export class Open {
   }
 
   /**
-   * Whether the connection must wait because the shared budget is used up. `answers` counts its own unwritten answers.
+   * Whether the connection must wait because the shared budget is used up. `replies` counts its own unwritten replies.
    */
-  isOverBudget(answers: number): boolean {
+  isOverBudget(replies: number): boolean {
     // Exempt an idle server link, to avoid a deadlock: the budget may be held by this process' gateway clients, whose
     // commands must pass through that link.
-    return this.#inFlight.exhausted && !this.isAwaited && !(this.isForMany && answers === 0);
+    return this.#inFlight.exhausted && !this.isAwaited && !(this.isForMany && replies === 0);
   }
 
   /** To be called whenever a command is added or answered. */

@@ -10,7 +10,7 @@ import { noteProgress } from '../../../../common/progress.ts';
 import { Failure, type Reply } from '../../../../common/reply.ts';
 import { decodeReply, ReplyScanner } from '../../../resp/scanner.ts';
 import { encodeCommand } from '../../../resp/writer.ts';
-import type { Heard, Words } from '../migration.ts';
+import type { Heard, Args } from '../migration.ts';
 import type { Dial, Target } from '../migrations.ts';
 
 const notConnected = new Failure('IOERR error or timeout connecting to the client');
@@ -54,14 +54,14 @@ class TargetSocket implements Target {
     else this.close();
   }
 
-  ask(commands: readonly Words[], timeoutMs: number, hear: (heard: Heard) => void): void {
+  ask(commands: readonly Args[], timeoutMs: number, hear: (heard: Heard) => void): void {
     const failure = this.#failure;
     if (failure !== undefined) return void setImmediate(hear, { replies: [], failure });
     this.#asked = { count: commands.length, replies: [], hear };
     this.#socket.cork();
-    for (const words of commands) {
+    for (const args of commands) {
       noteProgress();
-      this.#socket.write(encodeCommand(words));
+      this.#socket.write(encodeCommand(args));
     }
     this.#socket.uncork();
     this.#socket.setTimeout(Math.min(timeoutMs, TIMER_MS_MAX));

@@ -2,7 +2,7 @@
 import { idleClock } from '../../../../common/io/clock.ts';
 import type { Log } from '../../../../common/io/log.ts';
 import type { Bound } from '../../../../common/io/ports.ts';
-import { SeldomLine } from '../../../../common/io/seldom-line.ts';
+import { RateLimitedLog } from '../../../../common/io/rate-limited-log.ts';
 import { packageVersion } from '../../../../common/io/version.ts';
 import {
   type RespLimits,
@@ -46,8 +46,8 @@ export interface SentinelPort extends Bound {
 /** Rejects if it cannot listen, for instance because the port is taken. */
 export async function serveSentinel(options: SentinelPortOptions): Promise<SentinelPort> {
   const { host, port, sockets, encryption, names, topology, failover, mayFailOver, password, log } = options;
-  const refusals = new SeldomLine(log);
-  const hangUps = new SeldomLine(log);
+  const refusals = new RateLimitedLog(log);
+  const hangUps = new RateLimitedLog(log);
   // As in Redis, a Sentinel without a password accepts remote clients, since it reveals only addresses.
   const accounts = new Accounts({
     passwords,

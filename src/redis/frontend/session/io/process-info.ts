@@ -46,7 +46,7 @@ const NONE: Counts = { commands: 0, read: 0, written: 0 };
 export class ProcessInfo {
   readonly #known: Pick<ProcessFacts, 'version' | 'role' | 'system' | 'runId'>;
   readonly #startedAt = now();
-  readonly #usedAtStart = heapFigures().used;
+  readonly #usedAtStart = heapStats().used;
   /** The rates are counted from this moment, and from these counts. */
   #since = { at: now(), counts: NONE };
   #perSecond = NONE;
@@ -88,7 +88,7 @@ export class ProcessInfo {
       traffic,
       trafficPerSecond,
       memory: {
-        ...heapFigures(),
+        ...heapStats(),
         atStart: this.#usedAtStart,
         resident: rss,
         peak: process.resourceUsage().maxRSS * 1_024,
@@ -116,7 +116,7 @@ export class ProcessInfo {
   }
 }
 
-function heapFigures(): Pick<ProcessFacts['memory'], 'used' | 'taken' | 'takenResident'> {
+function heapStats(): Pick<ProcessFacts['memory'], 'used' | 'taken' | 'takenResident'> {
   const heap = getHeapStatistics();
   const buffers = heap.external_memory;
   return {

@@ -3,7 +3,7 @@ import { below } from '../../../../common/util/prng.ts';
 import { compareSortKeys, NULL, numberOf, type Value, weightOf } from '../../expressions/value.ts';
 import { sortedPlaces } from '../../results/sorting.ts';
 import { Column } from '../../structures/column.ts';
-import { Numbering } from '../numbering.ts';
+import { ValueIds } from '../value-ids.ts';
 import type { Resources } from '../stage.ts';
 import { checkListLength, type Reducer } from './reducer.ts';
 import { count } from './statistics.ts';
@@ -39,8 +39,8 @@ class GroupLists<Element extends Value> {
 
 /** Returns a function that says whether a value is new to a group. */
 function noveltyTest(resources: Resources): (group: number, value: Value) => boolean {
-  const values = new Numbering(resources);
-  const pairs = new Numbering(resources);
+  const values = new ValueIds(resources);
+  const pairs = new ValueIds(resources);
   return (group, value) => {
     const { size } = pairs;
     return pairs.idOfPair(group, values.idOf(value)) === size;

@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 
-import { Throttle } from '../../../../../src/common/io/throttle/throttle.ts';
+import { PortThrottle } from '../../../../../src/common/io/throttle/throttle.ts';
 import { OK } from '../../../../../src/common/reply.ts';
-import { AnswerQueue } from '../../../../../src/redis/resp/answer-queue.ts';
-import { Inbox } from '../../../../../src/redis/frontend/connections/inbox.ts';
+import { ReplyQueue } from '../../../../../src/redis/resp/reply-queue.ts';
+import { QueryBuffer } from '../../../../../src/redis/frontend/connections/query-buffer.ts';
 import { Backpressure } from '../../../../../src/redis/frontend/connections/io/backpressure.ts';
 import { ClientGuard } from '../../../../../src/redis/frontend/connections/io/client-guard.ts';
 import { LargeCommands } from '../../../../../src/redis/frontend/connections/io/large-commands.ts';
 import { respLimits as limits } from '../../../../../src/redis/frontend/connections/io/server.ts';
-import { InFlight, Open, TickEnd } from '../../../../../src/redis/frontend/connections/io/shared.ts';
+import { InFlight, OpenCommands, TickEnd } from '../../../../../src/redis/frontend/connections/io/shared.ts';
 import { WireRequest } from '../../../../../src/redis/resp/request.ts';
 import { RespWriter, SegmentPool } from '../../../../../src/redis/resp/writer.ts';
 
@@ -20,23 +20,23 @@ const ignore = (): void => undefined;
 function connection() {
   const turn = new TickEnd();
   const large = new LargeCommands(BYTES, turn);
-  const answers = new AnswerQueue<WireRequest>(new RespWriter(new SegmentPool()), ignore);
-  const inbox = new Inbox(limits.request);
-  const backpressure = new Backpressure(answers, inbox, new Open(new InFlight(limits, turn)), {
+  const replies = new ReplyQueue<WireRequest>(new RespWriter(new SegmentPool()), ignore);
+  const queryBuffer = new QueryBuffer(limits.request);
+  const backpressure = new Backpressure(replies, queryBuffer, new OpenCommands(new InFlight(limits, turn)), {
     limits,
     large,
-    holdings: { isRoomy: true },
-    throttle: new Throttle(),
+    clientMemory: { isRoomy: true },
+    throttle: new PortThrottle(),
     guard: new ClientGuard(limits, [], ignore),
   });
   return {
     announce: () => {
-      inbox.push(Buffer.from(`*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$${BYTES}\r\n`));
-      inbox.take({ commands: 1, bytes: 1 }, false);
+      queryBuffer.push(Buffer.from(`*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$${BYTES}\r\n`));
+      queryBuffer.take({ commands: 1, bytes: 1 }, false);
     },
     /** The rest of the command has come, and a transaction keeps it. */
-    queue: () => Object.defineProperty(inbox, 'expectedBytes', { value: 0 }),
-    defer: () => answers.defer(2, new WireRequest([], 20)),
+    queue: () => Object.defineProperty(queryBuffer, 'expectedBytes', { value: 0 }),
+    defer: () => replies.defer(2, new WireRequest([], 20)),
     note: (isBlocked: boolean) => backpressure.noteLarge({ keptBytes: 0, isBlocked }, false, ignore),
     admitsAnother: () => {
       const isAdmitted = large.admission.ask(ignore, BYTES, 0);

@@ -1,0 +1,87 @@
+/**
+ * Encodes and decodes the replication messages of the metadata log (journal): requests ("questions") from coordination
+ * servers to the log's voters, and the replies.
+ *
+ *     u8 type 34 │ u8 version 1 │ u32 length │ MessagePack: a map of the message's fields │ a commit, if it has changes
+ *
+ * The commit uses the format of `store/commit-record.ts`, including its checksum. Older slaves that do not know these
+ * frames never get one, because they do not announce a voter when they register.
+ */
+import { lists, mark, position } from '../message/control-codec.ts';
+import { decodeCommits, encodeCommit, GENERATION_BYTES } from '../store/commit-record.ts';
+import { U48_MAX } from '../wire/fields.ts';
+import { pack, unpack } from '../wire/plain-msgpack.ts';
+import { type Fields, flag, integer, REFUSED, text, union } from '../wire/shape.ts';
+import { type VoterReply, isOfJournal, type JournalPart, type Question } from './voter.ts';
+
+const TYPE = 34;
+const VERSION = 1;
+const LEAD_BYTES = 6;
+
+const TEXT_MAX = 256;
+const NO_GENERATION = Buffer.alloc(GENERATION_BYTES);
+
+/** A `JournalPart` without its changes, which follow it in the frame. */
+type Head = Omit<JournalPart, 'changes'>;
+
+const count = integer(0, U48_MAX);
+const leader = text(TEXT_MAX);
+
+const journal: Fields<Omit<Head, 'kind'>> = {
+  term: count,
+  leader,
+  after: position,
+  at: position,
+  lists,
+  isWhole: flag,
+};
+
+const question = union<Head | Exclude<Question, JournalPart>>({
+  journal,
+  support: { term: count, leader },
+  fetch: { term: count },
+  sure: { term: count, number: count },
+  released: { term: count, at: position, lists },
+});
+
+const answer = union<Head | Exclude<VoterReply, JournalPart>>({
+  journal,
+  supported: { term: count, isGiven: flag, mark },
+  kept: { mark },
+  'is-sure': { term: count, number: count },
+});
+
+/** Whether a frame has the type byte of this codec. */
+export const isVoterMessage = (frame: Buffer): boolean => frame[0] === TYPE;
+
+export function encodeVoterMessage(message: Question | VoterReply): readonly Buffer[] {
+  const { changes, ...fields } = 'changes' in message ? message : { ...message, changes: undefined };
+  const packed = pack(fields);
+  const lead = Buffer.alloc(LEAD_BYTES);
+  lead.writeUInt8(TYPE, 0);
+  lead.writeUInt8(VERSION, 1);
+  lead.writeUInt32BE(packed.length, 2);
+  return [lead, packed, ...(changes === undefined ? [] : encodeCommit(changes, 1, NO_GENERATION))];
+}
+
+/** Decodes a request to a voter. Undefined if the frame is invalid, or of another version. */
+export const decodeQuestion = (frame: Buffer): Question | undefined => decode(frame, question);
+
+/** Decodes a voter's reply. Undefined if the frame is invalid, or of another version. */
+export const decodeVoterReply = (frame: Buffer): VoterReply | undefined => decode(frame, answer);
+
+function decode<T extends { readonly kind: string }>(
+  frame: Buffer,
+  shape: (value: unknown) => Head | T | typeof REFUSED,
+): JournalPart | Exclude<T, Head> | undefined {
+  if (frame.length < LEAD_BYTES || frame[0] !== TYPE || frame[1] !== VERSION) return undefined;
+  const end = LEAD_BYTES + frame.readUInt32BE(2);
+  const unpacked = unpack(frame.subarray(LEAD_BYTES, end));
+  const message = unpacked === undefined ? REFUSED : shape(unpacked.value);
+  if (message === REFUSED) return undefined;
+  // The cast is safe, since only a `Head` has the kind `journal`.
+  if (message.kind !== 'journal') return message as Exclude<T, Head>;
+  const [commit] = decodeCommits(frame.subarray(end), NO_GENERATION);
+  if (commit?.changes.every(isOfJournal) !== true) return undefined;
+  return { ...(message as Head), changes: commit.changes };
+}

@@ -1,0 +1,125 @@
+/**
+ * Membership change of the metadata log (journal): one voter at a time, by joint consensus (J6). Each bracket below is
+ * a list of voters. To replace voter b with c, while P and a stay:
+ *
+ *     [P a b] ─► [P a c] [P a b] ─► [P a c] ─► b is released
+ *                 both majorities
+ */
+import type { StoreId } from '../../common/ids.ts';
+import { areMajority, type List } from '../../common/journal/votes.ts';
+import { after, type Instant } from '../../common/time.ts';
+import { nextList, type Candidate, wantedVoters } from './voter-choice.ts';
+import type { JournalWriter } from './journal-writer.ts';
+
+/**
+ * A voter that is silent for this many failure timeouts is replaced, or removed if there is no replacement. An absent
+ * coordination server may keep its vote, though (J15).
+ */
+const SILENT_TIMEOUTS = 2;
+
+export interface VoterRequest {
+  /** The servers and slaves that could be voters, including this server. */
+  readonly candidates: readonly Candidate[];
+  /** The target number of voters (replicas of the journal). */
+  readonly most: number;
+  readonly failureTimeoutMs: number;
+}
+
+export class VoterChange {
+  readonly #own: StoreId;
+  #request: VoterRequest | undefined;
+  /** The unreachable voters, each with the time since which it has been unreachable. */
+  #silent: ReadonlyMap<StoreId, Instant> = new Map();
+  /** The zone of each candidate, and the last known zone of each absent voter. */
+  #zones: ReadonlyMap<StoreId, string> = new Map();
+  /**
+   * The number and send time of the leader's last request that the voters confirm its term (J8). The next change of
+   * voters waits for their replies.
+   */
+  #poll: { readonly number: number; readonly at: Instant } | undefined;
+
+  /** Whether the last `go` found no voter to add, remove or wait for. */
+  isDone = false;
+
+  constructor(own: StoreId) {
+    this.#own = own;
+  }
+
+  nominate(request: VoterRequest): void {
+    this.#request = request;
+  }
+
+  /** Continues the current change of voters, or starts the next change. */
+  go(writer: JournalWriter, now: Instant): void {
+    const [list, before] = writer.lists;
+    this.isDone = false;
+    if (list === undefined || !writer.isSettled) return;
+    if (before !== undefined) return this.#finish(writer, list, before);
+    if (this.#request === undefined) return;
+    this.#noteZones(list, this.#request.candidates);
+    const wanted = this.#wanted(list, this.#request, now);
+    // Absent voters are replaced first, since the connected ones may be needed for the change.
+    const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
+    const servers = this.#request.candidates.filter(
+      ({ isServer, voter }) => isServer && wanted.includes(voter),
+    );
+    const away = servers.filter(({ isAway }) => isAway === true).map(({ voter }) => voter);
+    const only = servers.length > 1 ? undefined : this.#own;
+    const next = nextList(goneFirst, wanted, { only, away, zones: this.#zones });
+    this.isDone = next === undefined && this.#silent.size === away.length;
+    if (next === undefined || !this.#areThere(writer, [list, next], now)) return;
+    writer.commit([], () => this.go(writer, now), [next, list]);
+  }
+
+  #noteZones(list: List, candidates: readonly Candidate[]): void {
+    const zones = new Map([...this.#zones].filter(([voter]) => list.includes(voter)));
+    for (const { voter, zone } of candidates)
+      if (zone === undefined) zones.delete(voter);
+      else zones.set(voter, zone);
+    this.#zones = zones;
+  }
+
+  /** Ends the joint consensus: commits the new list alone, and releases the voters that have left. */
+  #finish(writer: JournalWriter, list: List, before: List): void {
+    const leaving = before.filter((voter) => !list.includes(voter));
+    writer.commit([], () => leaving.forEach((voter) => writer.release(voter)), [list]);
+  }
+
+  /**
+   * Whether enough existing voters for a majority of both lists have just confirmed that they are caught up. Without
+   * this check, an isolated leader would remove all other voters as dead, or losing the new voter could lose the
+   * journal.
+   */
+  #areThere(writer: JournalWriter, [list, next]: readonly [List, List], now: Instant): boolean {
+    const freshMs = (this.#request?.failureTimeoutMs ?? 0) / 2;
+    if (this.#poll === undefined || now > after(this.#poll.at, freshMs)) {
+      this.#poll = { number: writer.asked + 1, at: now };
+      writer.surely(() => undefined);
+    }
+    const { number } = this.#poll;
+    const areThere = areMajority(
+      [list, next],
+      (voter) => list.includes(voter) && writer.isSure(voter, number),
+    );
+    if (areThere) this.#poll = undefined;
+    return areThere;
+  }
+
+  /** The target set of voters. An unreachable voter stays in it for a grace period. */
+  #wanted(
+    list: List,
+    { candidates, most, failureTimeoutMs }: VoterRequest,
+    now: Instant,
+  ): readonly StoreId[] {
+    const isCandidate = (voter: StoreId): boolean =>
+      candidates.some((candidate) => candidate.voter === voter);
+    const isHere = (voter: StoreId): boolean =>
+      candidates.some((candidate) => candidate.voter === voter && candidate.isAway !== true);
+    const away = [...new Set(list)].filter((voter) => !isHere(voter));
+    this.#silent = new Map(away.map((voter) => [voter, this.#silent.get(voter) ?? now]));
+    const isAwaited = (voter: StoreId): boolean =>
+      !isCandidate(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_TIMEOUTS * failureTimeoutMs);
+    const awaited = away.filter(isAwaited).map((voter) => ({ voter, zone: this.#zones.get(voter) }));
+    return wantedVoters({ own: this.#own, candidates, now: new Set(list), most, awaited });
+  }
+}

@@ -1,0 +1,367 @@
+/**
+ * The client-facing part of a coordination server: its gateway, a proxy that routes commands by the cluster map (the
+ * *view*). The view comes from this server's *coordinator* (the state machine that manages the cluster), or from the
+ * leader if this server is a standby. The *observer* answers admin commands, such as requests for the status.
+ *
+ *     PIAZZA …, ACL SETUSER … ─┬─ this server leads ─► observer, coordinator
+ *                              └─ another one does ──► sent there, and answered from there
+ */
+import { formatAddress } from '../../common/address.ts';
+import { namesOf } from '../../common/config/setting.ts';
+import { coordinationSettings, type CoordinationConfig } from '../../common/config/schema.ts';
+import type { DumpLoad } from '../../common/dump-load.ts';
+import type { Partition } from '../../common/ids.ts';
+import { invariant } from '../../common/invariant.ts';
+import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
+import type { Log } from '../../common/io/log.ts';
+import { bindPort } from '../../common/io/ports.ts';
+import type { Ending } from '../../common/io/process.ts';
+import { UncertainLog } from '../../common/io/uncertain-log.ts';
+import { packageVersion } from '../../common/io/version.ts';
+import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
+import { Failure, OK, type Reply } from '../../common/reply.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+import type { View } from '../../common/view.ts';
+import type { Maxmemory, RewriteStep } from '../../common/maxmemory.ts';
+import type { FromSlave } from '../../common/message/control.ts';
+import type { UsersStep } from '../../common/users-notes.ts';
+import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
+import { serveGateway } from '../../gateway/io/gateway-server.ts';
+import type { ClientTls } from '../../redis/frontend/connections/io/client-tls.ts';
+import { clientsMax } from '../../redis/frontend/connections/io/open-files.ts';
+import { messageOf as publishedIn } from '../../redis/frontend/pubsub/relayed.ts';
+import type { InfoSection } from '../../redis/frontend/info/info.ts';
+import type { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
+import { type LibrariesChange, repeatable } from '../../redis/frontend/scripting/libraries.ts';
+import { Settings } from '../../redis/settings/settings.ts';
+import type { Accounts } from '../../redis/acl/accounts.ts';
+import type { UsersRequest } from '../../redis/acl/change.ts';
+import { linesOf, usersFrom } from '../../redis/acl/users.ts';
+import type { OrderRefusal, SharedOrder } from '../membership/order.ts';
+import { replyTimeoutMsOf } from '../state.ts';
+import type { CoordinatorRunner } from './coordinator-runner.ts';
+import {
+  crossSlotForwardedRequestOf,
+  forwardedRequestOf,
+  forwardedReplyOf,
+  orderForwardedRequestIn,
+  refusalIn,
+  REREAD,
+  rereadForwardedRequestOf,
+} from './forwarded-requests.ts';
+import type { JournalDirectory } from './journal-store.ts';
+import type { Leader } from './leader.ts';
+import { Messages } from './messages.ts';
+import type { Observer } from './observer.ts';
+import { Sentinels } from './sentinels.ts';
+import { UsersFiles } from '../settings/io/users-files.ts';
+import type { UsersRecord } from '../journal.ts';
+import type { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
+import { followLoglevel, loglevelFor } from '../../redis/settings/loglevel.ts';
+
+/** The cluster as clients see it. */
+export interface Shown {
+  readonly view: View;
+  readonly lost: ReadonlySet<Partition>;
+}
+
+export type SlaveOrder = FromSlave & { readonly kind: 'functions' | 'maxmemory' };
+
+interface FrontOptions {
+  readonly config: CoordinationConfig;
+  readonly log: Log;
+  readonly ending: Ending;
+  readonly directory: JournalDirectory;
+  readonly secret: ClusterSecret | undefined;
+  readonly encryption: ClientTls | undefined;
+  readonly accounts: Accounts;
+  readonly dataset: DatasetState;
+  readonly scripts: Interpreter;
+  readonly peerPort: number;
+  /** Where the gateway listens. */
+  readonly host: string;
+  /** Whether this server is part of `piazza-server`. */
+  readonly isBeside: boolean;
+  readonly leader: Leader;
+  readonly observer: Observer;
+  readonly runner: CoordinatorRunner;
+}
+
+export class FrontEnd {
+  readonly sentinels: Sentinels;
+  readonly messages: Messages;
+  readonly #options: FrontOptions;
+  readonly #files: UsersFiles;
+  readonly #configuration: Settings;
+  #usersVersion: number | undefined;
+  #shown: Shown;
+  #gateway: Gateway | undefined;
+  /** Whether the gateway is being replaced by one with other settings. */
+  #isMoving = false;
+  #isClosed = false;
+
+  constructor(options: FrontOptions) {
+    this.#options = options;
+    const { config, log, accounts, runner } = options;
+    const { view, lost } = runner.state;
+    this.#shown = { view, lost: new Set(lost.keys()) };
+    this.#configuration = configurationOf(config);
+    followLoglevel(this.#configuration, log.threshold);
+    this.#configuration.changeMaxmemory = (change, by, then) =>
+      void this.#order({ kind: 'maxmemory', change }, by).then(then);
+    this.learnMaxmemory(runner.state.users.maxmemory);
+    this.sentinels = new Sentinels({
+      ...options,
+      view: () => this.#shown.view,
+      gateway: () => this.gateway,
+      admin: (args, by) => this.admin(args, by),
+    });
+    this.messages = new Messages({
+      leader: options.leader,
+      servers: config.coordination.length,
+      secret: options.secret,
+      scriptCache: options.scripts.scriptCache,
+      settings: this.#configuration,
+      log: log.child('gateway'),
+    });
+    this.messages.pubsub.users.onLearned = (lines) => {
+      accounts.replace(usersFrom(lines, accounts.users));
+      this.#gateway?.usersChanged();
+    };
+    this.#files = new UsersFiles(config, {
+      log,
+      order: (change, by) => this.#order({ kind: 'users', change }, by),
+      users: () => accounts.users,
+      version: () => this.#usersVersion,
+      declarer: options.leader.declarer,
+    });
+  }
+
+  get gateway(): Gateway {
+    invariant(this.#gateway, 'it is opened first');
+    return this.#gateway;
+  }
+
+  async open(): Promise<void> {
+    const { config, directory } = this.#options;
+    await this.#bind(config.port, directory.own);
+    await this.sentinels.open();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.messages.close();
+    await Promise.all([this.sentinels.close(), this.#gateway?.close()]);
+  }
+
+  get slaves(): Iterable<{ readonly host: string }> {
+    return this.#shown.view.slaves.values();
+  }
+
+  /** Updates the view that clients see. It comes from this server's coordinator, or from the leader. */
+  show(shown: Shown): void {
+    const isAlike = isServedAlike(this.#shown.view.settings, shown.view.settings);
+    this.#shown = shown;
+    if (!this.#isClosed) this.messages.follow(shown.view);
+    if (!isAlike) void this.#serveAnew();
+    else if (!this.#isMoving) this.gateway.updateView(shown.view, shown.lost);
+    this.sentinels.refresh();
+  }
+
+  get info(): readonly InfoSection[] {
+    return this.#options.observer.info();
+  }
+
+  get facts(): ClusterFacts {
+    const { view, lost } = this.#shown;
+    return { settings: view.settings, lost: [...lost], info: this.info, slackMs: this.#slackMs };
+  }
+
+  get dump(): DumpLoad | undefined {
+    return this.#options.dataset.dump;
+  }
+
+  /** The users' ACL lines. Undefined while the users are not known. */
+  get users(): readonly string[] | undefined {
+    const { accounts } = this.#options;
+    return accounts.isKnown ? linesOf(accounts.users) : undefined;
+  }
+
+  get #slackMs(): number {
+    const { state } = this.#options.runner;
+    return replyTimeoutMsOf(state) - state.view.settings.windowMs;
+  }
+
+  /** Answers `PIAZZA …`, or has the leader answer it. */
+  admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
+    const { leader, observer } = this.#options;
+    const { elsewhere } = leader;
+    if (elsewhere === undefined) return observer.admin(args, by);
+    return leader.ask(elsewhere, args, by).then((reply) => forwardedReplyOf(args, reply));
+  }
+
+  changeUsers(request: UsersRequest, by: string): Promise<OrderRefusal> {
+    return this.#files.change(request, by);
+  }
+
+  /** Follows CONFIG REWRITE as it writes the users in force into this server's config file. */
+  noteUsers(step: UsersStep): Promise<void> {
+    return this.#options.leader.declarer.note(step);
+  }
+
+  noteRewrite(step: RewriteStep): Promise<void> {
+    return this.#options.leader.noteRewrite(step);
+  }
+
+  /** Passes on the `min-replicas-to-write` that CONFIG SET has set on the slave in the same process. */
+  noteReplicasToWrite(count: number | undefined): void {
+    this.#options.runner.noteReplicasToWrite(count);
+  }
+
+  usersChanged({ version, lines }: UsersRecord): void {
+    this.#usersVersion = version;
+    this.messages.pubsub.users.told(version, lines);
+    this.gateway.usersChanged();
+    this.#files.adoptIfInForce();
+  }
+
+  learnMaxmemory(maxmemory: Maxmemory | undefined): void {
+    this.#configuration.learnMaxmemory(maxmemory);
+  }
+
+  changeDump(change: DumpLoad): Promise<OrderRefusal> {
+    return this.#order({ kind: 'dump', change }, change.by);
+  }
+
+  changeLibraries(change: LibrariesChange, by: string): Promise<OrderRefusal> {
+    return this.#order({ kind: 'functions', change }, by);
+  }
+
+  /**
+   * Applies a change of function libraries or `maxmemory` that a slave forwards as JSON. Cluster clients send the same
+   * FUNCTION command to every slave, so a repeat must succeed, too.
+   */
+  async changeForSlave({ kind, change, by }: SlaveOrder): Promise<OrderRefusal> {
+    const order = orderForwardedRequestIn([Buffer.from(kind.toUpperCase()), Buffer.from(change)]);
+    if (order?.kind === 'maxmemory') return this.#order(order, by);
+    if (order?.kind !== 'functions') return `the coordination server does not know this change of ${kind}`;
+    return this.changeLibraries(repeatable(this.#options.runner.state.users.libraries, order.change), by);
+  }
+
+  /** Delivers a pub/sub message that a client of another server has published. */
+  deliver(args: readonly Buffer[]): void {
+    const message = publishedIn(args);
+    if (message !== undefined) this.gateway.deliver(message);
+  }
+
+  /** Runs a request that another coordination server has forwarded. */
+  async run(args: readonly Buffer[], by: string): Promise<Reply | undefined> {
+    const { leader, observer } = this.#options;
+    if (args[0]?.toString() === REREAD) return this.#reread(args[1]?.toString());
+    if (!leader.isLeading) return new Failure('ERR this coordination server does not lead any more');
+    const order = orderForwardedRequestIn(args);
+    if (order === undefined) return observer.admin(args, by);
+    const refusal = await this.#order(order, by);
+    return refusal === undefined ? OK : new Failure(`ERR ${refusal}`);
+  }
+
+  async #reread(step: string | undefined): Promise<Reply> {
+    if (step === 'DIGEST') return Buffer.from(this.#files.digest);
+    if (step !== 'DECLARE') return OK;
+    const { leader } = this.#options;
+    const { elsewhere } = leader;
+    await this.#files.reread();
+    if (elsewhere !== undefined) await leader.ask(elsewhere, rereadForwardedRequestOf('NOTHING'), 'ACL LOAD');
+    return OK;
+  }
+
+  async #order(order: SharedOrder, by: string): Promise<OrderRefusal> {
+    const { leader, runner } = this.#options;
+    const { elsewhere } = leader;
+    if (elsewhere !== undefined) return refusalIn(await leader.ask(elsewhere, forwardedRequestOf(order), by));
+    return (await runner.order(order, by)) ?? (await leader.usersUnheard(order.kind));
+  }
+
+  /** Restarts the gateway when the cluster's actual settings differ from those that the gateway was started with. */
+  async #serveAnew(): Promise<void> {
+    if (this.#isMoving) return;
+    this.#isMoving = true;
+    const { directory, ending, log } = this.#options;
+    const { port } = this.gateway;
+    log.info(`port ${port} is closed and opened again, with the settings of the cluster that was found`);
+    try {
+      // The new gateway restarts its write sequence numbers, so it needs a new name, or slaves would treat its writes
+      // as duplicates (E1). The name is stored before the old gateway closes, so that the port stays open during the
+      // disk write.
+      const own = await takeDirectory(directory.store);
+      await this.gateway.close();
+      if (!this.#isClosed) await this.#bind(port, own);
+    } catch (error) {
+      ending.fail(`the port for clients cannot be opened again: ${messageOf(error)}`);
+    }
+    this.#isMoving = false;
+  }
+
+  async #bind(port: number, { store: id, start }: OwnDirectory): Promise<void> {
+    const { config, secret, encryption, accounts, scripts, host, peerPort, leader, observer } = this.#options;
+    const { readFrom, allowFlush, sockets } = config;
+    const log = this.#options.log.child('gateway');
+    const uncertain = new UncertainLog(log);
+    const bind = (at: number): Promise<Gateway> =>
+      serveGateway({
+        host,
+        peerPort,
+        readFrom,
+        sockets,
+        encryption,
+        secret,
+        log,
+        accounts,
+        dataset: this.#options.dataset,
+        scripts,
+        name: { id, start },
+        port: at,
+        settings: this.#shown.view.settings,
+        allowFlush: allowFlush === 'yes',
+        isStandalone: config.gatewayMode === 'standalone',
+        version: packageVersion(),
+        configuration: this.#configuration,
+        pubsub: this.messages.pubsub,
+        sentinel: this.sentinels.atGateway,
+        callbacks: {
+          changeUsers: (request, by) => this.changeUsers(request, by),
+          changeLibraries: (change, by) => this.changeLibraries(change, by),
+          admin: (args, by) => this.admin(args, by),
+          info: () => observer.info(),
+          slackMs: () => this.#slackMs,
+          busyAt: () => leader.busyAt,
+          crossSlot: (news) => void this.admin(crossSlotForwardedRequestOf(news), 'the gateway'),
+          uncertain: (what) => uncertain.note(what),
+          linkChanged: (slave, isOpen, why) =>
+            log.debug(isOpen ? `connected to ${slave}` : `no longer connected to ${slave}: ${why}`),
+        },
+      });
+    const gateway = await bindPort({ host, port, option: '--port' }, bind);
+    this.#gateway = gateway;
+    gateway.updateView(this.#shown.view, this.#shown.lost);
+  }
+}
+
+const textOf = (value: CoordinationConfig[keyof CoordinationConfig] = ''): string =>
+  typeof value === 'object'
+    ? value.map((one) => (typeof one === 'string' ? one : formatAddress(one))).join(',')
+    : String(value);
+
+/** The settings in force, for CONFIG. */
+const configurationOf = (config: CoordinationConfig): Settings =>
+  new Settings([
+    ['maxclients', `${clientsMax()}`],
+    loglevelFor(config.logLevel),
+    // Passwords are omitted.
+    ...Object.entries(coordinationSettings)
+      .filter(([, setting]) => !('form' in setting) || setting.form !== 'password')
+      .flatMap(([name, setting]) =>
+        // The cast is safe: `config` has the same keys as `coordinationSettings`.
+        namesOf(setting).map((option) => [option, textOf(config[name as keyof CoordinationConfig])] as const),
+      ),
+  ]);

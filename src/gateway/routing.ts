@@ -1,0 +1,230 @@
+/**
+ * Routing: finds the partitions that a command concerns.
+ *
+ *    GET k            ► one partition; the bytes are forwarded unchanged
+ *    MGET a b c       ► one part for each slot, newly encoded; `merge.ts` combines the replies
+ *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, since the write could not be atomic
+ *
+ * Commands are split by slot rather than by partition, because a slave of the previous version accepts only one slot
+ * per command. Finding each partition's owner is left to the gateway's state machine.
+ */
+import { carrying, type Extras } from '../redis/commands/piazza/in-database.ts';
+import { crossSlot } from '../redis/resp/errors.ts';
+import { keysOf } from '../redis/commands/check.ts';
+import { partitionIn } from '../redis/resp/parse/partition-args.ts';
+import { type CommandSpec, isOnOnlyPartition } from '../redis/commands/registry.ts';
+import { refusalWithoutKeys } from '../redis/commands/run.ts';
+import { fault } from '../common/fault.ts';
+import { type Key, key, type Partition, partition, type SlaveId, slot as slotAt } from '../common/ids.ts';
+import { Failure } from '../common/reply.ts';
+import type { NamedText } from '../redis/frontend/scripting/script-cache.ts';
+import { transactArgs } from '../redis/frontend/transactions/transact-args.ts';
+import type { OwnerStep } from '../redis/frontend/transactions/transaction.ts';
+import { areTogether, partitionOf, partitionOfKey, slotOf } from '../common/slot.ts';
+import type { Request } from '../redis/resp/request.ts';
+import { encodeCommand } from '../redis/resp/writer.ts';
+import { headOf } from './resp-head.ts';
+import { decodeCursor } from './scatter-gather/scan.ts';
+import { type RoutedPart, slotsOfArgs, split } from './scatter-gather/split.ts';
+import type { Form } from './state.ts';
+
+/** A client's command, ready for the state machine. `request` is its number at the dispatcher. */
+export type Routed =
+  | {
+      readonly kind: 'single';
+      readonly request: number;
+      readonly write: boolean;
+      /** The command is a WATCH, which is routed like a write. */
+      readonly isWatch?: boolean;
+      /** The command is a WATCH or an EXEC. */
+      readonly isTransaction?: boolean;
+      /** The command begins or ends a blocked client's wait. */
+      readonly isWait?: boolean;
+      /** Only the owner may answer the command. */
+      readonly isForOwner?: boolean;
+      readonly partition: Partition;
+      readonly bytes: Buffer;
+      /** The scripts that the command refers to by SHA-1. */
+      readonly scripts?: readonly NamedText[];
+    }
+  | {
+      readonly kind: 'split';
+      readonly request: number;
+      readonly write: boolean;
+      readonly form: Form;
+      readonly parts: readonly RoutedPart[];
+    }
+  /** Counts the keys of a database in all partitions. `database` defaults to 0. */
+  | {
+      readonly kind: 'dbsize';
+      readonly request: number;
+      readonly bytes: Buffer;
+      readonly database?: number;
+    }
+  /** A `PIAZZA SNAPSHOT` command, which a backup sends. */
+  | {
+      readonly kind: 'snapshot';
+      readonly request: number;
+      readonly partition: Partition;
+      readonly bytes: Buffer;
+    }
+  /** A request to a specific slave, for a part of a long reply or for log data to archive. */
+  | {
+      readonly kind: 'part';
+      readonly request: number;
+      readonly slave: SlaveId;
+      readonly bytes: Buffer;
+    };
+
+export const isWrite = (routed: Routed): boolean => 'write' in routed && routed.write;
+
+/** Attaches the scripts that a routed command refers to. */
+export const naming = (scripts: readonly NamedText[], routed: Routed | Failure): Routed | Failure =>
+  routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, ...routed };
+
+/**
+ * Restricts a command to the partition's owner. A blocked client's retry needs this: the client is woken by a change at
+ * the owner, and would block again if a lagging replica did not have that change yet.
+ */
+export const atOwner = (routed: Routed): Routed =>
+  routed.kind === 'single' ? { isForOwner: true, ...routed } : routed;
+
+/** Wraps a routed command so that it runs in `database`, with the given extras. */
+export function routedIn(database: number, routed: Routed, extras: Extras = {}): Routed {
+  if (database === 0 && extras.isNoTouch !== true && extras.mark === undefined) return routed;
+  if (routed.kind === 'dbsize') return { ...routed, database, bytes: carrying(database, routed.bytes) };
+  if (routed.kind !== 'split') return { ...routed, bytes: carrying(database, routed.bytes, extras) };
+  const parts = routed.parts.map((part) => ({ ...part, bytes: carrying(database, part.bytes, extras) }));
+  return { ...routed, parts };
+}
+
+/** The size limits of a command at slaves below feature version 4. */
+const EARLIER_ARGS_MAX = 65_536;
+const EARLIER_BYTES_MAX = 64 << 20;
+
+const tooLargeYet = fault(
+  'LIMIT',
+  'a command has at most 65536 arguments and 64 MiB until the upgrade is finished',
+);
+
+const isTooLargeYet = ({ bytes }: { readonly bytes: Buffer }): boolean =>
+  bytes.length > EARLIER_ARGS_MAX &&
+  (bytes.length > EARLIER_BYTES_MAX || (headOf(bytes, 0, '*')?.length ?? 0) > EARLIER_ARGS_MAX);
+
+/**
+ * Refuses commands that are too large for slaves below feature version 4. Otherwise an upgraded slave might run such a
+ * command, and after a failover an older slave would reject the retry, wrongly implying that it had no effect.
+ */
+export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
+  (routed.kind === 'split' ? routed.parts.some(isTooLargeYet) : isTooLargeYet(routed))
+    ? tooLargeYet
+    : undefined;
+
+/**
+ * Routes a command of kind `read` or `write` that has passed `checkCommand`. If given, `command.keys` decides where the
+ * command runs; this serves commands that name no keys. The reply will carry the number `request`.
+ */
+export function routeCommand(
+  request: number,
+  spec: CommandSpec,
+  command: Request & { readonly keys?: readonly Key[] },
+  partitions: number,
+): Routed | Failure {
+  const only = command.args[spec.onlyKey];
+  if (spec.onlyKey > 0 && only !== undefined)
+    return single(request, spec, command, partitionOfKey(key(only), partitions));
+  const slots =
+    spec.splits === undefined
+      ? (command.keys ?? keysOf(spec, command.args)).map((name) => slotOf(name))
+      : slotsOfArgs(command.args, lastKeyOf(spec));
+  if (partitions === 1 && isOnOnlyPartition(spec))
+    return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));
+  const [slot] = slots;
+  if (slot === undefined) return refusalWithoutKeys(spec, command.args);
+  if (slots.every((other) => other === slot))
+    return single(request, spec, command, partitionOf(slot, partitions));
+  if (spec.splits === undefined)
+    return slots.every((other) => areTogether(other, slot, partitions))
+      ? single(request, spec, command, partitionOf(slot, partitions))
+      : crossSlot;
+  const parts = split(command.args, slots, partitions);
+  const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
+  return { kind: 'split', request, write: spec.kind === 'write', form, parts };
+}
+
+/** The position of a splittable command's last key, counted from the end. */
+const lastKeyOf = ({ keys }: CommandSpec): number | undefined => keys[0]?.last;
+
+const single = (request: number, spec: CommandSpec, command: Request, place: Partition): Routed => ({
+  kind: 'single',
+  request,
+  write: spec.kind === 'write',
+  partition: place,
+  bytes: command.raw,
+});
+
+interface Encoding {
+  readonly encode: (args: readonly (Buffer | string)[]) => Buffer;
+  readonly isPacked: boolean;
+}
+
+/** Routes a step of a transaction (`transact-args.ts`). */
+export function routeStep(
+  request: number,
+  step: OwnerStep,
+  partitions: number,
+  { encode, isPacked }: Encoding,
+): Routed {
+  const args =
+    step.kind === 'watch' ? ['PIAZZA', 'WATCH', `${step.watch}`, ...step.keys] : transactArgs(step, isPacked);
+  const partition = partitionOf(step.slot, partitions);
+  const isWatch = step.kind === 'watch';
+  return {
+    kind: 'single',
+    request,
+    write: true,
+    isWatch,
+    isTransaction: true,
+    partition,
+    bytes: encode(args),
+  };
+}
+
+/** The maximum number of keys in a page of `PIAZZA SCAN`. Larger pages would make other clients wait. */
+export const PAGE_KEYS_MAX = 10_000;
+
+/** Routes `PIAZZA SCAN cursor count`. `args` holds the cursor and the count. */
+export function routeScan(
+  request: number,
+  args: readonly [string, string],
+  partitions: number,
+): Routed | Failure {
+  const cursor = decodeCursor(args[0], partitions);
+  if (cursor === undefined) return new Failure('ERR invalid cursor');
+  const count = /^\d{1,9}$/.test(args[1]) ? Number(args[1]) : 0;
+  if (count < 1) return new Failure('ERR count must be a whole number above 0');
+  const { after } = cursor;
+  const limit = Math.min(count, PAGE_KEYS_MAX);
+  const bytes = encodeCommand(['PIAZZA', 'SCANPART', `${cursor.partition}`, after, `${limit}`]);
+  return {
+    kind: 'split',
+    request,
+    write: false,
+    form: { kind: 'page', partition: cursor.partition, partitions },
+    parts: [{ partition: partition(cursor.partition), bytes, places: [] }],
+  };
+}
+
+/**
+ * Routes `PIAZZA SNAPSHOT subcommand partition …`, unchanged, to the partition's owner
+ * (`slave/serving/backup/snapshots.ts`).
+ */
+export function routeSnapshot(
+  request: number,
+  args: readonly Buffer[],
+  partitions: number,
+): Routed | Failure {
+  const owned = partitionIn(args[3], partitions);
+  if (owned instanceof Failure) return owned;
+  return { kind: 'snapshot', request, partition: owned, bytes: encodeCommand(args) };
+}

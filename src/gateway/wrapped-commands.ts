@@ -1,0 +1,47 @@
+/**
+ * `PIAZZA TRACE` and `PIAZZA ONCE` wrap another command. The slave gets the arguments unchanged, and the gateway
+ * adjusts the reply.
+ */
+import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
+import { Failure, type Reply } from '../common/reply.ts';
+import type { Clock } from '../common/runner.ts';
+import { crossSlot } from '../redis/resp/errors.ts';
+import { notNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
+import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
+import type { Queued } from '../redis/frontend/transactions/transaction.ts';
+import { type TicketWrapper, completed, numbered } from './commands/tickets.ts';
+
+export interface PassingOn {
+  /** The error to return if the command would have to be split. */
+  readonly split: Failure;
+  /** Changes the slave's reply. */
+  readonly wrap: TicketWrapper;
+}
+
+export interface Carried extends PassingOn {
+  readonly command: Queued;
+}
+
+/** Parses the arguments that follow `PIAZZA TRACE`: `command …`. */
+export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried | Failure {
+  const spec = tracedSpecOf(args);
+  if (spec instanceof Failure) return spec;
+  const since = clock.now();
+  const finish = (reply: Reply): Reply => withOurs(reply, rounded(clock.now() - since));
+  return { command: { spec, args }, split: crossSlot, wrap: (ticket) => completed(finish, ticket) };
+}
+
+/** Parses the arguments that follow `PIAZZA ONCE`: `writer number until command …`. */
+export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
+  const write = numberedWriteIn(args);
+  if (write instanceof Failure) return write;
+  return { command: { spec: write.spec, args: write.args }, split: notNumbered, wrap: numbered };
+}
+
+/** Adds the gateway's own span around the slave's trace. */
+function withOurs(reply: Reply, tookMs: number): Reply {
+  const traced = tracedIn(reply);
+  if (traced === undefined) return reply;
+  const [theirs, spans] = traced;
+  return [theirs, encodeSpans([{ by: 'gateway', tookMs, marks: [] }, ...spans])];
+}

@@ -1,0 +1,62 @@
+/** Adds to a command's keyspace events the keys that it missed, read for a client-side cache, or created. */
+import { noteWork } from '../../common/memory/drawing.ts';
+import { type Key, keyIn } from '../../common/ids.ts';
+import { type KeyChange, READ } from '../../common/key-change.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import type { WriteSet } from '../keyspace/write-set.ts';
+import { keysOf } from './check.ts';
+import type { CommandSpec } from './registry.ts';
+
+const KEYMISS: readonly string[] = ['keymiss'];
+const NEW: readonly string[] = ['new'];
+
+/** Events for which Redis reports a `new` key, even if an existing key is replaced. */
+const REPLACING = /^(?:rename_to|copy_to|restore)$/;
+
+/** Events on the old key, which Redis reports after the `new` event of the destination. */
+const LEAVING = /^(?:rename|move)_from$/;
+
+/**
+ * `changes`, plus the `keymiss`, `new` and read events. `writeSet` must be the command's own, not yet merged into its
+ * parent. Nothing is added for a script or transaction, whose inner commands add their own events.
+ */
+export function withLookupEvents(
+  writeSet: WriteSet,
+  { spec, args }: { readonly spec: CommandSpec | undefined; readonly args: readonly Buffer[] },
+  changes: readonly KeyChange[],
+): readonly KeyChange[] {
+  const { lookups, databaseMap } = writeSet;
+  if (lookups?.interest === undefined || spec === undefined || spec.group === 'scripting') return changes;
+  const { isTracked, wantsNew } = lookups.interest;
+  const missed = spec.name === 'object' ? [] : lookups.missed;
+  const read = isTracked && spec.kind === 'read' ? keysOf(spec, args) : [];
+  return [
+    ...databaseMap.selectedChanges(missed.map((name) => changeOf(name, KEYMISS))),
+    ...read.map((name) => changeOf(keyIn(writeSet.database, name), READ)),
+    ...(wantsNew && spec.kind === 'write' ? withNew(writeSet, changes) : changes),
+  ];
+}
+
+function changeOf(name: Key, events: readonly string[]): KeyChange {
+  noteWork();
+  return { key: name, events };
+}
+
+function withNew(writeSet: WriteSet, changes: readonly KeyChange[]): readonly KeyChange[] {
+  const all: KeyChange[] = [];
+  const made = new KeyMap<true>();
+  for (const change of changes) {
+    if (change.events[0] === NEW[0]) made.set(change.key, true);
+    const isReplaced = change.events.some((event) => REPLACING.test(event));
+    if (
+      !made.has(change.key) &&
+      (isReplaced || writeSet.hasMade(writeSet.databaseMap.storedKey(change.key)))
+    ) {
+      made.set(change.key, true);
+      const isBehind = all.at(-1)?.events.some((event) => LEAVING.test(event)) === true;
+      all.splice(isBehind ? -1 : all.length, 0, changeOf(change.key, NEW));
+    }
+    all.push(change);
+  }
+  return all;
+}

@@ -1,0 +1,96 @@
+/**
+ * `PIAZZA IN database command …` runs one command on keys in the given database, regardless of SELECT. This lets a
+ * gateway multiplex clients of different databases on one connection. The inner command may itself be a wrapper, such
+ * as `PIAZZA ONCE …`.
+ *
+ * The database number has two optional suffixes: `T` if the client has sent `CLIENT NO-TOUCH ON`, and then `@` with the
+ * command's id for client-side caching (its "mark", `common/mark.ts`).
+ */
+import { invariant } from '../../../common/invariant.ts';
+import { type Mark, markIn } from '../../../common/mark.ts';
+import { Failure } from '../../../common/reply.ts';
+import type { Request } from '../../resp/request.ts';
+import { encodeCommand } from '../../resp/writer.ts';
+import { databaseFrom } from '../../keyspace/database.ts';
+import { wrongArity } from '../../resp/errors.ts';
+import { commandOf, type CommandSpec } from '../registry.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
+
+/** The options that are sent as suffixes of the database number. */
+export interface Extras {
+  readonly isNoTouch?: boolean | undefined;
+  readonly mark?: Mark | undefined;
+}
+
+export interface Carried extends Request, Extras {
+  readonly database: number;
+  readonly isNoTouch: boolean;
+}
+
+const NO_TOUCH = 'T';
+const MARKED = '@';
+
+/** An upper bound on the length of a database number with its mark. */
+const ARG_BYTES_MAX = 256;
+
+export const notInside = new Failure("ERR 'piazza|in' cannot be part of a transaction: use SELECT");
+const notOnKeys = new Failure('ERR PIAZZA IN takes only commands on keys');
+
+/** Parses `PIAZZA IN`, and returns the inner command or an error. `databases` is the number of databases. */
+export function carriedIn(
+  [, , arg, ...args]: readonly Buffer[],
+  databases: number | undefined,
+): Carried | Failure {
+  if (arg === undefined || args.length === 0) return wrongArity('piazza|in');
+  const at = arg.indexOf(MARKED);
+  const mark = at === -1 ? undefined : markIn(arg.toString('latin1', at + 1, ARG_BYTES_MAX));
+  const number = mark === undefined ? arg : arg.subarray(0, at);
+  const isNoTouch = number.at(-1) === NO_TOUCH.charCodeAt(0);
+  const database = databaseFrom(isNoTouch ? number.subarray(0, -1) : number, databases);
+  if (database instanceof Failure) return database;
+  if (!isOnKeys(args)) return notOnKeys;
+  return {
+    database,
+    isNoTouch,
+    mark,
+    args,
+    get raw(): Buffer {
+      return encodeCommand(args);
+    },
+  };
+}
+
+const SELECT = Buffer.from('select');
+const select = commandOf(SELECT);
+
+/** The equivalent SELECT command, for checking permissions. */
+export function selectionOf({ database }: Carried): {
+  readonly spec: CommandSpec;
+  readonly args: readonly Buffer[];
+} {
+  invariant(select !== undefined, 'databases can be selected');
+  return { spec: select, args: [SELECT, Buffer.from(`${database}`)] };
+}
+
+const LF = 0x0a;
+
+/** Wraps a RESP-encoded command in `PIAZZA IN`, if its database or extras require that. */
+export function carrying(
+  database: number,
+  command: Buffer,
+  { isNoTouch = false, mark }: Extras = {},
+): Buffer {
+  if (database === 0 && !isNoTouch && mark === undefined) return command;
+  const start = command.indexOf(LF) + 1;
+  const argCount = Number(command.toString('latin1', 1, start - 2)) + 3;
+  const number = `${database}${isNoTouch ? NO_TOUCH : ''}${mark === undefined ? '' : MARKED + mark}`;
+  const head = `*${argCount}\r\n$6\r\nPIAZZA\r\n$2\r\nIN\r\n$${number.length}\r\n${number}\r\n`;
+  return Buffer.concat([Buffer.from(head), command.subarray(start)]);
+}
+
+/** Unknown commands pass here, because a later check refuses them. */
+function isOnKeys([name, arg]: readonly Buffer[]): boolean {
+  const spec = name && commandOf(name);
+  if (spec !== undefined) return spec.kind === 'read' || spec.kind === 'write' || spec.kind === 'ring';
+  return arg === undefined || !isKeyword(arg, 'in');
+}

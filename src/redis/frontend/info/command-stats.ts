@@ -1,0 +1,277 @@
+/**
+ * Per-command statistics for INFO: calls, durations and errors.
+ *
+ * Time runs from a command's arrival to its reply, as for SLOWLOG, so it includes waiting for disks and other servers,
+ * but not the time for which a client is blocked. The commands of a transaction are counted as they are queued.
+ *
+ * For speed, the counters are arrays with one index ("place") per command. A slave's fast-path reads
+ * (`slave/serving/fast-path/plain-reads.ts`) bypass the dispatcher, and so update the counters directly.
+ */
+import { usersCodeOf } from '../../../common/text/error-codes.ts';
+import { checkCommand } from '../../commands/check.ts';
+import { commandOf, commands, type CommandSpec, subcommandOf } from '../../commands/registry.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
+import { faults } from '../../../common/fault.ts';
+import { NAMES_MAX } from '../../../common/message/usage.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { type Logged, SlowLog } from './slow-log.ts';
+import type { ClientLimits } from '../../resp/client-limits.ts';
+import type { InfoField, InfoSection } from './info.ts';
+import { LatencyHistogram } from './latency-histogram.ts';
+import { ResetCounts } from './reset-counts.ts';
+
+/** The counter arrays list all commands first, then these subcommands, and finally `PIAZZA …`. */
+const subcommands: readonly CommandSpec[] = commands.flatMap((spec) => spec.subcommands ?? []);
+const placeOfSubcommand: ReadonlyMap<CommandSpec, number> = new Map(
+  subcommands.map((spec, index) => [spec, commands.length + index]),
+);
+const names: readonly string[] = [...commands, ...subcommands].map(({ name }) => name).concat('piazza');
+const PIAZZA = names.length - 1;
+const UNKNOWN = -1;
+
+/** The place of a command in the arrays. */
+export function placeOf([name, arg]: readonly Buffer[]): number {
+  const spec = name && commandOf(name);
+  if (spec === undefined) return name !== undefined && isKeyword(name, 'piazza') ? PIAZZA : UNKNOWN;
+  if (spec.subcommands === undefined || arg === undefined) return spec.index;
+  const subcommand = subcommandOf(spec, arg);
+  return subcommand === undefined ? spec.index : (placeOfSubcommand.get(subcommand) ?? spec.index);
+}
+
+/** The error codes that mean a command was rejected without running, as after a failed `checkCommand`. */
+const NOT_RUN: ReadonlySet<string> = new Set([
+  'MOVED',
+  'CROSSSLOT',
+  'NOAUTH',
+  'NOPERM',
+  'DENIED',
+  ...Object.entries(faults).flatMap(([code, { definite }]) => (definite ? [code] : [])),
+]);
+
+/** The maximum number of distinct error codes counted. Exceeds the number of built-in codes. */
+const CODES_MAX = 128;
+
+/**
+ * The name under which unknown commands beyond the first few are counted, as is anything that may be a value rather
+ * than a name.
+ */
+const OTHER = '(other)';
+const COMMAND_NAME = /^[a-z][a-z0-9._-]{0,31}$/;
+
+const MINUS = 0x2d;
+
+/** How many bytes of an error are decoded: enough to identify it. */
+const ERROR_BYTES_READ = 80;
+
+/** The client that sent a command. */
+export interface Caller {
+  readonly id: number;
+  readonly remoteAddress: string;
+  readonly name: string;
+  readonly user: { readonly name: string } | undefined;
+}
+
+export class CommandStats {
+  readonly counts = new ResetCounts();
+  readonly largeRequests = new SlowLog();
+  readonly largeReplies = new SlowLog();
+  readonly #calls = new Float64Array(names.length);
+  readonly #tookMs = new Float64Array(names.length);
+  readonly #rejected = new Float64Array(names.length);
+  readonly #failed = new Float64Array(names.length);
+  readonly #histograms = names.map((): LatencyHistogram | undefined => undefined);
+  /** The latency percentiles that INFO shows; undefined if latencies are not tracked. */
+  percentiles: readonly number[] | undefined;
+  readonly #errors = new Map<string, number>();
+  /** The counts of errors that scripts have caught, by code. No client got them, so only INFO includes them. */
+  readonly #caught = new Map<string, number>();
+  /** The counts of errors that a user has worded. Only INFO shows them under their own codes, as in Redis. */
+  readonly #ofUsers = new Map<string, number>();
+  readonly #unknown = new Map<string, number>();
+  /** Called for each error reply, so that the slave or gateway can react to it. */
+  onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
+
+  /** If set, called for every reply. `raw` is the reply's RESP form, if already encoded. */
+  onReply: ((args: readonly Buffer[], reply: Reply, raw: Buffer | undefined) => void) | undefined;
+  /** How many commands scripts have called since the start. */
+  callsOfScripts = 0;
+
+  /** The counts of error replies, by code. Those that a user has worded are counted as `usersCodeOf` says. */
+  get errors(): ReadonlyMap<string, number> {
+    const all = new Map(this.#errors);
+    for (const [code, count] of this.#ofUsers) countCode(all, usersCodeOf(code), count);
+    return all;
+  }
+
+  /** The counts of unknown commands, by name. */
+  get unknownCommands(): ReadonlyMap<string, number> {
+    return this.#unknown;
+  }
+
+  /** The latency histogram of each command that has been called. */
+  get histograms(): ReadonlyMap<string, LatencyHistogram> {
+    return new Map(
+      this.#histograms.flatMap((one, place) => (one ? [[names[place] ?? '', one] as const] : [])),
+    );
+  }
+
+  knows(args: readonly Buffer[]): boolean {
+    return placeOf(args) !== UNKNOWN;
+  }
+
+  addCall(place: number): void {
+    add(this.#calls, place, 1);
+  }
+
+  callsAt(place: number): number {
+    return this.#calls[place] ?? 0;
+  }
+
+  /**
+   * Counts a command that a script has called. Its error is counted by code only later, when the script passes it on or
+   * catches it.
+   */
+  addCallOfScript(place: number, reply: Reply): void {
+    this.callsOfScripts += 1;
+    this.addCall(place);
+    if (reply instanceof Failure) add(this.#failed, place, 1);
+  }
+
+  addRefusalInScript(args: readonly Buffer[]): void {
+    const place = placeOf(args);
+    if (place !== UNKNOWN) add(this.#rejected, place, 1);
+  }
+
+  addCaughtError({ text }: Failure): void {
+    countCode(this.#caught, codeOf(text));
+  }
+
+  /** Records that `calls` calls took `ms` in total. */
+  addTime(place: number, ms: number, calls = 1): void {
+    add(this.#tookMs, place, ms);
+    if (this.percentiles !== undefined)
+      (this.#histograms[place] ??= new LatencyHistogram()).add(ms / calls, calls);
+  }
+
+  /**
+   * Counts an answered command. `raw` is the reply's RESP form, if already encoded. If the reply is a server's error,
+   * returns the start of its text.
+   */
+  note(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): string | undefined {
+    const args = commandIn(said);
+    this.onReply?.(args, reply, raw);
+    const place = placeOf(args);
+    const isOfUser = reply instanceof Failure && reply.origin === 'user';
+    if (isOfUser) this.#countOfUser(place, reply);
+    const error = isOfUser ? undefined : errorIn(reply, raw);
+    if (error !== undefined && !this.#hasRun(place, args, error)) return error;
+    if (place === UNKNOWN) return error;
+    this.addCall(place);
+    this.addTime(place, tookMs);
+    return error;
+  }
+
+  /** Adds the command to COMMANDLOG if its request or reply is large. */
+  noteSizes(
+    command: Logged,
+    { requestBytes, replyBytes }: Readonly<Record<'requestBytes' | 'replyBytes', number>>,
+    { largeRequests, largeReplies }: ClientLimits,
+  ): void {
+    if (requestBytes > largeRequests.bytes)
+      this.largeRequests.add(command, requestBytes, largeRequests.entriesMax);
+    if (replyBytes > largeReplies.bytes) this.largeReplies.add(command, replyBytes, largeReplies.entriesMax);
+  }
+
+  reset(): void {
+    for (const stats of [this.#calls, this.#tookMs, this.#rejected, this.#failed]) stats.fill(0);
+    this.#histograms.fill(undefined);
+    this.#errors.clear();
+    this.#caught.clear();
+    this.#ofUsers.clear();
+    this.#unknown.clear();
+  }
+
+  /** Counts an error that a user has worded. Whatever its code, the command was run. */
+  #countOfUser(place: number, { text }: Failure): void {
+    countCode(this.#ofUsers, codeOf(text));
+    if (place !== UNKNOWN) add(this.#failed, place, 1);
+  }
+
+  /** Counts an error. Returns whether the command was run. */
+  #hasRun(place: number, args: readonly Buffer[], error: string): boolean {
+    const code = codeOf(error);
+    countCode(this.#errors, code);
+    if (place === UNKNOWN) {
+      if (error.startsWith('ERR unknown command')) this.#countUnknown(args);
+      return false;
+    }
+    const hasRun = !NOT_RUN.has(code) && (place === PIAZZA || !(checkCommand(args) instanceof Failure));
+    add(hasRun ? this.#failed : this.#rejected, place, 1);
+    return hasRun;
+  }
+
+  #countUnknown([arg]: readonly Buffer[]): void {
+    const said = arg?.toString('latin1', 0, ERROR_BYTES_READ).toLowerCase() ?? '';
+    const hasPlace = this.#unknown.has(said) || this.#unknown.size < NAMES_MAX - 1;
+    const name = hasPlace && COMMAND_NAME.test(said) ? said : OTHER;
+    this.#unknown.set(name, (this.#unknown.get(name) ?? 0) + 1);
+  }
+
+  /** The sections for INFO. */
+  info(): readonly InfoSection[] {
+    const all = new Map(this.#errors);
+    for (const [code, count] of [...this.#caught, ...this.#ofUsers]) countCode(all, code, count);
+    const errors = [...all].sort();
+    return [
+      ['Stats', [['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)]]],
+      ['Commandstats', names.flatMap((name, place) => this.#fieldOf(name, place))],
+      ['Errorstats', errors.map(([code, count]) => [`errorstat_${code}`, `count=${count}`])],
+      ['Latencystats', latencyFields(this.histograms, this.percentiles)],
+    ];
+  }
+
+  #fieldOf(name: string, place: number): readonly InfoField[] {
+    const calls = this.#calls[place] ?? 0;
+    const tookMs = this.#tookMs[place] ?? 0;
+    const rejected = this.#rejected[place] ?? 0;
+    const failed = this.#failed[place] ?? 0;
+    if (calls + rejected === 0) return [];
+    const usec = Math.round(tookMs * 1_000);
+    const each = (usec / Math.max(1, calls)).toFixed(2);
+    const ends = `rejected_calls=${rejected},failed_calls=${failed}`;
+    return [[`cmdstat_${name}`, `calls=${calls},usec=${usec},usec_per_call=${each},${ends}`]];
+  }
+}
+
+export const latencyFields = (
+  histograms: ReadonlyMap<string, LatencyHistogram>,
+  percentiles: readonly number[] = [],
+): readonly InfoField[] =>
+  (percentiles.length === 0 ? [] : [...histograms]).map(([name, histogram]) => [
+    `latency_percentiles_usec_${name}`,
+    percentiles.map((percent) => `p${percent}=${histogram.percentile(percent).toFixed(3)}`).join(','),
+  ]);
+
+/** Unwraps `PIAZZA IN database command …`, so that the inner command is counted. */
+function commandIn(args: readonly Buffer[]): readonly Buffer[] {
+  const [name, arg] = args;
+  const isCarried =
+    name !== undefined && arg !== undefined && isKeyword(name, 'piazza') && isKeyword(arg, 'in');
+  return isCarried && args.length > 3 ? args.slice(3) : args;
+}
+
+function add(stats: Float64Array, place: number, more: number): void {
+  stats[place] = (stats[place] as number) + more; // Every place is within the arrays.
+}
+
+function countCode(counts: Map<string, number>, code: string, more = 1): void {
+  if (counts.has(code) || counts.size < CODES_MAX) counts.set(code, (counts.get(code) ?? 0) + more);
+}
+
+function errorIn(reply: Reply, raw: Buffer | undefined): string | undefined {
+  if (raw !== undefined) return raw[0] === MINUS ? raw.toString('latin1', 1, ERROR_BYTES_READ) : undefined;
+  return reply instanceof Failure ? reply.text : undefined;
+}
+
+/** The first word of an error. */
+const codeOf = (error: string): string => /^[A-Z][A-Z0-9_]*(?= )/.exec(error)?.[0] ?? 'ERR';

@@ -1,0 +1,149 @@
+/**
+ * Takes the snapshot of an index that one command sees (protocol, Q9). The index reflects only committed data. The
+ * command may also see uncommitted writes, such as those of its own transaction (Q12), and must not see expired
+ * documents (Q13).
+ *
+ *     live docs ─► hide the docs of changed and expired keys ─► add provisional docs for those keys' current values
+ *
+ * A doc is the index's entry for one version of a document. A provisional doc is visible only in snapshots that add it.
+ * The first two stages run in the constructor. The last stage can pause, as can the query that follows.
+ */
+import { noteWork } from '../../../common/memory/drawing.ts';
+import { databaseOf, type Key, nameOf, keyIn } from '../../../common/ids.ts';
+import { invariant } from '../../../common/invariant.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
+import type { Changed, Entry } from '../../keyspace/entry.ts';
+import { isGone, lifetimeOf } from '../../keyspace/field-times.ts';
+import { isPast } from '../../keyspace/time.ts';
+import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
+import type { MemoryAccount } from '../../../common/memory/account.ts';
+import type { Work } from '../work.ts';
+import type { Segment } from './segment.ts';
+import { documentOf, entryAt, isOfKeyType } from './documents.ts';
+import { endOf } from './expiries.ts';
+import type { LiveDocs } from './live-docs.ts';
+import { covers } from './prefix-tree.ts';
+import type { Snapshot } from './snapshot.ts';
+
+const ALL_KEYS = { has: (): boolean => true };
+
+export class SnapshotBuilder {
+  readonly segment: Segment;
+  /** Called after each step of work on a key's provisional doc. It may throw to end the query. */
+  onStep: ((name: Key) => void) | undefined;
+  /**
+   * The view from which documents are read: the command's write set, until a pause replaces it with a frozen view of
+   * the same data.
+   */
+  #view: ReadView;
+  readonly #docIds: LiveDocs;
+  /** The keys that need provisional docs. */
+  readonly #pending: Key[] = [];
+
+  /**
+   * `segment` must be up to date. The expiry time of each document that is treated as expired is recorded in the write
+   * set. The reply then waits until that time is committed, so that a failover cannot bring the document back (H1).
+   */
+  constructor(segment: Segment, writeSet: WriteSet, changed: Changed) {
+    this.segment = segment;
+    this.#view = writeSet;
+    this.#docIds = segment.live.borrow();
+    const database = writeSet.databaseMap.stored(0);
+    for (const [key, entry] of changed) {
+      noteWork();
+      if (databaseOf(key) === database && covers(segment.schema, nameOf(key)))
+        this.#replace(nameOf(key), entry, writeSet);
+    }
+    this.#expire(writeSet);
+    this.#reconsiderRejected(writeSet, changed);
+  }
+
+  /** Keeps the snapshot valid across a pause. Must be called before any further write is committed. */
+  preserveIn(frozen: ReadView): void {
+    this.segment.live.preserve();
+    this.#view = frozen;
+  }
+
+  *snapshot(settings: SearchSettings, memory: MemoryAccount): Work<Snapshot> {
+    const { segment } = this;
+    const { schema, fields } = segment;
+    for (const name of this.#pending) {
+      for (const pause of segment.stemAhead(name, this.#entryAt(name), this.#view, memory)) {
+        this.onStep?.(name);
+        yield pause;
+      }
+      const docId = segment.provisionalDocIdOf(name, this.#entryAt(name), this.#view);
+      if (segment.broken !== undefined) throw segment.broken.error;
+      if (docId !== undefined) this.#docIds.add(docId, fields.lengthOf(docId));
+      this.onStep?.(name);
+      yield;
+    }
+    const { bits: visible, count, totalLength } = this.#docIds;
+    const reserve = memory.peakMeter();
+    return {
+      schema,
+      fields,
+      settings,
+      memory,
+      visible,
+      end: segment.end,
+      count,
+      totalLength,
+      keyOf: (docId) => segment.keys.bytesOf(segment.keyIdOf(docId)),
+      docIdOf: (name) => segment.docIdAmong(this.#docIds, name),
+      documentOf: (docId) => {
+        const name = segment.nameOf(segment.keyIdOf(docId));
+        return documentOf(name, this.#entryAt(name), this.#view, reserve);
+      },
+    };
+  }
+
+  #entryAt(name: Key): Entry {
+    const entry = entryAt(name, this.#view);
+    invariant(isOfKeyType(entry, this.segment.schema), 'a visible row has its document');
+    return entry;
+  }
+
+  #replace(name: Key, entry: Entry | undefined, writeSet: WriteSet): void {
+    const docId = this.segment.liveDocIdOf(name);
+    if (docId !== undefined) this.#hide(docId);
+    if (!isOfKeyType(entry, this.segment.schema)) return;
+    const now = writeSet.expiredUpTo;
+    if (isGone(entry, now)) return writeSet.noteLapse(endOf(entry));
+    if (isPast(lifetimeOf(entry).first, now)) writeSet.noteLapse(now);
+    this.#pending.push(name);
+  }
+
+  #expire(writeSet: WriteSet): void {
+    const { segment } = this;
+    const { gone, changed } = segment.expiries.dueAt(writeSet.expiredUpTo, segment.live);
+    for (const docId of gone) {
+      this.#hide(docId);
+      writeSet.noteLapse(segment.expiries.endOf(docId));
+    }
+    for (const docId of changed) {
+      if (!this.#docIds.has(docId)) continue;
+      this.#hide(docId);
+      writeSet.noteLapse(writeSet.expiredUpTo);
+      this.#pending.push(segment.nameOf(segment.keyIdOf(docId)));
+    }
+  }
+
+  #reconsiderRejected(writeSet: WriteSet, written: Changed): void {
+    const { segment } = this;
+    const { gone, changed } = segment.rejectedExpiries.dueAt(writeSet.expiredUpTo, ALL_KEYS);
+    for (const id of gone) writeSet.noteLapse(segment.rejectedExpiries.endOf(id));
+    for (const id of changed) {
+      noteWork();
+      const name = segment.nameOf(id);
+      if (written.has(keyIn(writeSet.databaseMap.stored(0), name))) continue;
+      writeSet.noteLapse(writeSet.expiredUpTo);
+      this.#pending.push(name);
+    }
+  }
+
+  #hide(docId: number): void {
+    noteWork();
+    this.#docIds.delete(docId, this.segment.fields.lengthOf(docId));
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Serializes an index schema as an FT.CREATE command. Equal schemas give identical commands, which parse back
+ * to the same schema.
+ */
+import {
+  type IndexSchema,
+  type Field,
+  FIELD_FLAGS,
+  type FieldFlag,
+  HNSW_PRESET,
+  INDEX_OPTIONS,
+  STOPWORDS_PRESET,
+  type VectorField,
+} from './index-schema.ts';
+import { LANGUAGE_PRESET } from './languages.ts';
+
+/**
+ * A Piazza-only keyword that precedes a field whose name is also an option. For example, FT.ALTER can add a field
+ * called `weight` after a text field, where FT.CREATE would mistake the name for the WEIGHT option.
+ */
+export const NEXT_FIELD = '__NEXT_FIELD__';
+
+const KEYWORDS: readonly string[] = [...FIELD_FLAGS, 'WEIGHT', 'PHONETIC', 'SEPARATOR', NEXT_FIELD];
+const LAST_FLAGS: readonly FieldFlag[] = ['SORTABLE', 'UNF', 'NOINDEX'];
+const FLAGS_IN_ORDER = [...FIELD_FLAGS.filter((flag) => !LAST_FLAGS.includes(flag)), ...LAST_FLAGS];
+
+export type Arg = string | number;
+
+export const commandOf = (args: readonly Arg[]): Buffer[] =>
+  args.map((arg) => Buffer.from(`${arg}`, 'latin1'));
+
+/** The option name and its value, or no arguments if the value is undefined. */
+export const optional = (name: string, value: Arg | undefined): Arg[] =>
+  value === undefined ? [] : [name, value];
+
+/** An option in the form `NAME count value…`. */
+export const listed = (name: string, args: readonly Arg[]): Arg[] => [name, args.length, ...args];
+
+/** The flags that a field has, in the order in which FT.CREATE accepts them. */
+export const flagArgsOf = (has: (flag: FieldFlag) => boolean): Arg[] => FLAGS_IN_ORDER.filter(has);
+
+const isKeyword = (arg: Arg = ''): boolean => KEYWORDS.includes(`${arg}`.toUpperCase());
+
+/** Builds the SCHEMA clause from the arguments of each field. */
+export const schemaOf = (fields: readonly (readonly Arg[])[]): Arg[] => [
+  'SCHEMA',
+  ...fields.flatMap((args) => (isKeyword(args[0]) ? [NEXT_FIELD, ...args] : args)),
+];
+
+export const argsOf = (schema: IndexSchema): Buffer[] =>
+  commandOf([...headOf(schema), ...schemaOf(schema.fields.map(argsOfField))]);
+
+/**
+ * Serializes a schema as commands that RediSearch also accepts: where `argsOf` would emit `NEXT_FIELD`, a new
+ * FT.ALTER begins instead.
+ */
+export function portableCommandsOf(schema: IndexSchema): Buffer[][] {
+  const commands = [[[...headOf(schema), 'SCHEMA']]];
+  for (const field of schema.fields) {
+    if (field.place > 0 && isKeyword(field.identifier))
+      commands.push([['FT.ALTER', schema.name, 'SCHEMA', 'ADD']]);
+    commands.at(-1)?.push(argsOfField(field));
+  }
+  return commands.map((parts) => commandOf(parts.flat()));
+}
+
+function headOf(schema: IndexSchema): Arg[] {
+  const { name, keyType, prefixes, language, score, options, stopwords } = schema;
+  return [
+    'FT.CREATE',
+    name,
+    'ON',
+    keyType,
+    ...listed('PREFIX', prefixes),
+    ...optional('FILTER', schema.filter),
+    ...(language === LANGUAGE_PRESET ? [] : ['LANGUAGE', language]),
+    ...optional('LANGUAGE_FIELD', schema.languageField),
+    ...(score === 1 ? [] : ['SCORE', score]),
+    ...optional('SCORE_FIELD', schema.scoreField),
+    ...optional('PAYLOAD_FIELD', schema.payloadField),
+    ...INDEX_OPTIONS.filter((option) => options.has(option)),
+    ...(stopwords === STOPWORDS_PRESET ? [] : listed('STOPWORDS', [...stopwords])),
+  ];
+}
+
+function argsOfField(field: Field): Arg[] {
+  const { identifier, name, kind, flags } = field;
+  const alias = name === identifier ? [] : ['AS', name];
+  return [identifier, ...alias, kind, ...settingsOf(field), ...flagArgsOf((flag) => flags.has(flag))];
+}
+
+function settingsOf(field: Field): Arg[] {
+  if (field.kind === 'TEXT' && field.weight !== 1) return ['WEIGHT', field.weight];
+  if (field.kind === 'TAG' && field.separator !== '') return ['SEPARATOR', field.separator];
+  return field.kind === 'VECTOR' ? argsOfVector(field) : [];
+}
+
+function argsOfVector(field: VectorField): Arg[] {
+  const { algorithm, type, dimensions, metric, m, efConstruction, efRuntime, epsilon } = field;
+  const args = ['TYPE', type, 'DIM', dimensions, 'DISTANCE_METRIC', metric];
+  if (algorithm === 'HNSW') args.push('M', m, 'EF_CONSTRUCTION', efConstruction, 'EF_RUNTIME', efRuntime);
+  // The default EPSILON is omitted, because valkey-search does not support the parameter.
+  if (epsilon !== HNSW_PRESET.epsilon) args.push('EPSILON', epsilon);
+  return listed(algorithm, args);
+}

@@ -1,0 +1,77 @@
+/** The figures for INFO's Keyspace section: each database's key count, number of expiring keys, and mean TTL. */
+import type { Keyspace } from '../../../common/database-counts.ts';
+import type { ExpiringKeys } from '../../../common/message/usage.ts';
+import type { Replica } from '../../replication/replica.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
+import { replicasOf, type State } from '../../state.ts';
+import { ExpiryCounts } from '../../tables/expiry-counts.ts';
+import type { Memtable } from '../../tables/memtable.ts';
+import { sumsOf } from '../../tables/tables.ts';
+import { keysOfReplicas } from './scan.ts';
+
+/** The work budget if the store is in the page cache. This much work takes a few milliseconds. */
+const WARM = { reads: 8_192, samples: 2_048 };
+
+/** The work budget if the store is not fully in the page cache, so that each read may wait for the disk. */
+const COLD = { reads: 8, samples: 320 };
+
+const REPORTED_SAMPLES = 320;
+
+export class KeyspaceStats {
+  readonly #state: State;
+  readonly #replaced = new WeakMap<Memtable, boolean[]>();
+
+  constructor(state: State) {
+    this.#state = state;
+  }
+
+  /** `nowMs`: milliseconds since 1970. */
+  of(replicas: readonly Replica[], nowMs: number): Keyspace {
+    const { host } = this.#state;
+    const counts = keysOfReplicas(this.#state, replicas);
+    const expiries = new ExpiryCounts(host.tables, { ...(host.tables.isCold ? COLD : WARM) }, this.#replaced);
+    for (const { table } of replicas) unlessBroken(host, table, () => expiries.add(table));
+    const map = replicas[0]?.table.databaseMap;
+    return counts.map(([database, count]) => {
+      const stored = map?.stored(database) ?? database;
+      const meanTtlMs = meanTtlIn(expiries, stored, nowMs);
+      return [database, { withFieldTimes: 0, ...count, expiring: expiries.countOf(stored), meanTtlMs }];
+    });
+  }
+}
+
+const meanTtlIn = (expiries: ExpiryCounts, stored: number, nowMs: number): number =>
+  Math.max(0, Math.round((expiries.meanOf(stored) ?? nowMs) - nowMs));
+
+/**
+ * The expiry figures that this slave reports to the coordination server, which sums them for INFO. Runs every few
+ * seconds, so it samples few keys, and none if the store is not in the page cache.
+ */
+export function expiringKeysOf(state: State, nowMs: number): readonly ExpiringKeys[] {
+  const { host } = state;
+  const owned = replicasOf(state).filter(({ role }) => role.kind === 'owner');
+  const expiries = new ExpiryCounts(
+    host.tables,
+    { reads: 0, samples: host.tables.isCold ? 0 : REPORTED_SAMPLES },
+    new WeakMap(),
+  );
+  for (const { table } of owned) unlessBroken(host, table, () => expiries.addStored(table));
+  const map = owned[0]?.table.databaseMap;
+  return expiries.databases
+    .filter((stored) => map?.isDiscarded(stored) !== true)
+    .map((stored) => ({
+      database: map?.selected(stored) ?? stored,
+      keys: expiries.countOf(stored),
+      meanTtlMs: meanTtlIn(expiries, stored, nowMs),
+    }));
+}
+
+/**
+ * The approximate size of the replicas' data for `maxmemory`. A key written since the last checkpoint may count twice.
+ */
+export const dataBytesOf = (replicas: readonly Replica[]): number =>
+  replicas.reduce(
+    (sum, { table }) =>
+      sum + sumsOf(table).bytes + table.memtables.unmerged.reduce((held, { bytes }) => held + bytes, 0),
+    0,
+  );

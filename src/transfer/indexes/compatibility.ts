@@ -1,0 +1,56 @@
+/**
+ * Decides which search indexes Piazza supports. An unsupported index stops a load or a move, unless it is skipped by
+ * name (protocol, Q4).
+ */
+import { withoutPromise } from '../../common/fault.ts';
+import { CommandError } from '../../redis/keyspace/command-error.ts';
+import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
+import type { IndexSchema } from '../../redis/search/schema/index-schema.ts';
+import { parseSchema } from '../../redis/search/schema/parser.ts';
+import { BAD_INDEX, UnsupportedData } from '../unsupported-data.ts';
+import type { IsSkipped } from '../skipped-keys.ts';
+
+export const SKIP_ADVICE = '--skip-index leaves indexes out';
+
+export const ONE_PARTITION = 'search needs a cluster with one partition';
+
+export const onlyInDatabase0 = (database: number): string =>
+  `it is in database ${database}, and Piazza has indexes only in database 0`;
+
+/** The parsed definition of an index, or the reason why Piazza does not support it. */
+export function schemaOf({ command, lack }: Pick<CatalogItem, 'command' | 'lack'>): IndexSchema | string {
+  try {
+    return lack ?? parseSchema(command);
+  } catch (error) {
+    if (error instanceof CommandError)
+      return (withoutPromise(error.failure) ?? error.failure.text).replace(/^(ERR|LIMIT) /, '');
+    throw error;
+  }
+}
+
+/** Removes the skipped indexes, along with their aliases. */
+export const withoutSkipped = (items: readonly CatalogItem[], isSkipped: IsSkipped): readonly CatalogItem[] =>
+  items.filter(({ index }) => index === undefined || !isSkipped(index));
+
+/** Returns the items that a cluster can hold, and adds the other indexes to `unsupported`. */
+export function fitting(
+  items: readonly CatalogItem[],
+  partitions: number,
+  unsupported: UnsupportedData,
+): readonly CatalogItem[] {
+  const unfit = new Set<string>();
+  for (const item of items.filter(({ kind }) => kind === 'index')) {
+    const why = partitions > 1 ? ONE_PARTITION : schemaOf(item);
+    if (typeof why !== 'string') continue;
+    unsupported.add(BAD_INDEX, Buffer.from(item.name, 'latin1'), why);
+    unfit.add(item.name);
+  }
+  return partitions > 1 ? [] : withoutSkipped(items, (index) => unfit.has(index));
+}
+
+/** An error message that lists the unsupported indexes, or undefined if there are none. */
+export function obstacleIn(items: readonly CatalogItem[], partitions: number): string | undefined {
+  const unsupported = new UnsupportedData();
+  fitting(items, partitions, unsupported);
+  return unsupported.count === 0 ? undefined : `the source has ${unsupported.text}; ${SKIP_ADVICE}`;
+}

@@ -1,0 +1,76 @@
+/** When slaves tell the gateway what becomes of keys, and who waits for it. */
+import { expect } from 'chai';
+
+import { slaveId } from '../../src/common/ids.ts';
+import { ChangeSubscription } from '../../src/gateway/change-subscription.ts';
+
+const [S1, S2] = [slaveId('s1'), slaveId('s2')];
+
+describe('listening for what becomes of keys', () => {
+  let asked: string[];
+  let missed: number;
+  let begun: string[];
+  let changeSubscription: ChangeSubscription;
+
+  beforeEach(() => {
+    [asked, missed, begun] = [[], 0, []];
+    changeSubscription = new ChangeSubscription({
+      ask: (slave, isWanted) => asked.push(`${slave} ${isWanted ? 'on' : 'off'}`),
+      missed: () => (missed += 1),
+    });
+    changeSubscription.opened(S1);
+    changeSubscription.opened(S2);
+  });
+
+  const begin = (who: string): void => changeSubscription.begin(() => begun.push(who));
+
+  it('begins when all slaves have agreed', () => {
+    expect(asked).to.deep.equal([]);
+    begin('anna');
+    begin('berta');
+    expect(asked).to.deep.equal(['s1 on', 's2 on']);
+    changeSubscription.agreed(S1);
+    expect([changeSubscription.isOn, begun]).to.deep.equal([false, []]);
+    changeSubscription.agreed(S2);
+    expect([changeSubscription.isOn, begun]).to.deep.equal([true, ['anna', 'berta']]);
+    begin('clara');
+    expect(begun).to.include('clara');
+    expect(missed).to.equal(0);
+  });
+
+  it('does not wait for those who go, nor for ever', () => {
+    begin('anna');
+    changeSubscription.agreed(S1);
+    changeSubscription.closed(S2);
+    expect(begun).to.deep.equal(['anna']);
+    changeSubscription.end();
+    changeSubscription.opened(S2);
+    begin('berta');
+    changeSubscription.hurry();
+    expect(begun).to.deep.equal(['anna', 'berta']);
+    changeSubscription.agreed(S2);
+    expect(missed, 'what was read meanwhile may have changed').to.equal(1);
+  });
+
+  it('says when something may have been missed: a slave went, or is new', () => {
+    begin('anna');
+    changeSubscription.hurry();
+    changeSubscription.closed(S1);
+    expect(missed).to.equal(1);
+    changeSubscription.opened(S1);
+    expect(asked.at(-1)).to.equal('s1 on');
+    changeSubscription.agreed(S1);
+    expect(missed).to.equal(2);
+  });
+
+  it('ends, and begins anew', () => {
+    begin('anna');
+    changeSubscription.hurry();
+    asked = [];
+    changeSubscription.end();
+    changeSubscription.end();
+    expect(asked).to.deep.equal(['s1 off', 's2 off']);
+    begin('berta');
+    expect(changeSubscription.isOn).to.equal(false);
+  });
+});
