@@ -20,7 +20,9 @@ const LEFT_OUT =
 const transcripts = ['test/redis/datatypes', 'test/redis/commands/generic']
   .flatMap((folder) => filesBelow(folder, '.test.ts'))
   .concat(
-    ['gathering', 'answer-part', 'strings/paged-string'].map((name) => `test/redis/keyspace/${name}.test.ts`),
+    ['result-budget', 'reply-part', 'strings/paged-string'].map(
+      (name) => `test/redis/keyspace/${name}.test.ts`,
+    ),
   )
   .flatMap((file) => [...textOf(file).matchAll(/`(\n[^`]*→[^`]*)`/g)])
   .map(([, text]) =>
