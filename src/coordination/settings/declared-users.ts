@@ -146,7 +146,17 @@ function afterDeclaration(before: Known, one: Declaration, version: number): Kno
   const skipped = [...lacks, ...(one.unsure ?? []).filter((login) => !had.has(login))];
   const { all, configured } = afterEdit(next, { previous, file: one.declared, skipped }, version);
   const marked = withOlderFiles(configured, one.declared, configured.saved !== next.configured.saved);
-  return { all, configured: withMachine(marked, one, { ...rest, fileAt: version }) };
+  const age = {
+    fileAt: version,
+    predates: predates === 'save' && keepsRevoked(configured, previous, one.declared) ? predates : undefined,
+  };
+  return { all, configured: withMachine(marked, one, { ...rest, ...age }) };
+}
+
+/** Whether an edit has left a password in the file that the saved users do not have. Such a file is still an old one. */
+function keepsRevoked({ saved }: Configured, previous: Users, file: DeclaredUsers | undefined): boolean {
+  const had = new Set(passwordsOf(previous, [...previous.keys()]));
+  return gainedBy(usersOfFile(saved), usersOfFile(file)).some((login) => had.has(login));
 }
 
 /** A new server's file counts only in an open cluster whose configuration no operator has changed. */

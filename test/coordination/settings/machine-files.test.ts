@@ -22,6 +22,13 @@ describe('the saved users, beside older files and saves,', () => {
     }
   });
 
+  it('keep a save when all the old files gain another user', () => {
+    const old = lines(ADMIN, 'u on >d', 'v on >e');
+    const machines = three(old).setUser('u resetpass >f').save(0, lines(ADMIN, 'u on >f')).join(0, old);
+    stepsOf(machines, lines(ADMIN, 'u on >d', 'v on >e', 'w on >c'));
+    expect(stepsOf(machines).at(-1)).to.equal('default:a u:f w:c');
+  });
+
   it('keep a save when a late edit makes the files agree', () => {
     const machines = three(password('>a')).kill(2).restart(0, password('>b')).restart(1, password('>b'));
     machines.setUser('default resetpass >c').save(0, password('>c')).join(0, password('>b'));
