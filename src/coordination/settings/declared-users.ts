@@ -168,7 +168,9 @@ function joined(before: Known, one: Declaration, version: number): Known {
   const { all, configured } = counts ? afterEdit(before, edit, version) : before;
   const marked = counts ? withOlderFiles(configured, one.declared, !isOpen(all)) : configured;
   const has = loginsOf(file);
-  const lacks = [...loginsOf(usersOfFile(configured.saved))].filter((login) => !has.has(login));
+  // If no file names users, the passwords of earlier edits are only in force.
+  const users = configured.saved === undefined ? all : usersOfFile(configured.saved);
+  const lacks = [...loginsOf(users)].filter((login) => !has.has(login));
   return {
     all,
     configured: withMachine(marked, one, { predatesCommand: false, fileAt: version, lacks }),
@@ -206,7 +208,9 @@ function afterEdit(
   const users = edited(unsaved, { before, after });
   // A new password also replaces those of the file that are in force, but not saved.
   const gained = new Set([...gainedBy(all, users), ...configured.replaced.filter(isRestored)]);
-  const renewed = names.filter((name) => passwordsOf(users, [name]).some((login) => gained.has(login)));
+  const renewed = names.filter(
+    (name) => !before.has(name) || passwordsOf(users, [name]).some((login) => gained.has(login)),
+  );
   const ending = [...old, ...passwordsOf(all, renewed).filter((login) => had.has(login))];
   const replaced = [...new Set([...configured.replaced, ...ending])].filter((login) => !isRestored(login));
   const spared = configured.spared?.filter(

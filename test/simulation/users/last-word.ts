@@ -58,6 +58,11 @@ export class LastWord {
   /** Whether all files have ceased to name users, and nothing was saved since. Changes by commands may then last. */
   #isUnsaved = false;
 
+  /** The passwords that have worked at some time. No other can have been revoked. */
+  readonly #worked = new Set<string>();
+  /** Whether a command that still lasts has changed the passwords of `default`. */
+  #isDefaultChanged = false;
+
   readonly #isLasting: (password: string) => boolean;
 
   /** `isLasting`: whether the password is that of a user of ACL SETUSER that may outlive a restart of all machines. */
@@ -70,6 +75,8 @@ export class LastWord {
     for (const password of had) if (!has.includes(password)) this.#revoke(password, now);
     this.#promised = has.filter((password) => !had.includes(password));
     for (const password of this.#promised) this.#allowed.add(password);
+    if (this.#unchanged.size === 0) this.#isDefaultChanged = false;
+    this.#isDefaultChanged ||= before.get('default')?.line !== after.get('default')?.line;
     this.#unchanged = new Set(this.#machines.keys());
   }
 
@@ -89,12 +96,14 @@ export class LastWord {
       if (!this.#saved.has(password) && !this.#isLasting(password) && !this.#isUnsaved)
         this.#revoke(password, now);
     [this.#allowed, this.#promised] = [new Set([...this.#allowed, ...this.#saved]), []];
+    if (files.every((file) => file.includes('*'))) this.#allowed.add('*');
   }
 
   /** What is wrong with the users in force, if anything. */
   complaintAbout(users: Users): string | undefined {
     if (this.#machines.size === 0) return undefined;
     const valid = passwordsIn(users);
+    for (const password of valid) this.#worked.add(password);
     const revoked = valid.find((password) => !this.#allowed.has(password));
     if (revoked !== undefined) return `${revoked} works, but only ${[...this.#allowed].join(', ')} may`;
     if (users.get('default')?.passwords.length === 0 && !valid.includes('*'))
@@ -142,7 +151,9 @@ export class LastWord {
     this.#outdated.delete(at);
     this.#fileAt.set(at, now);
     this.#older = new Set(this.#machines.keys());
-    if (this.#machines.get(at)?.passwords.join() !== truth.passwords.join()) this.#older.delete(at);
+    // A file without users and an open one have the same users.
+    const [had, has] = [this.#machines.get(at), truth].map((one) => one?.passwords.join() || '*');
+    if (had !== has) this.#older.delete(at);
   }
 
   #areAgreed(files: readonly (readonly string[])[]): boolean {
@@ -154,6 +165,9 @@ export class LastWord {
     const isSame =
       this.#saved.size === new Set(passwords).size && passwords.every((one) => this.#saved.has(one));
     if (!isSame) this.#newsAt = now;
+    // A new agreement does not wait for restarts because of commands that concern other users.
+    if (!isSame && !this.#isDefaultChanged)
+      for (const password of passwords) if (!this.#saved.has(password)) this.#allowed.add(password);
     this.#save(this.#older.size === 0 ? passwords : [...this.#saved, ...passwords], now);
   }
 
@@ -185,7 +199,7 @@ export class LastWord {
     if (this.#isUnsaved) this.#saved = new Set([...this.#saved, ...this.#allowed]);
     for (const password of removed) if (!passwords.includes(password)) this.#removed.add(password);
     for (const password of added) {
-      const isNew = !this.#revokedAt.has(password) || at > (this.#revokedAt.get(password) ?? 0);
+      const isNew = !this.#worked.has(password) || at > (this.#revokedAt.get(password) ?? 0);
       if (!isNew || !passwords.includes(password)) continue;
       this.#allowed.add(password);
       this.#saved.add(password);
