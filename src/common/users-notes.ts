@@ -14,10 +14,12 @@ export interface UsersNotes {
     { readonly users: DeclaredUsers | undefined; readonly revisions: readonly number[] } | undefined;
   readonly written?: UsersNote | undefined;
   /**
-   * Set while the file is being replaced. After a crash, the note counts if the file has its users. Otherwise an operator
-   * may have edited the old file or the new one, so the passwords that the write `adds` count as no edit.
+   * Set while the file is being replaced. After a crash, the note counts if the file has its users at the next start.
+   * Otherwise it `isVoid`: an operator may have edited the old file or the new one, so only the passwords that the write
+   * `adds` count as no edit.
    */
-  readonly writing?: { readonly note: UsersNote; readonly adds: readonly string[] } | undefined;
+  readonly writing?:
+    { readonly note: UsersNote; readonly adds: readonly string[]; readonly isVoid?: true } | undefined;
 }
 
 export type UsersStep =

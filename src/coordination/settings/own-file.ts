@@ -25,8 +25,10 @@ export class OwnFile {
     this.#start = start;
     this.#revisions = last?.revisions ?? [];
     if (last === undefined || !areAlike(usersOfFile(last.users), usersOfFile(users))) this.#addRevision();
-    this.#notes =
-      writing !== undefined && isOf(writing.note, users) ? { written: writing.note } : { written, writing };
+    const isWritten = writing !== undefined && writing.isVoid !== true && isOf(writing.note, users);
+    this.#notes = isWritten
+      ? { written: writing.note }
+      : { written, writing: writing && { ...writing, isVoid: true } };
   }
 
   /** The notes to store. Those of the step `writing` must be durable before the file is replaced. */

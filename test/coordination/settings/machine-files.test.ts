@@ -130,6 +130,12 @@ describe('the saved users, beside older files and saves,', () => {
     expect(usersStatusOf(machines.state)).to.equal(undefined);
   });
 
+  it('follow an edit that happens to restore what the machine was writing at an earlier crash', () => {
+    const machines = three(lines(ADMIN)).step(0, { kind: 'writing', users: lines(ADMIN) });
+    machines.restart(0, lines(ADMIN, APP)).setUser('default >b');
+    expect(machines.restart(0, lines(ADMIN)).logins).to.equal('default:ab');
+  });
+
   it('open again when the only edit is taken back', () => {
     const machines = three(password('nopass')).edit(0, password('>a'));
     expect(machines.edit(0, password('nopass')).logins).to.equal('default:*');

@@ -17,7 +17,12 @@ export type Word =
       readonly removed: readonly string[];
     }
   /** `at` is when the saved users were in force. */
-  | { readonly kind: 'save'; readonly at: number; readonly passwords: readonly string[] };
+  | {
+      readonly kind: 'save';
+      readonly at: number;
+      readonly passwords: readonly string[];
+      readonly mayBeVoid: boolean;
+    };
 
 /** The truth behind a declaration. */
 export interface Truth {
@@ -58,8 +63,9 @@ export class LastWord {
   /** Whether all files have ceased to name users, and nothing was saved since. Changes by commands may then last. */
   #isUnsaved = false;
 
-  /** The passwords that have worked at some time. No other can have been revoked. */
-  readonly #worked = new Set<string>();
+  /** For each machine, the passwords that the cluster has gained, and its file has not had since (S4). */
+  readonly #missed = new Map<number, Set<string>>();
+  #valid: readonly string[] = [];
   /** Whether a command that still lasts has changed the passwords of `default`. */
   #isDefaultChanged = false;
 
@@ -103,13 +109,22 @@ export class LastWord {
   complaintAbout(users: Users): string | undefined {
     if (this.#machines.size === 0) return undefined;
     const valid = passwordsIn(users);
-    for (const password of valid) this.#worked.add(password);
+    this.#noteValid(valid);
     const revoked = valid.find((password) => !this.#allowed.has(password));
     if (revoked !== undefined) return `${revoked} works, but only ${[...this.#allowed].join(', ')} may`;
     if (users.get('default')?.passwords.length === 0 && !valid.includes('*'))
       return 'the user default has no password';
     const lost = this.#promised.find((password) => !valid.includes(password));
     return lost === undefined ? undefined : `${lost} was set by the last command, and does not work`;
+  }
+
+  #noteValid(valid: readonly string[]): void {
+    const gained = valid.filter((password) => !this.#valid.includes(password));
+    this.#valid = valid;
+    for (const [at, missed] of this.#missed) {
+      for (const password of gained) missed.add(password);
+      for (const password of this.#machines.get(at).passwords) missed.delete(password);
+    }
   }
 
   #hear(at: number, truth: Truth, now: number): void {
@@ -122,11 +137,18 @@ export class LastWord {
     for (const word of truth.words.filter((one) => !this.#heardWords.has(one))) {
       this.#heardWords.add(word);
       // A machine that joins with a save that it has edited since may bring neither.
-      const mayBeVoid = isJoining && endsWithEdit(truth);
-      if (word.kind === 'save') this.#hearSave(mayBeVoid ? { ...word, at: 0 } : word, now);
-      else if (!isJoining) {
+      if (word.kind === 'save') {
+        const mayBeVoid = word.mayBeVoid || (isJoining && endsWithEdit(truth));
+        this.#hearSave(mayBeVoid ? { ...word, at: 0 } : word, now);
+        this.#newsAt = Math.max(this.#newsAt, word.at);
+      } else if (!isJoining) {
         this.#noteEdited(at, truth, now);
-        this.#hearEdit({ ...word, removed: word.removed.filter((one) => had.includes(one)) }, truth, now);
+        this.#hearEdit(
+          { ...word, removed: word.removed.filter((one) => had.includes(one)) },
+          truth,
+          this.#missed.get(at),
+          now,
+        );
       }
     }
     this.#noteJoined(at, { isJoining, isLater }, now);
@@ -141,6 +163,7 @@ export class LastWord {
     now: number,
   ): void {
     if (!isJoining && isLater) return;
+    this.#missed.set(at, new Set(this.#valid.filter((password) => this.#saved.has(password))));
     this.#outdated.delete(at);
     if (isJoining) this.#older.delete(at);
     else this.#older.add(at);
@@ -172,14 +195,14 @@ export class LastWord {
   }
 
   #hearSave({ at, passwords }: Word & { readonly kind: 'save' }, now: number): void {
+    const isChange = passwords.toSorted().join() !== [...this.#saved].sort().join();
     if (at > this.#newsAt) this.#isUnsaved = false;
     for (const machine of this.#machines.keys()) {
       const isOlder = (this.#fileAt.get(machine) ?? 0) < at;
-      if (isOlder && at > this.#newsAt) this.#outdated.add(machine);
+      if (isOlder && isChange && at > this.#newsAt) this.#outdated.add(machine);
       else if (isOlder || at === 0) this.#older.add(machine);
     }
     this.#save(at > this.#newsAt ? passwords : [...this.#saved, ...passwords], now);
-    this.#newsAt = Math.max(this.#newsAt, at);
   }
 
   #save(passwords: readonly string[], now: number): void {
@@ -192,6 +215,7 @@ export class LastWord {
   #hearEdit(
     { at, added, removed }: Word & { readonly kind: 'edit' },
     { passwords }: Truth,
+    missed: ReadonlySet<string>,
     now: number,
   ): void {
     this.#promised = [];
@@ -199,7 +223,7 @@ export class LastWord {
     if (this.#isUnsaved) this.#saved = new Set([...this.#saved, ...this.#allowed]);
     for (const password of removed) if (!passwords.includes(password)) this.#removed.add(password);
     for (const password of added) {
-      const isNew = !this.#worked.has(password) || at > (this.#revokedAt.get(password) ?? 0);
+      const isNew = !missed.has(password) || at > (this.#revokedAt.get(password) ?? 0);
       if (!isNew || !passwords.includes(password)) continue;
       this.#allowed.add(password);
       this.#saved.add(password);
@@ -210,10 +234,15 @@ export class LastWord {
 
   /** A password that edits have removed from all running machines' files is revoked, unless its user has no other. */
   #endRotations(inFiles: readonly string[], users: Users, now: number): void {
-    for (const password of this.#removed) {
+    const removed = new Set(this.#removed);
+    for (const password of removed) {
       if (inFiles.includes(password)) continue;
       this.#removed.delete(password);
-      const isLast = [...users].some((user) => passwordsIn(new Map([user])).join() === password);
+      const isLast = [...users]
+        .map((user) => passwordsIn(new Map([user])))
+        .some(
+          (own) => own.includes(password) && own.every((one) => !inFiles.includes(one) && removed.has(one)),
+        );
       if (!isLast && this.#revokedAt.get(password) === Infinity) this.#revoke(password, now);
     }
   }

@@ -185,7 +185,7 @@ export class UsersTrial {
     if (crash !== 0) machine.file = run.file = saved.file;
     if (areAlike(saved.file.users, machine.file.users)) {
       // A save that ends in a crash is not acknowledged, so it may be void.
-      const word = { kind: 'save', at: crash > 1 ? at : 0, passwords: passwordsIn(users) } as const;
+      const word = { kind: 'save', at, mayBeVoid: crash <= 1, passwords: passwordsIn(users) } as const;
       if (isOwn) machine.words = [...machine.words, word];
     }
     if (crash <= 1) this.#kill(machine);
