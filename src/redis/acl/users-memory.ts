@@ -19,18 +19,21 @@ const tooLarge = fault('LIMIT', 'all users together may take a sixteenth of the 
 
 function heapBytesOf(users: Users): number {
   const all = [...users.values()];
-  const sets = all.flatMap(({ grants }) => grants.map(({ allowed }) => allowed));
+  const grants = all.flatMap((user) => user.grants);
   // Selectors with the same command rules share one set, but only while the cache holds all of those sets.
-  const distinct = [...new Set(sets)];
-  const names = (distinct.length < KNOWN_MAX ? distinct : sets).reduce((sum, { size }) => sum + size, 0);
+  const distinct = new Map(
+    grants.filter(({ allowed }) => allowed.size > 0).map((grant) => [grant.commands.join(' '), grant]),
+  );
+  const counted = distinct.size < KNOWN_MAX ? [...distinct.values()] : grants;
+  const names = counted.reduce((sum, { allowed }) => sum + allowed.size, 0);
   const rules = all.reduce(
     (sum, user) => sum + RULE_BYTES * countOf(user) + TEXT_COPIES * user.line.length,
     0,
   );
-  return SELECTOR_BYTES * sets.length + ALLOWED_NAME_BYTES * names + rules;
+  return SELECTOR_BYTES * grants.length + ALLOWED_NAME_BYTES * names + rules;
 }
 
-/** A change may overstep the limit by this factor if it adds no user, so that passwords and rights can still be revoked. */
+/** A change may overstep the limit by this factor if it adds no user, so that passwords can still be rotated. */
 const CHANGE_FACTOR = 1.25;
 
 /** The error if the users grow beyond their share of the memory. */

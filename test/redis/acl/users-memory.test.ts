@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
 import { growthFailureOf } from '../../../src/redis/acl/users-memory.ts';
-import { openUsers, usersFrom } from '../../../src/redis/acl/users.ts';
+import { HASHED, openUsers, usersFrom, withUser } from '../../../src/redis/acl/users.ts';
 
 const times = (count: number, textOf: (at: number) => string) =>
   Array.from({ length: count }, (_, at) => textOf(at));
@@ -26,6 +26,17 @@ describe('the users of a server with 256 MiB', () => {
     const different = usersFrom(times(1_000, (at) => `user u${at} on +@all -select +select|${at}`));
     for (const users of [large(3), different])
       expect(growthFailureOf(openUsers, users)?.text).to.match(/^LIMIT all users/);
+  });
+
+  it('can lose their rights and passwords, however many sets of commands they have', () => {
+    for (const count of [509, 510, 511, 600]) {
+      const rulesOf = (at: number) => (at < count ? ` -select +select|${at}` : '');
+      const users = usersFrom(
+        times(3_000, (at) => `user u${at} on #${'a'.repeat(64)} ~* +@all${rulesOf(at)}`),
+      );
+      for (const rule of ['off', 'resetpass', 'reset', '-@all'])
+        expect(growthFailureOf(users, withUser(users, 'u900', [rule], HASHED)), rule).to.equal(undefined);
+    }
   });
 
   it('can be deleted and switched off while they are above the limit', () => {
