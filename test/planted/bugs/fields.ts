@@ -41,9 +41,9 @@ export const fields: readonly Bug[] = [
     edits: [
       {
         file: TURN,
-        find: 'of effects) this.#put(pendingEntry, effect, seq);',
+        find: 'this.#putAll(pendingEntry, effects,',
         replace:
-          "of effects) if (String(args[0]) !== 'COPY' || !isFieldNote(effect.key)) this.#put(pendingEntry, effect, seq);",
+          "this.#putAll(pendingEntry, effects.filter(({ key }) => String(args[0]) !== 'COPY' || !isFieldNote(key)),",
       },
       { file: TURN, find: 'import { isHidden,', replace: 'import { isFieldNote, isHidden,' },
     ],
