@@ -51,4 +51,14 @@ const pages = await build({
   // Links to a run are valid for one build of the world.
   define: { BUILD: JSON.stringify(createHash('sha256').update(world).digest('hex').slice(0, 8)) },
 });
+// The minifier works on each module apart. A second pass over the whole first page shortens it further.
+const ring = `${TARGET}/ring.js`;
+await build({
+  ...forBrowsers,
+  bundle: false,
+  treeShaking: true,
+  entryPoints: [ring],
+  outfile: ring,
+  allowOverwrite: true,
+});
 await writeFile('dist/THIRD-PARTY-LICENSES.txt', licensesOf([...programs, worker, pages]));
