@@ -443,10 +443,21 @@ describe('data of a released version', function () {
       now: () => programs.map(({ tail }) => tail).join('\n'),
     });
 
+  /**
+   * A ring's slaves come back at other ports, so its partitions change owners. Below the feature `partition-counts`,
+   * DBSIZE is refused meanwhile.
+   */
+  const untilBalanced = (redis: Redis): Promise<void> =>
+    until(
+      'healthy',
+      async () => JSON.parse(String(await redis.call('PIAZZA', 'STATUS'))).state === 'healthy',
+    );
+
   async function expectWhole(redis: Redis, archive: string): Promise<void> {
     const names = Object.keys(VALUES);
     await untilKeysAnswer(redis, names);
     expect(await redis.mget(...names)).to.deep.equal(Object.values(VALUES));
+    if (!existsSync(join(dir, 'piazza-server'))) await untilBalanced(redis);
     const indexed = CHECKS[archive]?.includes(checkIndexes) ? INDEXED : [];
     expect(await redis.dbsize()).to.equal(names.length + indexed.length);
     expect(await redis.pexpiretime('dated')).to.equal(4_102_444_800_000);
