@@ -33,9 +33,11 @@ export class SharedSettings {
     this.#settings = settings;
     this.#share = share;
     settings.rewrites.onNew = (rewrite) => share(rewriteItem(rewrite));
-    settings.onSet = (name, value) => {
+    settings.onSet = (name, value, source) => {
       const { version } = this.#latest.get(name) ?? UNSET;
-      this.#note(name, { version: Math.max(version + 1, Math.floor(wallMs())), value });
+      // What a starting server reads from its file is older than what clients have set.
+      const setAt = source === 'file' ? 0 : Math.floor(wallMs());
+      this.#note(name, { version: Math.max(version + 1, setAt), value });
     };
   }
 

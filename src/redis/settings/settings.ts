@@ -56,8 +56,8 @@ interface TakenOver {
 }
 
 export class Settings {
-  /** Called when a local client has changed a setting, to broadcast the change to all servers. */
-  onSet: (name: string, value: string) => void = () => undefined;
+  /** Called to broadcast a setting that a local client has changed, or the password of this server's file. */
+  onSet: (name: string, value: string, source?: 'file') => void = () => undefined;
   tuning: Tuning;
   /** The path of this server's `redis.conf`; empty if it has none. */
   filePath = '';
@@ -123,9 +123,9 @@ export class Settings {
     return this.#kept.keys();
   }
 
-  /** Remembers the plaintext of a password that a client is about to set for the user `default`. */
-  notePassword(password: string): void {
-    if (this.passwords.note(password) && this.passwords.areShared) this.onSet(REQUIREPASS, password);
+  /** Remembers the plaintext of a password for the user `default`, which a client is about to set or the file has. */
+  notePassword(password: string, source?: 'file'): void {
+    if (this.passwords.note(password) && this.passwords.areShared) this.onSet(REQUIREPASS, password, source);
   }
 
   /** `tcp-keepalive`, in ms. 0 disables keepalive probes. */

@@ -92,7 +92,7 @@ export function applySettings(
   if (file === undefined) return;
   const conf = new RedisConf(file, { setup, home, settings, accounts, coordination, log });
   // Share the password: another server that missed the last CONFIG REWRITE may know only its hash.
-  if (conf.last.version > 0) settings.notePassword(redis.requirepass);
+  if (conf.last.version > 0) settings.notePassword(redis.requirepass, 'file');
   settings.noteRewritten(conf.last.values);
   settings.rewrites.attach(conf);
 }

@@ -183,6 +183,17 @@ describe('the mesh', () => {
     expect(world.servers.map(({ settings }) => settings.shownOf('hz'))).to.deep.equal(['20', '20']);
   });
 
+  it('tells a server that starts with an old password in its file of the one that was set', () => {
+    const late = world.start();
+    [a.wallMs, late.wallMs] = [1_000, 2_000];
+    a.settings.passwords.areShared = late.settings.passwords.areShared = true;
+    a.settings.notePassword('new');
+    late.settings.notePassword('old', 'file');
+    world.connect();
+    const accounts = { users: new Map([['default', { passwords: ['new'] }]]), passwords: { hash: String } };
+    expect(late.settings.passwords.inForceFor(accounts)).to.equal('new');
+  });
+
   it('passes on a setting whose server dies before it has told everybody', () => {
     const c = world.start();
     world.connect();
