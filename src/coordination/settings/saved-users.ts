@@ -67,7 +67,9 @@ export function afterWrite({ all, configured }: Known, write: Write | undefined)
   const kept = new Set(passwordsOf(before, namesWithSameLogin(before, usersOfFile(left))));
   const replaced = configured.replaced.filter((login) => kept.has(login));
   const unchanged = restsOnFewFiles(configured) ? { ...configured, machines } : configured;
-  const next = isChange ? { ...configured, machines, replaced } : unchanged;
+  // A file without `user` lines saves the other users by leaving them alone, so they must outlive their lines.
+  const named = left.kind === 'set' ? [] : configured.named;
+  const next = isChange ? { ...configured, machines, replaced, named } : unchanged;
   if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
   return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };
 }

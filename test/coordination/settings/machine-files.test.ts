@@ -136,6 +136,13 @@ describe('the saved users, beside older files and saves,', () => {
     expect(machines.restart(0, lines(ADMIN)).logins).to.equal('default:ab');
   });
 
+  it('lose no user by a save into a file that has only a password', () => {
+    const file = lines(ADMIN, APP);
+    const machines = three(password('>a')).setUser(APP).save(0, file).follow(1, file).save(2, password('>a'));
+    expect(stepsOf(machines).at(-1)).to.equal('app:c default:a');
+    expect(machines.restart(0, lines(ADMIN)).logins).to.equal('default:a');
+  });
+
   it('open again when the only edit is taken back', () => {
     const machines = three(password('nopass')).edit(0, password('>a'));
     expect(machines.edit(0, password('nopass')).logins).to.equal('default:*');
