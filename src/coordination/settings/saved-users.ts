@@ -11,6 +11,7 @@ import {
   passwordsOf,
   withoutPasswords,
 } from './users-edit.ts';
+import { DEFAULT_USER } from '../../redis/acl/user.ts';
 
 export interface Known {
   readonly all: Users;
@@ -68,7 +69,7 @@ export function afterWrite({ all, configured }: Known, write: Write | undefined)
   const replaced = configured.replaced.filter((login) => kept.has(login));
   const unchanged = restsOnFewFiles(configured) ? { ...configured, machines } : configured;
   // A file without `user` lines saves the other users by leaving them alone, so they must outlive their lines.
-  const named = left.kind === 'set' ? [] : configured.named;
+  const named = configured.named.filter((name) => left.kind !== 'set' || name === DEFAULT_USER);
   const next = isChange ? { ...configured, machines, replaced, named } : unchanged;
   if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
   return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };

@@ -139,7 +139,8 @@ describe('the saved users, beside older files and saves,', () => {
   it('lose no user by a save into a file that has only a password', () => {
     const file = lines(ADMIN, APP);
     const machines = three(password('>a')).setUser(APP).save(0, file).follow(1, file).save(2, password('>a'));
-    expect(stepsOf(machines).at(-1)).to.equal('app:c default:a');
+    expect(stepsOf(machines.setUser('default -@all')).at(-1)).to.equal('app:c default:a');
+    expect(machines.state.all.get('default').mayDoAll).to.equal(true);
     expect(machines.restart(0, lines(ADMIN)).logins).to.equal('default:a');
   });
 
