@@ -143,15 +143,23 @@ function afterDeclaration(before: Known, one: Declaration, version: number): Kno
   const { fileAt, predates } = current;
   if (!isEdit)
     return { ...next, configured: withMachine(next.configured, one, { ...rest, fileAt, predates }) };
-  const skipped = [...lacks, ...(one.unsure ?? []).filter((login) => !had.has(login))];
+  const skipped = skippedBy(one, lacks, had);
   const { all, configured } = afterEdit(next, { previous, file: one.declared, skipped }, version);
   const marked = withOlderFiles(configured, one.declared, configured.saved !== next.configured.saved);
-  const age = {
-    fileAt: version,
-    predates: predates === 'save' && keepsRevoked(configured, previous, one.declared) ? predates : undefined,
+  const isOld = predates === 'save' && keepsRevoked(configured, previous, one.declared);
+  return {
+    all,
+    configured: withMachine(marked, one, {
+      ...rest,
+      fileAt: version,
+      predates: isOld ? predates : undefined,
+    }),
   };
-  return { all, configured: withMachine(marked, one, { ...rest, ...age }) };
 }
+
+/** The logins that are no news if a file gains them: it only catches up, or a write may have added them before a crash. */
+const skippedBy = (one: Declaration, lacks: readonly string[], had: ReadonlySet<string>): readonly string[] =>
+  lacks.concat((one.unsure ?? []).filter((login) => !had.has(login)));
 
 /** Whether an edit has left a password in the file that the saved users do not have. Such a file is still an old one. */
 function keepsRevoked({ saved }: Configured, previous: Users, file: DeclaredUsers | undefined): boolean {

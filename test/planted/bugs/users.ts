@@ -55,7 +55,7 @@ export const users: readonly Bug[] = [
     leavesOut:
       'The last machine that starts with an edit of all files brings back a password that was revoked since.',
     test,
-    edits: [{ file, find: '[...lacks, ...(one.unsure', replace: '[...(one.unsure' }],
+    edits: [{ file, find: 'skippedBy(one, lacks,', replace: 'skippedBy(one, [],' }],
   },
   {
     name: 'rewritten-users-are-an-edit',

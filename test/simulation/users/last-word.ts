@@ -36,7 +36,8 @@ export interface Truth {
   readonly words: readonly Word[];
 }
 
-const endsWithEdit = ({ words }: Truth): boolean => words.at(-1)?.kind === 'edit';
+const joinsEdited = (isJoining: boolean, { words }: Truth): boolean =>
+  isJoining && words.at(-1)?.kind === 'edit';
 
 export class LastWord {
   /** The passwords that may work now, and those that may work once the changes by commands have ended. */
@@ -97,7 +98,10 @@ export class LastWord {
     const running = [...this.#machines].filter(([at, one]) => truths.get(at)?.directory === one.directory);
     const counted = 2 * running.length > files.length ? running.map(([, one]) => one.passwords) : files;
     this.#endRotations(counted.flat(), users, now);
-    if (news.length === 0 || this.#unchanged.size > 0) return;
+    if (news.length > 0 && this.#unchanged.size === 0) this.#endCommands(files, now);
+  }
+
+  #endCommands(files: readonly (readonly string[])[], now: number): void {
     for (const password of this.#allowed)
       if (!this.#saved.has(password) && !this.#isLasting(password) && !this.#isUnsaved)
         this.#revoke(password, now);
@@ -138,7 +142,7 @@ export class LastWord {
       this.#heardWords.add(word);
       // A machine that joins with a save that it has edited since may bring neither.
       if (word.kind === 'save') {
-        const mayBeVoid = word.mayBeVoid || (isJoining && endsWithEdit(truth));
+        const mayBeVoid = word.mayBeVoid || joinsEdited(isJoining, truth);
         this.#hearSave(mayBeVoid ? { ...word, at: 0 } : word, now);
         this.#newsAt = Math.max(this.#newsAt, word.at);
       } else if (!isJoining) {
