@@ -14,6 +14,7 @@
  *     all have agreed      where members vote, to each value that is logged (`vote-invariants.ts`)
  *     a quorum of disks    has each entry and each metadata change at its commit (`commit-invariants.ts`, `journal-invariants.ts`)
  *     sound failovers      votes and answers to fences respect logs and leases (`failover-invariants.ts`)
+ *     replies wait         for the commit of what a write has read and written (`write-invariants.ts`)
  *     time goes on         a partition's clock never goes back at a running replica, unless that is wiped (W4)
  *     the dead come back   by the door: who was declared dead is alive again only when it has registered
  *     who left had leave   no slave leaves that is to hold anything
@@ -41,6 +42,7 @@ import { isStrangers } from './stranger.ts';
 import { LeaderInvariants } from './leader-invariants.ts';
 import { VoteInvariants } from './vote-invariants.ts';
 import type { Place } from './weather.ts';
+import { WriteInvariants } from './write-invariants.ts';
 
 /** What was last seen of a replica. */
 interface Seen {
@@ -98,6 +100,7 @@ export class Invariants {
   readonly #promises: LeaseInvariants;
   readonly contents: ContentInvariants;
   readonly votes = new VoteInvariants();
+  readonly writes = new WriteInvariants();
   readonly journal = new JournalInvariants();
   readonly commits = new CommitInvariants();
   readonly failovers: FailoverInvariants;

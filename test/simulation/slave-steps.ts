@@ -10,6 +10,7 @@ import type { Effect, Input, State } from '../../src/slave/state.ts';
 import type { Delays } from './delays.ts';
 import type { Given } from './lease-invariants.ts';
 import type { StorageCounts } from './storage/counts.ts';
+import type { WriteInvariants } from './write-invariants.ts';
 
 export type Happening = Untimed<Input>;
 
@@ -31,8 +32,13 @@ export interface Stepped {
   readonly effects: readonly Effect[];
 }
 
-export function observedStep(state: State, input: Input): readonly (Effect | Stepped)[] {
-  const effects = step(state, input);
+export function observedStep(
+  state: State,
+  input: Input,
+  writes: WriteInvariants,
+): readonly (Effect | Stepped)[] {
+  const effects = step(state, writes.observed(state, input));
+  writes.checkStep(state, effects);
   checkInvariants(state);
   return [...effects, { kind: 'stepped', input, effects }];
 }
@@ -41,6 +47,7 @@ export function observedStep(state: State, input: Input): readonly (Effect | Ste
 export interface SlaveStepsDeps {
   readonly delays: Delays;
   readonly counts: StorageCounts;
+  readonly writes: WriteInvariants;
   send(to: SlaveId, message: PeerMessage): void;
   tell(message: FromSlave): void;
   viewChanged(view: View): void;

@@ -66,6 +66,7 @@ export class Clone {
       steppedDown: admitted,
       delays: this.#cluster.delays,
       counts: this.#cluster.coverage,
+      writes: this.#cluster.invariants.writes,
       send: nothing,
       beats: nothing,
       answered: nothing,

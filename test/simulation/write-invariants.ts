@@ -1,0 +1,60 @@
+/**
+ * Invariants of the writes that owners evaluate (`evaluations.ts`).
+ *
+ *     W1   a reply leaves only when the log on which the write was evaluated is committed, and its own entry too
+ *
+ * Errors are left out, since a write may be refused or given up at any time.
+ */
+import { invariant } from '../../src/common/invariant.ts';
+import { Failure } from '../../src/common/reply.ts';
+import type { Effect, Input, State } from '../../src/slave/state.ts';
+import { type Evaluation, observedInput } from './evaluations.ts';
+
+export class WriteInvariants {
+  /** The evaluations of the step that is running. */
+  readonly #evaluations: Evaluation[] = [];
+  /** By a slave's start, and then by ticket. */
+  readonly #unanswered = new WeakMap<State, Map<number, Evaluation>>();
+
+  /** The input that the slave must get in place of this one. */
+  observed(state: State, input: Input): Input {
+    return observedInput(state, input, this.#evaluations);
+  }
+
+  checkStep(state: State, effects: readonly Effect[]): void {
+    const replies = effects.find((effect) => effect.kind === 'answer')?.replies ?? [];
+    if (replies.length === 0 && this.#evaluations.length === 0) return;
+    const unanswered = this.#unanswered.get(state) ?? new Map<number, Evaluation>();
+    this.#unanswered.set(state, unanswered);
+    const failed = new Set(replies.filter(({ reply }) => reply instanceof Failure).map((one) => one.ticket));
+    for (const evaluation of this.#evaluations.splice(0)) {
+      if (failed.has(evaluation.request.ticket)) continue;
+      unanswered.set(evaluation.request.ticket, evaluation);
+    }
+    for (const { ticket } of replies) {
+      const evaluation = unanswered.get(ticket);
+      unanswered.delete(ticket);
+      if (evaluation !== undefined && !failed.has(ticket)) checkCommitted(state, evaluation);
+    }
+  }
+}
+
+function checkCommitted({ host }: State, evaluation: Evaluation): void {
+  const { request, writeSet, replica, logged, incarnation } = evaluation;
+  const { partition, committed, table } = replica;
+  // The step that has answered may have wiped the replica afterwards.
+  if (table.incarnation !== incarnation) return;
+  const hasEffects = writeSet.effects.length > 0;
+  const needed = hasEffects ? logged + 1 : logged;
+  invariant(
+    committed >= needed,
+    () => `W1: ${host.self.slave} answers before entry ${needed} of partition ${partition} is committed`,
+  );
+  // A step may log several entries. The one that has a write's effects also has its number (E3).
+  const { once } = request;
+  if (!hasEffects || once === undefined) return;
+  invariant(
+    (table.dedupTable.doneBy(once) ?? Infinity) >= once.number,
+    () => `W1: ${host.self.slave} answers write ${once.number} of partition ${partition} before its commit`,
+  );
+}
