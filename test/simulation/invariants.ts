@@ -15,6 +15,7 @@
  *     a quorum of disks    has each entry and each metadata change at its commit (`commit-invariants.ts`, `journal-invariants.ts`)
  *     sound failovers      votes and answers to fences respect logs and leases (`failover-invariants.ts`)
  *     replies wait         for the commit of what a write has read and written (`write-invariants.ts`)
+ *     once in a log        a numbered write is evaluated once, and remembered long enough (`dedup-invariants.ts`)
  *     time goes on         a partition's clock never goes back at a running replica, unless that is wiped (W4)
  *     the dead come back   by the door: who was declared dead is alive again only when it has registered
  *     who left had leave   no slave leaves that is to hold anything

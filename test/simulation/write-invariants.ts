@@ -8,6 +8,7 @@
 import { invariant } from '../../src/common/invariant.ts';
 import { Failure } from '../../src/common/reply.ts';
 import type { Effect, Input, State } from '../../src/slave/state.ts';
+import { DedupInvariants } from './dedup-invariants.ts';
 import { type Evaluation, observedInput } from './evaluations.ts';
 
 export class WriteInvariants {
@@ -15,6 +16,7 @@ export class WriteInvariants {
   readonly #evaluations: Evaluation[] = [];
   /** By a slave's start, and then by ticket. */
   readonly #unanswered = new WeakMap<State, Map<number, Evaluation>>();
+  readonly #dedup = new DedupInvariants();
 
   /** The input that the slave must get in place of this one. */
   observed(state: State, input: Input): Input {
@@ -30,6 +32,7 @@ export class WriteInvariants {
     for (const evaluation of this.#evaluations.splice(0)) {
       if (failed.has(evaluation.request.ticket)) continue;
       unanswered.set(evaluation.request.ticket, evaluation);
+      this.#dedup.checkAccepted(state, evaluation);
     }
     for (const { ticket } of replies) {
       const evaluation = unanswered.get(ticket);
