@@ -2,6 +2,7 @@
  * Invariants of the writes that owners evaluate (`evaluations.ts`).
  *
  *     W1   a reply leaves only when the log on which the write was evaluated is committed, and its own entry too
+ *     W4   a write takes absolute times by the wall clock, however far the partition's clock is ahead
  *
  * Errors are left out, since a write may be refused or given up at any time.
  */
@@ -10,6 +11,9 @@ import { Failure } from '../../src/common/reply.ts';
 import type { Effect, Input, State } from '../../src/slave/state.ts';
 import { DedupInvariants } from './dedup-invariants.ts';
 import { type Evaluation, observedInput } from './evaluations.ts';
+
+/** An owner ignores a lead of the partition's clock that is below this. */
+const IGNORED_LEAD_MS = 100;
 
 export class WriteInvariants {
   /** The evaluations of the step that is running. */
@@ -32,6 +36,7 @@ export class WriteInvariants {
     for (const evaluation of this.#evaluations.splice(0)) {
       if (failed.has(evaluation.request.ticket)) continue;
       unanswered.set(evaluation.request.ticket, evaluation);
+      checkWallTime(state, evaluation);
       this.#dedup.checkAccepted(state, evaluation);
     }
     for (const { ticket } of replies) {
@@ -59,5 +64,13 @@ function checkCommitted({ host }: State, evaluation: Evaluation): void {
   invariant(
     (table.dedupTable.doneBy(once) ?? Infinity) >= once.number,
     () => `W1: ${host.self.slave} answers write ${once.number} of partition ${partition} before its commit`,
+  );
+}
+
+function checkWallTime({ host }: State, { writeSet, replica }: Evaluation): void {
+  const errorMs = writeSet.now - writeSet.aheadMs - host.wall;
+  invariant(
+    Math.abs(errorMs) <= IGNORED_LEAD_MS,
+    () => `W4: ${host.self.slave} is off by ${errorMs} ms in absolute times of partition ${replica.partition}`,
   );
 }
