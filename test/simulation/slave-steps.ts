@@ -7,6 +7,7 @@ import type { View } from '../../src/common/view.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { checkInvariants, step } from '../../src/slave/slave.ts';
 import type { Effect, Input, State } from '../../src/slave/state.ts';
+import { checkUncounted, staleVotesIn } from './ballot-invariants.ts';
 import type { Delays } from './delays.ts';
 import type { Given } from './lease-invariants.ts';
 import type { StorageCounts } from './storage/counts.ts';
@@ -37,8 +38,10 @@ export function observedStep(
   input: Input,
   writes: WriteInvariants,
 ): readonly (Effect | Stepped)[] {
+  const staleVotes = staleVotesIn(state, input);
   const effects = step(state, writes.observed(state, input));
   writes.checkStep(state, effects);
+  checkUncounted(state, staleVotes);
   checkInvariants(state);
   return [...effects, { kind: 'stepped', input, effects }];
 }
