@@ -37,7 +37,7 @@ import { CommitInvariants } from './commit-invariants.ts';
 import { FailoverInvariants } from './failover-invariants.ts';
 import { JournalInvariants } from './journal-invariants.ts';
 import { ContentInvariants } from './content-invariants.ts';
-import { type Given, LeaseInvariants } from './lease-invariants.ts';
+import { checkStrongReader, type Given, LeaseInvariants } from './lease-invariants.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
 import type { SlaveProcess } from './slave.ts';
 import { isStrangers } from './stranger.ts';
@@ -145,6 +145,7 @@ export class Invariants {
       if (replica.configuration !== seen.configuration) this.#checkConfiguration(slave, replica, seen);
       this.#checkLog(slave, replica, seen);
       checkClock(slave, replica, seen);
+      checkStrongReader(slave, replica);
       if (replica.role.kind === 'learner') this.contents.noteLearner(slave, replica);
       if (replica.table.checkpointed !== seen.checkpointed) this.contents.checkFilled(slave, replica);
       seen.checkpointed = replica.table.checkpointed;

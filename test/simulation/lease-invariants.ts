@@ -18,7 +18,7 @@ import { invariant } from '../../src/common/invariant.ts';
 import { Failure, NO_LIST, type Reply } from '../../src/common/reply.ts';
 import { traits } from '../../src/common/replication.ts';
 import { partitionOf, slotOf } from '../../src/common/slot.ts';
-import { after } from '../../src/common/time.ts';
+import { after, FOREVER } from '../../src/common/time.ts';
 import type { Member } from '../../src/common/view.ts';
 import { isAuthority, isFenced, isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 import { commandIn } from './databases.ts';
@@ -143,6 +143,17 @@ export class LeaseInvariants {
       other !== undefined && other.isUp && !other.process.isDrowsy && !isOf(member, other) && !isYoung(other)
     );
   }
+}
+
+/** A follower that would answer a linearizable read without a read index holds the leases of all members (W5, V5). */
+export function checkStrongReader({ id, state: { host } }: SlaveProcess, replica: Replica): void {
+  const { protocol, now } = host;
+  if (protocol.strongReads === undefined || !protocol.mayReadFollower(replica, now, FOREVER)) return;
+  for (const { member, heldUntil } of replica.peers.values())
+    invariant(
+      now < heldUntil,
+      () => `W5: ${id} would answer reads of partition ${replica.partition} without a lease of ${member.slave}`,
+    );
 }
 
 /** Of which partition a command reads a key; undefined: it does something else. */
