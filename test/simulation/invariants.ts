@@ -17,6 +17,7 @@
  *     replies wait         for the commit of what a write has read and written (`write-invariants.ts`)
  *     once in a log        a numbered write is evaluated once, and remembered long enough (`dedup-invariants.ts`)
  *     no stale votes       a vote counts only for its own ballot (`ballot-invariants.ts`)
+ *     positions first      a new link begins with a probe (`link-invariants.ts`)
  *     time goes on         a partition's clock never goes back at a running replica, unless that is wiped (W4)
  *     the dead come back   by the door: who was declared dead is alive again only when it has registered
  *     who left had leave   no slave leaves that is to hold anything

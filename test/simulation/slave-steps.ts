@@ -10,6 +10,7 @@ import type { Effect, Input, State } from '../../src/slave/state.ts';
 import { checkUncounted, staleVotesIn } from './ballot-invariants.ts';
 import type { Delays } from './delays.ts';
 import type { Given } from './lease-invariants.ts';
+import { checkProbed, relinkedBy } from './link-invariants.ts';
 import type { StorageCounts } from './storage/counts.ts';
 import type { WriteInvariants } from './write-invariants.ts';
 
@@ -39,9 +40,11 @@ export function observedStep(
   writes: WriteInvariants,
 ): readonly (Effect | Stepped)[] {
   const staleVotes = staleVotesIn(state, input);
+  const relinked = relinkedBy(state, input);
   const effects = step(state, writes.observed(state, input));
   writes.checkStep(state, effects);
   checkUncounted(state, staleVotes);
+  checkProbed(state, relinked, effects);
   checkInvariants(state);
   return [...effects, { kind: 'stepped', input, effects }];
 }
