@@ -11,6 +11,7 @@ import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts
 import type { Connection } from './connection.ts';
 import type { Coverage } from './coverage.ts';
 import { commandIn } from './databases.ts';
+import { DirectInvariants } from './direct-invariants.ts';
 import { GatewayDispatcher, type Within } from './gateway-dispatcher.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Cuts } from './weather.ts';
@@ -35,6 +36,7 @@ export function gatewayIn(
 class WithinSlave implements Within {
   readonly #slave: SlaveProcess;
   readonly #coverage: Coverage;
+  readonly #invariants = new DirectInvariants();
   /** What the gateway is doing: it takes a read, or forwards what the slave has refused. */
   #doing: 'read' | 'refused' | undefined;
 
@@ -59,7 +61,7 @@ class WithinSlave implements Within {
       },
       serves: (isFollowerEnough) => local.serves(isFollowerEnough),
       clientOf: (connection) => {
-        const client = local.clientOf(connection);
+        const client = this.#invariants.observed(local.clientOf(connection), connection);
         const command: typeof client.command = (spec, args) => {
           this.#coverage.commandsDirect += 1;
           client.command(spec, args);
@@ -80,6 +82,7 @@ class WithinSlave implements Within {
   }
 
   forwards(commands: readonly Routed[]): void {
+    if (this.#doing === 'refused') this.#invariants.checkForwarded(commands);
     if (this.#doing === 'refused') this.#coverage.refusedAndForwarded += commands.length;
     if (this.#doing === 'read' && commands.some((routed) => 'write' in routed && routed.write))
       this.#coverage.readsAsTransactions += 1;
