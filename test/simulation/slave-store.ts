@@ -4,6 +4,7 @@ import type { State, StoreName } from '../../src/slave/state.ts';
 import { CommitWatch, costOf } from '../../src/slave/tables/commit-watch.ts';
 import { TABLE_JOBS } from '../../src/slave/tables/table-jobs.ts';
 import { isStalled, stallBytesOf } from '../../src/slave/write-stall.ts';
+import { checkClearing } from './clearing-invariants.ts';
 import type { Directory } from './disk.ts';
 import type { Process } from './process.ts';
 import type { Happening, SlaveStepsDeps } from './slave-steps.ts';
@@ -65,7 +66,8 @@ export class SlaveStore implements DiskConditions {
   }
 
   commit(store: StoreName, changes: readonly TableChange[]): void {
-    const { process } = this.#slave;
+    const { process, directory } = this.#slave;
+    if (store === 'tables') checkClearing(directory, changes);
     const bytes = costOf(changes);
     const done = (): void => {
       this.#deps.stored(changes);
