@@ -8,6 +8,8 @@
  */
 import { invariant } from '../../src/common/invariant.ts';
 import { Failure } from '../../src/common/reply.ts';
+import { DedupTable } from '../../src/slave/log/dedup-table.ts';
+import { EffectReader } from '../../src/slave/log/entry.ts';
 import type { Effect, Input, State } from '../../src/slave/state.ts';
 import { DedupInvariants } from './dedup-invariants.ts';
 import { type Evaluation, observedInput } from './evaluations.ts';
@@ -36,6 +38,7 @@ export class WriteInvariants {
     for (const evaluation of this.#evaluations.splice(0)) {
       if (failed.has(evaluation.request.ticket)) continue;
       unanswered.set(evaluation.request.ticket, evaluation);
+      checkAwaitedEntry(state, evaluation);
       checkWallTime(state, evaluation);
       this.#dedup.checkAccepted(state, evaluation);
     }
@@ -64,6 +67,24 @@ function checkCommitted({ host }: State, evaluation: Evaluation): void {
   invariant(
     (table.dedupTable.doneBy(once) ?? Infinity) >= once.number,
     () => `W1: ${host.self.slave} answers write ${once.number} of partition ${partition} before its commit`,
+  );
+}
+
+/** The entries of one step are mostly committed together, which hides a reply that waits for the wrong one of them. */
+function checkAwaitedEntry({ host }: State, { request, writeSet, replica, logged }: Evaluation): void {
+  const { once, ticket } = request;
+  const { log, waiting, partition } = replica;
+  if (once === undefined || writeSet.effects.length === 0 || log.end.seq <= logged + 1) return;
+  const held = [...waiting].findLast((one) => one.ticket === ticket);
+  const entry = held && log.entryAt(held.seq);
+  if (entry === undefined) return;
+  const [reader, numbers] = [new EffectReader(entry), new DedupTable()];
+  // The numbers lie behind the effects.
+  while (reader.next());
+  numbers.take(entry.buffer, reader.end, entry.offset + entry.length, entry.stamp);
+  invariant(
+    (numbers.doneBy(once) ?? Infinity) >= once.number,
+    () => `W1: at ${host.self.slave}, a write waits for entry ${entry.seq} of partition ${partition}, which lacks it`,
   );
 }
 
