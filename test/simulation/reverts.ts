@@ -285,7 +285,8 @@ export class RevertTrial {
   /** The usual checks hold all servers to one history. */
   #forgetHistory(): void {
     const { invariants, losses } = this.cluster;
-    for (const checks of [invariants, invariants.leaders, invariants.journal, invariants.failovers, losses])
+    const { leaders, journal, failovers, writes } = invariants;
+    for (const checks of [invariants, leaders, journal, failovers, writes.dedup, losses])
       for (const [name, { value }] of Object.entries(
         Object.getOwnPropertyDescriptors(Object.getPrototypeOf(checks)),
       ))

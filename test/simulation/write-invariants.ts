@@ -22,10 +22,12 @@ export class WriteInvariants {
   readonly #evaluations: Evaluation[] = [];
   /** By a slave's start, and then by ticket. */
   readonly #unanswered = new WeakMap<State, Map<number, Evaluation>>();
-  readonly #dedup = new DedupInvariants();
+  readonly dedup = new DedupInvariants();
 
   /** The input that the slave must get in place of this one. */
   observed(state: State, input: Input): Input {
+    // A step that has thrown, as on meeting another history (N6), may have left some.
+    this.#evaluations.length = 0;
     return observedInput(state, input, this.#evaluations);
   }
 
@@ -35,12 +37,12 @@ export class WriteInvariants {
     const unanswered = this.#unanswered.get(state) ?? new Map<number, Evaluation>();
     this.#unanswered.set(state, unanswered);
     const failed = new Set(replies.filter(({ reply }) => reply instanceof Failure).map((one) => one.ticket));
-    for (const evaluation of this.#evaluations.splice(0)) {
+    for (const evaluation of this.#evaluations) {
       if (failed.has(evaluation.request.ticket)) continue;
       unanswered.set(evaluation.request.ticket, evaluation);
       checkAwaitedEntry(state, evaluation);
       checkWallTime(state, evaluation);
-      this.#dedup.checkAccepted(state, evaluation);
+      this.dedup.checkAccepted(state, evaluation);
     }
     for (const { ticket } of replies) {
       const evaluation = unanswered.get(ticket);
