@@ -23,7 +23,8 @@ export function checkClearing(directory: Directory, changes: readonly TableChang
   if (directory.isHeld || (directory.damaged ?? directory.damagedRecord) !== undefined) return;
   for (const change of changes) {
     const id = clearedBy(change);
-    if (id !== undefined) invariant(isObsolete(directory, id), `I17: a start needs table ${id}, which is cleared`);
+    if (id !== undefined)
+      invariant(isObsolete(directory, id), `I17: a start needs table ${id}, which is cleared`);
   }
 }
 

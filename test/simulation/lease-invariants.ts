@@ -152,7 +152,8 @@ export function checkStrongReader({ id, state: { host } }: SlaveProcess, replica
   for (const { member, heldUntil } of replica.peers.values())
     invariant(
       now < heldUntil,
-      () => `W5: ${id} would answer reads of partition ${replica.partition} without a lease of ${member.slave}`,
+      () =>
+        `W5: ${id} would answer reads of partition ${replica.partition} without a lease of ${member.slave}`,
     );
 }
 

@@ -86,7 +86,8 @@ function checkAwaitedEntry({ host }: State, { request, writeSet, replica, logged
   numbers.take(entry.buffer, reader.end, entry.offset + entry.length, entry.stamp);
   invariant(
     (numbers.doneBy(once) ?? Infinity) >= once.number,
-    () => `W1: at ${host.self.slave}, a write waits for entry ${entry.seq} of partition ${partition}, which lacks it`,
+    () =>
+      `W1: at ${host.self.slave}, a write waits for entry ${entry.seq} of partition ${partition}, which lacks it`,
   );
 }
 
@@ -94,6 +95,7 @@ function checkWallTime({ host }: State, { writeSet, replica }: Evaluation): void
   const errorMs = writeSet.now - writeSet.aheadMs - host.wall;
   invariant(
     Math.abs(errorMs) <= IGNORED_LEAD_MS,
-    () => `W4: ${host.self.slave} is off by ${errorMs} ms in absolute times of partition ${replica.partition}`,
+    () =>
+      `W4: ${host.self.slave} is off by ${errorMs} ms in absolute times of partition ${replica.partition}`,
   );
 }
