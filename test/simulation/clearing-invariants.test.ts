@@ -1,6 +1,7 @@
 /** The seeds' clients never flush, so this test scripts a flush that replaces a table. */
 import { expect } from 'chai';
 
+import { invariant } from '../../src/common/invariant.ts';
 import { PAGE_KEYS } from '../../src/redis/commands/scatter-gather.ts';
 import { clearLeftovers } from '../../src/slave/replication/leftovers.ts';
 import { OneRedis } from './one-redis.ts';
@@ -8,7 +9,8 @@ import { OneRedis } from './one-redis.ts';
 function flushed() {
   const redis = new OneRedis();
   const [owner] = redis.members;
-  const [replica] = owner.state.replicas;
+  const replica = owner?.state.replicas[0];
+  invariant(owner !== undefined && replica !== undefined, 'the partition has an owner');
   const client = redis.clientAt(owner);
   // Fewer keys would be deleted one by one.
   client.say(`MSET ${Array.from({ length: PAGE_KEYS + 1 }, (_, index) => `k${index} v`).join(' ')}`);
