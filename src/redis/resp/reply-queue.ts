@@ -210,7 +210,7 @@ export class ReplyQueue<Command extends Sized = Sized> {
       this.length -= 1;
       if (this.#ahead !== undefined) this.#writeAhead(this.#ahead);
       owed = owed.leave();
-      // These bytes were counted when the reply became known behind an open ticket.
+      // A reply that became known behind an open ticket counts in `heldBytes` until it is first in the queue.
       if (owed?.known === true) this.heldBytes -= owed.weight;
     }
     this.#first = owed;
