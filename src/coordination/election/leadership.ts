@@ -498,14 +498,14 @@ export class Leadership {
   }
 
   /**
-   * A server that was removed as a voter has no journal, and so names no cluster (J7). `#greet` leaves such a server out
-   * when it connects, and must run again once the server has a new vote.
+   * A former voter names no cluster if it is a server that has deleted its journal (J7), or a slave that has lost its
+   * data. `#greet` leaves such a caller out when it connects, and must run again once the caller has a new vote.
    */
   #greetReturned(): void {
     if (!this.#election.isLeading) return;
     const voters = votersOf(this.#election.lists);
     const isLeftOut = (store: StoreId): boolean => voters.has(store) && !this.#greeted.has(store);
-    if (this.#callers.servers.some(([, { voter }]) => voter && isLeftOut(voter.store))) this.#greet();
+    if (this.#callers.all.some(([, { voter }]) => voter && isLeftOut(voter.store))) this.#greet();
   }
 
   answered(link: LinkId, reply: VoterReply, now: Instant): void {
