@@ -400,7 +400,7 @@ export const newLink = <Sent, Name>(slave: Name): Link<Sent, Name> => ({
 /** The `Forward.number` of a read or a WATCH. */
 export const NOT_NUMBERED = -1;
 
-interface Order {
+interface ForwardSpec {
   readonly request: number;
   readonly client: number;
   readonly write: boolean;
@@ -419,21 +419,21 @@ interface Order {
 export const NO_SCRIPTS: readonly NamedText[] = [];
 
 /** Every `Forward` is made here, so that all have the same hidden class, which keeps V8 fast. */
-export function newForward(order: Order, lane: Lane | undefined, merge: Merge | undefined): Forward {
+export function newForward(spec: ForwardSpec, lane: Lane | undefined, merge: Merge | undefined): Forward {
   return {
     kind: 'answer',
-    request: order.request,
-    client: order.client,
-    write: order.write,
-    isTransaction: order.isTransaction === true,
-    isForOwner: order.write || order.isForOwner === true,
-    number: order.write && order.isWatch !== true ? 0 : NOT_NUMBERED,
+    request: spec.request,
+    client: spec.client,
+    write: spec.write,
+    isTransaction: spec.isTransaction === true,
+    isForOwner: spec.write || spec.isForOwner === true,
+    number: spec.write && spec.isWatch !== true ? 0 : NOT_NUMBERED,
     lane,
     merge,
     reader: undefined,
-    deadline: order.deadline,
-    bytes: order.bytes,
-    scripts: order.scripts ?? NO_SCRIPTS,
+    deadline: spec.deadline,
+    bytes: spec.bytes,
+    scripts: spec.scripts ?? NO_SCRIPTS,
     refusal: undefined,
     lostAt: undefined,
     isAbandoned: false,

@@ -10,7 +10,7 @@
 import { StoreFailure } from '../common/store/ordered-store.ts';
 import type { Lmdb } from './lmdb/lmdb.ts';
 import type { LogRecovery } from './wal/log-recovery.ts';
-import type { Records } from './wal/records.ts';
+import type { ResidentRecords } from './wal/records.ts';
 import type { SegmentLog } from './wal/segment-log.ts';
 import type { RecoveredStore } from './wal/segments.ts';
 
@@ -61,7 +61,11 @@ function wholeIn(recovery: LogRecovery): RecoveredStore | undefined {
   }
 }
 
-function bringOver({ lmdb, log }: Parts, recovery: LogRecovery, source: RecoveredStore | Records): void {
+function bringOver(
+  { lmdb, log }: Parts,
+  recovery: LogRecovery,
+  source: RecoveredStore | ResidentRecords,
+): void {
   if ('chain' in source) log.resume(recovery, source);
   else if (source.all().next().done === true && recovery.hasRecords)
     throw new StoreFailure('data.mdb is empty, but the write-ahead log is not');

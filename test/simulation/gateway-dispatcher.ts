@@ -18,7 +18,7 @@ import { commandListOf } from '../../src/gateway/dial-list.ts';
 import { greetingOf } from '../../src/gateway/greeting.ts';
 import { GatewayCommands } from '../../src/gateway/commands/gateway-commands.ts';
 import type { GatewayHost } from '../../src/gateway/commands/gateway-host.ts';
-import { InPlace } from '../../src/gateway/direct/in-place.ts';
+import { GatewayFastPath } from '../../src/gateway/direct/in-place.ts';
 import type { Routed } from '../../src/gateway/routing.ts';
 import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
@@ -106,7 +106,7 @@ export class GatewayDispatcher {
   #runner: Runner<State, Input, Effect>;
   #relay: ChangeFeed;
   #commands: GatewayCommands;
-  #inPlace: InPlace | undefined;
+  #inPlace: GatewayFastPath | undefined;
   #accepted = 0;
   #starts = 0;
 
@@ -145,7 +145,7 @@ export class GatewayDispatcher {
     this.#runner = this.#fresh();
     this.#relay = this.#freshRelay();
     this.#commands = this.#freshCommands();
-    this.#inPlace = this.#within && new InPlace(this.#commands.dispatcher, this.#within.local());
+    this.#inPlace = this.#within && new GatewayFastPath(this.#commands.dispatcher, this.#within.local());
   }
 
   setUsers(users: Users): void {

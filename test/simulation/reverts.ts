@@ -11,7 +11,7 @@ import { invariant } from '../../src/common/invariant.ts';
 import { compare } from '../../src/common/journal/votes.ts';
 import { Failure } from '../../src/common/reply.ts';
 import type { Replication } from '../../src/common/replication.ts';
-import { OtherHistory } from '../../src/slave/replication/history.ts';
+import { DivergedLog } from '../../src/slave/replication/history.ts';
 import { replicasOf } from '../../src/slave/state.ts';
 import { FILL_MS } from '../support/fakes/slave-bench.ts';
 import { Cluster } from './cluster.ts';
@@ -333,7 +333,7 @@ export class RevertTrial {
       try {
         this.#world.runUntil(end, isDone);
       } catch (error) {
-        if (!(error instanceof OtherHistory)) throw error;
+        if (!(error instanceof DivergedLog)) throw error;
         const slave = [...this.cluster.slaves.values()].find(({ id }) => id === error.slave);
         this.cluster.crashSlave(slave);
         this.#refuse(slave);

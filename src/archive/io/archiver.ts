@@ -17,7 +17,7 @@ import { troubleLineOf } from '../problems.ts';
 import type { Archive } from './archive.ts';
 import { isIntact, unseal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
-import { isPassing, type Loops } from './loops.ts';
+import { isPassing, type RetryLoops } from './loops.ts';
 import { segmentName } from './names.ts';
 import { Recorder, type Resumed } from './recorder.ts';
 import type { Owner, UploadSpool } from './spool.ts';
@@ -57,7 +57,7 @@ export interface ArchiverDeps extends Schedule {
   readonly archive: Archive;
   readonly spool: UploadSpool;
   readonly spoolBytesMax: number;
-  readonly loops: Loops;
+  readonly loops: RetryLoops;
   readonly log: Log;
 }
 
@@ -80,7 +80,7 @@ export class Archiver {
     this.#deps = deps;
   }
 
-  /** Rejects if the archiver cannot start. Later failures are reported by `Loops.ended`. */
+  /** Rejects if the archiver cannot start. Later failures are reported by `RetryLoops.ended`. */
   async start(): Promise<void> {
     const { archive, spool, loops, log } = this.#deps;
     const before = await spool.open();

@@ -12,7 +12,7 @@ import type { Head, Manifest, Settings } from '../objects.ts';
 import type { Archive } from './archive.ts';
 import { seal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
-import type { Loops } from './loops.ts';
+import type { RetryLoops } from './loops.ts';
 import { baseName, newId, partName } from './names.ts';
 import type { Recorder } from './recorder.ts';
 
@@ -26,7 +26,7 @@ export interface BaseDeps {
   readonly gateways: Gateways;
   readonly recorder: Recorder;
   readonly archive: Archive;
-  readonly loops: Loops;
+  readonly loops: RetryLoops;
   readonly log: Log;
   /** The time up to which the log has been uploaded. */
   uploadedUpTo(): number;

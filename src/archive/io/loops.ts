@@ -15,7 +15,7 @@ const REMIND_MS = 60_000;
 export const isPassing = (error: unknown): error is Error =>
   error instanceof PiazzaError || (error instanceof ArchiveError && error.kind !== 'final');
 
-export class Loops {
+export class RetryLoops {
   readonly #world: World;
   readonly #log: Log;
   readonly #ending = new AbortController();

@@ -26,7 +26,7 @@ import {
 import { NO_PARENT, type ArchiveSegment } from '../segment-tree.ts';
 import { type ArchiveKey, seal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
-import type { Loops } from './loops.ts';
+import type { RetryLoops } from './loops.ts';
 import { newId, segmentName } from './names.ts';
 import type { UploadSpool } from './spool.ts';
 
@@ -71,7 +71,7 @@ export interface RecorderDeps {
   readonly spool: UploadSpool;
   readonly spoolBytesMax: number;
   readonly key: ArchiveKey | undefined;
-  readonly loops: Loops;
+  readonly loops: RetryLoops;
   readonly log: Log;
   /** How long the last upload of a segment has taken. */
   uploadMs(): number;

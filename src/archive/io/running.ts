@@ -8,7 +8,7 @@ import { createLog } from '../../common/io/log.ts';
 import { Archiver } from './archiver.ts';
 import { Gateways } from './gateways.ts';
 import { Login } from './login.ts';
-import { isPassing, Loops } from './loops.ts';
+import { isPassing, RetryLoops } from './loops.ts';
 import { archiveAt, type BucketArgs, spoolBytesIn } from './options.ts';
 import { UploadSpool } from './spool.ts';
 import { durationIn } from './times.ts';
@@ -40,7 +40,7 @@ async function gatewaysOf(args: Global, world: World, signal: AbortSignal): Prom
 /** Runs the archiver until the process is told to stop. */
 export async function run(args: RunArgs, world: World): Promise<void> {
   const log = createLog({ format: args['log-format'], level: 'info' });
-  const loops = new Loops(world, log);
+  const loops = new RetryLoops(world, log);
   const { signal } = loops;
   // Each slave has a task that listens to this signal.
   setMaxListeners(0, signal);

@@ -1,10 +1,15 @@
 /**
- * Delays writes briefly before the gateway's state machine, so that they reach the slaves in groups ("waves",
- * `common/wave.ts`) that share a commit.
+ * Delays writes briefly before the gateway's state machine, so that they reach the slaves in groups
+ * (`common/commit-group.ts`) that share a commit.
  *
  * Invariant: each client's inputs reach the state machine in their original order.
  */
-import { Wave, WAVE_WRITES_MAX, type WaveOptions, WaveClient } from '../../common/wave.ts';
+import {
+  CommitGroup,
+  GROUP_WRITES_MAX,
+  type CommitGroupOptions,
+  GroupWriter,
+} from '../../common/commit-group.ts';
 import { isWrite } from '../routing.ts';
 import type { GatewayHost } from './gateway-host.ts';
 
@@ -12,18 +17,18 @@ type Input = Parameters<GatewayHost['feed']>[0];
 
 export class HeldWrites {
   readonly #host: Pick<GatewayHost, 'feed'>;
-  readonly #clock: WaveOptions['clock'];
-  readonly #wave: Wave;
+  readonly #clock: CommitGroupOptions['clock'];
+  readonly #group: CommitGroup;
   /** The clients that have written, by connection id. */
-  readonly #writers = new Map<number, WaveClient>();
+  readonly #writers = new Map<number, GroupWriter>();
   #held: Input[] = [];
   #heldWrites = 0;
   #isReleasing = false;
 
-  constructor(host: Pick<GatewayHost, 'feed'>, options: WaveOptions) {
+  constructor(host: Pick<GatewayHost, 'feed'>, options: CommitGroupOptions) {
     this.#host = host;
     this.#clock = options.clock;
-    this.#wave = new Wave(options, () => this.release());
+    this.#group = new CommitGroup(options, () => this.release());
   }
 
   feed(input: Input): void {
@@ -48,7 +53,7 @@ export class HeldWrites {
   }
 
   /**
-   * Holds the writes, or sends them. A write from a client that is not part of the current wave is sent at once. All
+   * Holds the writes, or sends them. A write from a client that is not part of the current group is sent at once. All
    * held writes go with it, since the slaves must commit anyway.
    */
   #onWrites(input: Input & { readonly kind: 'commands' }): void {
@@ -56,16 +61,16 @@ export class HeldWrites {
     const writer = this.#writerOf(input.client);
     let mayWait = true;
     for (const command of input.commands)
-      if (!isWrite(command) || !this.#wave.arrive(writer, now)) mayWait = false;
+      if (!isWrite(command) || !this.#group.arrive(writer, now)) mayWait = false;
     this.#held.push(input);
     this.#heldWrites += input.commands.length;
-    if (!mayWait || this.#heldWrites >= WAVE_WRITES_MAX || !this.#wave.mustWait(now)) this.release();
+    if (!mayWait || this.#heldWrites >= GROUP_WRITES_MAX || !this.#group.mustWait(now)) this.release();
   }
 
-  #writerOf(client: number): WaveClient {
+  #writerOf(client: number): GroupWriter {
     const known = this.#writers.get(client);
     if (known !== undefined) return known;
-    const writer = new WaveClient();
+    const writer = new GroupWriter();
     this.#writers.set(client, writer);
     return writer;
   }
@@ -73,7 +78,7 @@ export class HeldWrites {
   /** Call this when the state machine has answered a write. */
   answered(client: number): void {
     const writer = this.#writers.get(client);
-    if (writer !== undefined) this.#wave.answered(writer, this.#clock.now());
+    if (writer !== undefined) this.#group.answered(writer, this.#clock.now());
   }
 
   /**
@@ -87,6 +92,6 @@ export class HeldWrites {
     this.#isReleasing = false;
     this.#held = [];
     this.#heldWrites = 0;
-    this.#wave.release();
+    this.#group.release();
   }
 }

@@ -11,7 +11,7 @@ interface Connection extends DispatcherConnection {
   accept(args: readonly Buffer[], size: number): void;
 }
 
-export class InPlace {
+export class GatewayFastPath {
   readonly #dispatcher: GatewayCommands['dispatcher'];
   readonly #reads: LocalReads;
   readonly #set: CommandSpec;

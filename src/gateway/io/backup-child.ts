@@ -20,7 +20,7 @@ export interface DumpFile {
 }
 
 /** The only message to the backup process. */
-export interface BackupOrder {
+export interface BackupJob {
   readonly address: Address;
   readonly login: OwnLogin;
   readonly secretFile: string | undefined;
@@ -29,8 +29,8 @@ export interface BackupOrder {
 }
 
 /** Streams a backup. Throws at the end if the backup is incomplete. */
-export async function* dumpOf(order: BackupOrder): AsyncIterable<Buffer> {
-  const { child, failure } = start(order);
+export async function* dumpOf(job: BackupJob): AsyncIterable<Buffer> {
+  const { child, failure } = start(job);
   try {
     // A stream without an encoding yields Buffers.
     for await (const chunk of child.stdout ?? []) yield chunk as Buffer;
@@ -44,20 +44,20 @@ export async function* dumpOf(order: BackupOrder): AsyncIterable<Buffer> {
 }
 
 /** Settles only when the process has ended. Rejects unless the file is whole, and on disk. */
-export async function writeDumpFile(order: Required<BackupOrder>, signal: AbortSignal): Promise<void> {
-  const { child, failure } = start(order);
+export async function writeDumpFile(job: Required<BackupJob>, signal: AbortSignal): Promise<void> {
+  const { child, failure } = start(job);
   signal.addEventListener('abort', () => child.kill());
   child.stdout?.resume();
   const why = await failure;
   if (why !== undefined) throw new Error(why);
 }
 
-function start(order: BackupOrder): { child: ChildProcess; failure: Promise<string | undefined> } {
+function start(job: BackupJob): { child: ChildProcess; failure: Promise<string | undefined> } {
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
   const program = fileURLToPath(new URL(`../../server/io/backup-process.${extension}`, import.meta.url));
   const child = fork(program, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
   const failure = failureOf(child);
-  child.send(order);
+  child.send(job);
   return { child, failure };
 }
 

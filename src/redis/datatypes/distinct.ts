@@ -9,7 +9,7 @@ import { checkCount, ResultBudget } from '../keyspace/result-budget.ts';
 /** V8 stores integers up to this size without allocating memory. */
 const SMALL_INTEGER = 2 ** 30 - 1;
 
-export class Distinct {
+export class DistinctMembers {
   /** The members, in insertion order. */
   readonly members: Buffer[] = [];
   readonly #budget = new ResultBudget();

@@ -11,7 +11,7 @@ import { onlyStrings, tooLarge, wrongType } from '../resp/errors.ts';
 import { tooLargeYet } from './large-values.ts';
 
 export class CommandError extends Error {
-  override readonly name = 'Refusal';
+  override readonly name = 'CommandError';
   readonly failure: Failure;
 
   constructor(failure: Failure) {

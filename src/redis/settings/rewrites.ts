@@ -54,7 +54,7 @@ export const noFile = new Failure('ERR The server is running without a config fi
 export const replyOfRewrite = (failure: string | undefined): Reply =>
   failure === undefined ? OK : echoing(`ERR Rewriting config file: ${failure}`);
 
-export class Rewrites {
+export class ConfigRewrites {
   /** Called with each newly seen rewrite, to broadcast it to all servers. */
   onNew: (rewrite: Rewrite) => void = () => undefined;
   #latest = NO_REWRITE;

@@ -16,7 +16,7 @@ import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '..
 import type { SearchSettings } from '../keyspace/configured.ts';
 import { namesWith, type Setting, SETTINGS } from './all-settings.ts';
 import { KnownPasswords, REQUIREPASS } from './known-passwords.ts';
-import { type Named, Rewrites } from './rewrites.ts';
+import { type Named, ConfigRewrites } from './rewrites.ts';
 import type { ParsedValue, Reader } from './setting-values.ts';
 import { atStartOnly, elsewhere, hidden, otherNames, ZONE } from './settings-table.ts';
 import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
@@ -64,7 +64,7 @@ export class Settings {
   /** The `maxmemory` and policy that the cluster announced last. */
   maxmemory = NO_MAXMEMORY;
   readonly passwords = new KnownPasswords();
-  readonly rewrites = new Rewrites((values) => {
+  readonly rewrites = new ConfigRewrites((values) => {
     this.startWith(values);
     this.noteRewritten(values);
   });

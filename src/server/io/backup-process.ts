@@ -5,7 +5,7 @@
 import { secretIn } from '../../common/io/cluster-secret.ts';
 import { createLog } from '../../common/io/log.ts';
 import { messageOf } from '../../common/util/thrown.ts';
-import type { BackupOrder } from '../../gateway/io/backup-child.ts';
+import type { BackupJob } from '../../gateway/io/backup-child.ts';
 import { OwnClient } from './own-client.ts';
 
 /** How long a cancelled backup may take to close its snapshots, before the process exits anyway. */
@@ -21,7 +21,7 @@ function stop(): void {
 process.on('SIGTERM', stop).on('disconnect', stop);
 process.stdout.on('error', stop);
 
-process.once('message', ({ address, login, secretFile, file }: BackupOrder) => {
+process.once('message', ({ address, login, secretFile, file }: BackupJob) => {
   const { signal } = stopping;
   const log = createLog({ format: 'text', level: 'warn' });
   const client = new OwnClient({ address, login, tls: secretIn(secretFile, log)?.dialling, signal, log });

@@ -2,7 +2,7 @@
 import { dialHost } from '../../common/address.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { secretIn } from '../../common/io/cluster-secret.ts';
-import type { BackupOrder } from '../../gateway/io/backup-child.ts';
+import type { BackupJob } from '../../gateway/io/backup-child.ts';
 import { ownLoginAt } from '../../redis/acl/io/passwords.ts';
 import type { RunningSlave } from '../../slave/io/running-slave.ts';
 import type { Saves } from '../saving/io/saves.ts';
@@ -25,7 +25,7 @@ export function keepClientsOut(started: Started): void {
   dataset.isDumpPending = files.arePending;
   saves.attach({
     clients: slave.clients,
-    order: () => orderOf(started),
+    job: () => backupJobOf(started),
     client: (signal) => clientOf(started, signal),
     onDump: () => endLoading(started),
   });
@@ -63,7 +63,7 @@ async function endLoading({ config, slave, coordination, machines, log }: Starte
     log.debug(`could not record that the cluster must load no more dumps: ${refusal}`);
 }
 
-const orderOf = ({ config, slave }: Started): BackupOrder => ({
+const backupJobOf = ({ config, slave }: Started): BackupJob => ({
   address: { host: dialHost(config.host), port: slave.port },
   login: ownLoginAt(slave.clients.accounts),
   secretFile: config.secretFile,
@@ -71,6 +71,6 @@ const orderOf = ({ config, slave }: Started): BackupOrder => ({
 
 function clientOf(started: Started, signal: AbortSignal): OwnClient {
   const { log } = started;
-  const { address, login, secretFile } = orderOf(started);
+  const { address, login, secretFile } = backupJobOf(started);
   return new OwnClient({ address, login, tls: secretIn(secretFile, log)?.dialling, signal, log });
 }

@@ -53,17 +53,17 @@ const WITHHELD_MS = 3_000;
 /** A backlog of up to this size, over all partitions, is preferred to a full sync even if the tables are smaller. */
 const CHEAP_BYTES = 256 << 20;
 
-type Order = ToSlave & { readonly kind: 'grow' };
+type GrowMessage = ToSlave & { readonly kind: 'grow' };
 type CopyState = PeerMessage & { readonly kind: 'copy-state' };
 
-export function onGrow(replica: Replica, order: Order, host: Host): void {
-  const { epoch } = order;
+export function onGrow(replica: Replica, message: GrowMessage, host: Host): void {
+  const { epoch } = message;
   if (replica.configuration.epoch === epoch) return tellGrown(replica, host);
   const { role } = replica;
   if (growOf(replica)?.epoch === epoch) return;
-  const why = refusalOf(replica, order);
+  const why = refusalOf(replica, message);
   const known = new Set(replica.configuration.members.map(({ slave }) => slave));
-  const learner = order.members.find(({ slave }) => !known.has(slave));
+  const learner = message.members.find(({ slave }) => !known.has(slave));
   if (role.kind !== 'owner' || why !== undefined || learner === undefined)
     return tellDropped(replica, epoch, why ?? 'the new configuration adds no slave', host);
   startGrow(replica, role, { epoch, learner, start: undefined, instead: undefined }, host);
@@ -110,7 +110,7 @@ export function startGrow(
   begin(replica, role.grow, host);
 }
 
-function refusalOf(replica: Replica, { epoch, base }: Order): string | undefined {
+function refusalOf(replica: Replica, { epoch, base }: GrowMessage): string | undefined {
   if (!isOpen(replica) || isFenced(replica)) return 'the owner does not serve the partition now';
   if (replica.configuration.epoch !== base) return 'the configuration has changed meanwhile';
   if (epoch <= replica.fence || epoch <= replica.droppedGrow)

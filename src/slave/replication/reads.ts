@@ -28,7 +28,7 @@ const ASK_AGAIN_MS = 50;
 /** How much of the log one read may search for its keys. */
 const LOOKED_THROUGH_BYTES = 4 << 10;
 
-export class ReadsAnywhere implements StrongReads<Replica, Host> {
+export class CraqReads implements StrongReads<Replica, Host> {
   readonly #firstToKnow: (configuration: Configuration) => SlaveId | undefined;
 
   /** `firstToKnow`: the member of a configuration that is the first to know what is committed. */

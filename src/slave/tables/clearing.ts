@@ -54,10 +54,10 @@ export const clearingJob = (
   bytes: 0,
   isAlone: true,
   mayChange: (key) => isOfTable(key, id),
-  onResult: (result) => onResult(result as Slice), // The result of `Clearing`.
+  onResult: (result) => onResult(result as Slice), // The result of `TableDeletion`.
 });
 
-export class Clearing implements Work {
+export class TableDeletion implements Work {
   readonly result: Slice = { records: 0, isLast: false };
   readonly #plan: ClearingPlan;
   readonly #keys: Buffer[] = [];

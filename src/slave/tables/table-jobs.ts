@@ -3,7 +3,7 @@
  * startup.
  */
 import { StoreAudit } from './audit.ts';
-import { Clearing, type ClearingPlan } from './clearing.ts';
+import { TableDeletion, type ClearingPlan } from './clearing.ts';
 import { memoryOf, Merge, type Plan } from './merge.ts';
 import { isIntactRecord } from './record.ts';
 import type { JobProgram } from '../../storage/table-store.ts';
@@ -12,7 +12,7 @@ import type { JobProgram } from '../../storage/table-store.ts';
 const isClearing = (plan: unknown): plan is ClearingPlan => 'clears' in (plan as Plan | ClearingPlan);
 
 export const TABLE_JOBS: JobProgram = {
-  workOf: (plan) => (isClearing(plan) ? new Clearing(plan) : new Merge(plan as Plan)),
+  workOf: (plan) => (isClearing(plan) ? new TableDeletion(plan) : new Merge(plan as Plan)),
   memoryOf: (plan) => (isClearing(plan) ? [] : memoryOf(plan as Plan)),
   isIntact: isIntactRecord,
   newAudit: () => new StoreAudit(),

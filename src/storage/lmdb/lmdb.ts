@@ -9,7 +9,7 @@ import type { Paging } from '../prefetch/prefetcher.ts';
 import type { Images } from '../snapshots/moving-snapshot.ts';
 import type { Job } from '../table-store.ts';
 import type { Task } from '../task.ts';
-import type { Records } from '../wal/records.ts';
+import type { ResidentRecords } from '../wal/records.ts';
 import type { Meta } from './meta.ts';
 import type { TreeReader } from './tree-reader.ts';
 
@@ -84,10 +84,10 @@ export interface CheckedFile {
 /** The write-ahead log as Piazza kept it before storage format 3: inside LMDB (`io/earlier-layout.ts`). */
 export interface EarlierRecords {
   readonly hasJournals: boolean;
-  records(): Records | undefined;
+  records(): ResidentRecords | undefined;
   leave(): void;
   clear(): void;
-  writeBack(records: Records): void;
+  writeBack(records: ResidentRecords): void;
 }
 
 /**

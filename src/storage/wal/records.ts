@@ -15,7 +15,7 @@ export const nameOf = (key: Buffer): string => key.toString('latin1');
 
 export const keyOf = (name: string): Buffer => Buffer.from(name, 'latin1');
 
-export class Records {
+export class ResidentRecords {
   readonly #letter: string | undefined;
   /** The small records, plus the log records until `forgetLog` is called. */
   readonly #known = new SortedMap<Buffer>();

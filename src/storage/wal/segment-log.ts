@@ -27,7 +27,7 @@ import { bytesIn, writeAll } from '../whole-writes.ts';
 import { changeOfFlushMark, type FlushMark } from './flush-mark.ts';
 import { LogRecovery, type Tail } from './log-recovery.ts';
 import { MarkFile } from './mark-file.ts';
-import { nameOf, type Put, Records } from './records.ts';
+import { nameOf, type Put, ResidentRecords } from './records.ts';
 import type { Part } from './segment-check.ts';
 import { bufferedWriter, type LogWriter, SegmentFiles } from './segment-files.ts';
 import { encodeHead, endOf, type Head, type Linked, type RecoveredStore } from './segments.ts';
@@ -91,7 +91,7 @@ export class SegmentLog {
   readonly #options: SegmentLogOptions;
   readonly #files: SegmentFiles;
   readonly #writer: LogWriter;
-  #records: Records;
+  #records: ResidentRecords;
   #free: OpenFile[];
   /** The segments in use, oldest first. The last one is appended to. */
   readonly #live: Live[] = [];
@@ -121,14 +121,14 @@ export class SegmentLog {
   constructor(options: SegmentLogOptions) {
     this.#options = options;
     this.#writer = options.writer ?? bufferedWriter;
-    this.#records = new Records(options.letter);
+    this.#records = new ResidentRecords(options.letter);
     this.marks = new MarkFile(options.platform.files);
     this.#files = new SegmentFiles(options.platform.files, options.limits.segmentBytes);
     this.#free = [...this.#files.all];
   }
 
   /** The records after all commits that were passed to `apply`. */
-  get records(): Records {
+  get records(): ResidentRecords {
     return this.#records;
   }
 
@@ -199,7 +199,7 @@ export class SegmentLog {
   }
 
   /** Migrates the records of an earlier version. They are on disk when this returns. */
-  bringOver(records: Records): void {
+  bringOver(records: ResidentRecords): void {
     let changes: Put[] = [];
     const write = (): void => {
       this.append([changes]);

@@ -18,7 +18,7 @@ import {
   generationIn,
 } from '../../common/store/commit-record.ts';
 import { type Change, StoreFailure } from '../../common/store/ordered-store.ts';
-import { type Put, Records } from './records.ts';
+import { type Put, ResidentRecords } from './records.ts';
 
 export interface Head {
   /** The segment's number, which increases with each new segment. */
@@ -70,7 +70,7 @@ export const endOf = ({ commits, sequence }: WalSegment): number => commits.at(-
 
 /** A store's state as of its last commit. */
 export interface RecoveredStore {
-  readonly records: Records;
+  readonly records: ResidentRecords;
   /** The segments that are needed, oldest first. */
   readonly chain: readonly Linked[];
 }
@@ -129,7 +129,7 @@ function chainTo(
 }
 
 function read(chain: readonly WalSegment[], letter: string | undefined): RecoveredStore {
-  const records = new Records(letter, chain[0]?.log);
+  const records = new ResidentRecords(letter, chain[0]?.log);
   const linked = chain.map((segment, index): Linked => {
     const next = chain[index + 1];
     const isCounted = ({ sequence }: StoredCommit): boolean => sequence <= (next?.after ?? Infinity);

@@ -1,7 +1,7 @@
 /**
  * Compares all keys of two stores. First the other store is scanned, and each key is read from both. Then this cluster
  * is scanned for keys that the other store lacks. Keys that seem to differ are collected, and rechecked together
- * (`sides.ts`).
+ * (`key-comparer.ts`).
  */
 import { randomBytes } from 'node:crypto';
 
@@ -10,7 +10,7 @@ import { addAll } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { RemoteStore } from '../remote/store.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
-import { type Difference, type SidesDeps, Sides } from './sides.ts';
+import { type Difference, type SidesDeps, KeyComparer } from './key-comparer.ts';
 
 /**
  * At these limits the scan pauses to recheck the keys that seem to differ. Rechecks are batched, because during a live
@@ -44,7 +44,7 @@ export interface ComparisonOptions extends SidesDeps {
 
 export class Comparison {
   readonly #options: ComparisonOptions;
-  readonly #sides: Sides;
+  readonly #comparer: KeyComparer;
   readonly #found = { keys: 0, different: 0, changing: 0, differences: [] as Difference[] };
   #suspects = new KeyMap<true>();
   #suspectBytes = 0;
@@ -54,7 +54,7 @@ export class Comparison {
 
   constructor(options: ComparisonOptions) {
     this.#options = options;
-    this.#sides = new Sides(options);
+    this.#comparer = new KeyComparer(options);
   }
 
   async run(): Promise<Outcome> {
@@ -67,8 +67,8 @@ export class Comparison {
     for (const number of [...numbers].sort((one, other) => one - other)) await this.#compare(number);
     return {
       ...this.#found,
-      libraries: await this.#sides.libraries(),
-      indexes: await this.#sides.indexes(this.#options.isIndexSkipped),
+      libraries: await this.#comparer.libraries(),
+      indexes: await this.#comparer.indexes(this.#options.isIndexSkipped),
     };
   }
 
@@ -77,7 +77,7 @@ export class Comparison {
     for await (const page of there.scan(number)) {
       const keys = this.#wanted(page);
       this.#found.keys += keys.length;
-      await this.#suspect(number, await this.#sides.suspects(number, keys));
+      await this.#suspect(number, await this.#comparer.suspects(number, keys));
     }
     for await (const page of here.scan(number)) {
       const keys = this.#wanted(page);
@@ -105,7 +105,7 @@ export class Comparison {
 
   async #judge(database: number): Promise<void> {
     const found = this.#found;
-    const { differences, changing } = await this.#sides.verdict(database, [...this.#suspects.keys()]);
+    const { differences, changing } = await this.#comparer.verdict(database, [...this.#suspects.keys()]);
     this.#suspects = new KeyMap();
     this.#suspectBytes = 0;
     found.different += differences.length;

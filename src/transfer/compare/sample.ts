@@ -11,14 +11,14 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import type { Context } from '../context.ts';
 import { skipping, skippingIndexes, skipsKeys } from '../skipped-keys.ts';
 import type { Endpoint } from '../remote/server.ts';
-import { type Database, pageIn } from '../remote/database.ts';
+import { type RemoteDatabase, pageIn } from '../remote/database.ts';
 import { inScope } from '../tasks.ts';
 import { keysInAll, type Keyspace } from '../remote/keyspace.ts';
 import { ownEndpoints, RemoteStore } from '../remote/store.ts';
 import { sizesOf } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
 import { countDifference } from './counts.ts';
-import { Sides } from './sides.ts';
+import { KeyComparer } from './key-comparer.ts';
 
 const SAMPLE_KEYS = 1_000;
 
@@ -51,7 +51,7 @@ export function sampleDifferences(context: Context, options: SampleOptions): Pro
       RemoteStore.open([options.other], signal),
     ]);
     const [source, target] = options.direction === 'in' ? [there, here] : [here, there];
-    const sides = new Sides({
+    const comparer = new KeyComparer({
       here,
       there,
       signal,
@@ -63,12 +63,15 @@ export function sampleDifferences(context: Context, options: SampleOptions): Pro
     const inAll = keysInAll(counts);
     for (const [number, { keys }] of counts) {
       const sample = await sampleOf(source, number, { share: keys / inAll, inAll }, options);
-      const { differences, changing } = await sides.verdict(number, await sides.suspects(number, sample));
+      const { differences, changing } = await comparer.verdict(
+        number,
+        await comparer.suspects(number, sample),
+      );
       for (const { key, what } of differences) lines.push(`${keyText(number, key)}: ${what}`);
       for (const key of changing) lines.push(`${keyText(number, key)}: it is still being written`);
     }
-    const indexes = await sides.indexes(skippingIndexes(options.skip));
-    return [...lines, ...((await sides.libraries()) ?? []), ...(indexes ?? [])];
+    const indexes = await comparer.indexes(skippingIndexes(options.skip));
+    return [...lines, ...((await comparer.libraries()) ?? []), ...(indexes ?? [])];
   });
 }
 
@@ -124,13 +127,13 @@ async function sampleOf(
     .map(({ key }) => key);
 }
 
-async function allKeys(database: Database): Promise<readonly Key[]> {
+async function allKeys(database: RemoteDatabase): Promise<readonly Key[]> {
   const keys: Key[] = [];
   for await (const page of database.scan()) addAll(keys, page);
   return keys;
 }
 
-async function randomKeys({ servers }: Database, count: number): Promise<readonly Key[]> {
+async function randomKeys({ servers }: RemoteDatabase, count: number): Promise<readonly Key[]> {
   const length = Math.ceil(count / servers.length);
   const replies = await Promise.all(
     servers.flatMap((server) => Array.from({ length }, () => server.demand(['RANDOMKEY']))),
@@ -139,7 +142,7 @@ async function randomKeys({ servers }: Database, count: number): Promise<readonl
 }
 
 /** Samples a Piazza, where RANDOMKEY is slow, by using random slot numbers as SCAN cursors. */
-async function keysOfRandomSlots({ first }: Database, count: number): Promise<readonly Key[]> {
+async function keysOfRandomSlots({ first }: RemoteDatabase, count: number): Promise<readonly Key[]> {
   const scan = (): Promise<Reply> => first.demand(['SCAN', `${randomInt(SLOTS)}`, 'COUNT', `${RUN_KEYS}`]);
   const replies = await Promise.all(Array.from({ length: Math.ceil(count / RUN_KEYS) }, scan));
   return replies.flatMap((reply) => pageIn(reply, first).texts.slice(0, RUN_KEYS).map(keyOf));

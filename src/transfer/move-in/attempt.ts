@@ -44,7 +44,7 @@ interface Strategy {
   notes(): readonly string[];
 }
 
-export class Attempt {
+export class MoveAttempt {
   /** Whether the attempt has finished the initial copy, and gone on to follow the source's writes. */
   hasFollowed = false;
   readonly #deps: AttemptDeps;
@@ -126,7 +126,7 @@ export class Attempt {
   }
 
   async #supervise(strategy: Strategy, signal: AbortSignal): Promise<Outcome> {
-    const { context, endpoint, spool, reporter, orders } = this.#deps;
+    const { context, endpoint, spool, reporter, socket } = this.#deps;
     const fence = new SourceFence(
       { endpoint, spool, world: context.world, say: reporter.say },
       () => strategy.masters(),
@@ -138,7 +138,7 @@ export class Attempt {
     if (outcome !== 'cut-over') return outcome;
     this.#isCutOver = true;
     for (const line of [...strategy.notes(), ...wayBackOf(spool.record)]) reporter.say(line);
-    await spool.update({ stage: 'done' }).finally(() => orders.end());
+    await spool.update({ stage: 'done' }).finally(() => socket.end());
     await this.#listen(fence, signal);
     return outcome;
   }

@@ -11,7 +11,7 @@ import type { Move } from '../../common/move.ts';
 import { findingText, hasObstacle } from '../check/finding.ts';
 import { newMoveId, MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
-import type { OrderOptions } from '../move/orders.ts';
+import type { ControlCommand } from '../move/control-socket.ts';
 import type { Outcome, SupervisorDeps } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import type { Endpoint } from '../remote/server.ts';
@@ -19,7 +19,7 @@ import { Sources, withoutReply } from '../remote/sources.ts';
 import { RestartError } from '../psync/restart.ts';
 import { deleteSources, type Spool } from '../spool/spool.ts';
 import { type Access, FORMAT, type MoveRecord } from '../spool/records.ts';
-import { Attempt } from './attempt.ts';
+import { MoveAttempt } from './attempt.ts';
 import { findingsAbout } from './check.ts';
 import { giveUp, notInMove, wayBackOf } from './endings.ts';
 import { areFenced, liftFences } from './fence-settings.ts';
@@ -42,18 +42,18 @@ export interface MoveInOptions {
   /** If undefined, `by` and `skip` are taken from the spool. */
   readonly by: MoveRecord['by'];
   readonly skip: readonly string[] | undefined;
-  readonly order: OrderOptions | undefined;
+  readonly control: ControlCommand | undefined;
   readonly listenMs: number;
 }
 
 /** Reports that the move is already cut over. */
 export function reportDone(
   record: MoveRecord,
-  order: OrderOptions | undefined,
+  control: ControlCommand | undefined,
   say: (line: string) => void,
 ): void {
   for (const line of wayBackOf(record)) say(line);
-  if (order?.kind === 'give-up')
+  if (control?.kind === 'give-up')
     throw moveError('this move is cut over, and cannot be given up: use move-out to go back');
   say('cut over already; another move needs another --dir');
 }
@@ -73,14 +73,14 @@ export class MoveIn {
   async run(): Promise<boolean> {
     const { context, reporter } = this.#deps;
     const spool = this.#spool;
-    const { order } = this.#options;
+    const { control } = this.#options;
     if (spool.hasMove && (await this.#recover())) {
       await deleteSources(spool);
       await spool.update({ stage: 'done' });
-      reportDone(spool.record, order, reporter.say);
+      reportDone(spool.record, control, reporter.say);
       return true;
     }
-    const outcome = order?.kind === 'give-up' ? 'give-up' : await this.#move();
+    const outcome = control?.kind === 'give-up' ? 'give-up' : await this.#move();
     if (outcome === 'give-up') await giveUp(spool, context, reporter.say);
     return outcome !== 'interrupted';
   }
@@ -161,7 +161,7 @@ export class MoveIn {
     for (let restarts = 0; ; restarts += 1) {
       const isNew = spool.record.stage === 'beginning';
       await this.#enter(api);
-      const attempt = new Attempt({ ...this.#deps, spool, endpoint, sources, listenMs });
+      const attempt = new MoveAttempt({ ...this.#deps, spool, endpoint, sources, listenMs });
       try {
         this.#expectSameOptions();
         return await attempt.run(isNew);

@@ -11,7 +11,7 @@
 import { formatAddress } from '../../common/address.ts';
 import type { PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
-import type { CutOverOptions } from '../move/orders.ts';
+import type { CutOverOptions } from '../move/control-socket.ts';
 import type { Fence } from '../move/plan.ts';
 import { unlessAborted } from '../tasks.ts';
 import type { RemoteServer } from '../remote/server.ts';

@@ -16,7 +16,7 @@ import { sampleDifferences } from '../compare/sample.ts';
 import { newMoveId, MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import { endMove } from '../move/commit.ts';
-import type { OrderOptions } from '../move/orders.ts';
+import type { ControlCommand } from '../move/control-socket.ts';
 import { type Outcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import { scanMoverOut } from '../scan/movers.ts';
@@ -36,13 +36,13 @@ export interface MoveOutOptions {
   target(kept: Access | undefined): Promise<{ readonly endpoint: Endpoint; readonly access: Access }>;
   /** If undefined, taken from the move's directory. */
   readonly skip: readonly string[] | undefined;
-  readonly order: OrderOptions | undefined;
+  readonly control: ControlCommand | undefined;
 }
 
 /** Reports that the move is already cut over. */
-export function reportDone(order: OrderOptions | undefined, say: (line: string) => void): void {
+export function reportDone(control: ControlCommand | undefined, say: (line: string) => void): void {
   say(WAY_BACK);
-  if (order?.kind === 'give-up')
+  if (control?.kind === 'give-up')
     throw moveError('this move is cut over, and cannot be given up: use move-in to go back');
   say('cut over already');
 }
@@ -79,9 +79,9 @@ export class MoveOut {
     const fence = new ClusterFence(cluster, directory, reporter.say);
     const piazza = directory.record.isToPiazza ? await contextAt(endpoint, context) : undefined;
     try {
-      if (await this.#recover(fence, piazza)) reportDone(this.#options.order, reporter.say);
+      if (await this.#recover(fence, piazza)) reportDone(this.#options.control, reporter.say);
       else {
-        const isGivenUp = this.#options.order?.kind === 'give-up';
+        const isGivenUp = this.#options.control?.kind === 'give-up';
         const outcome = isGivenUp ? 'give-up' : await this.#move(endpoint, fence, piazza);
         if (outcome === 'interrupted') return false;
         if (outcome === 'give-up') await this.#giveUp(endpoint, piazza);

@@ -26,13 +26,13 @@ const reasonOf = (error: PiazzaError): string =>
 
 /** Ends the move at the target cluster. @throws UnknownCommitError, or another PiazzaError if nothing was done. */
 export async function endMove(piazza: Context, id: string, withinMs: number): Promise<void> {
-  const order = { isSent: false };
+  const request = { isSent: false };
   try {
     const api = await MoveApi.open(withSignal(piazza, AbortSignal.timeout(withinMs)));
-    await api.end(id, () => (order.isSent = true));
+    await api.end(id, () => (request.isSent = true));
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
-    if (!order.isSent) throw moveError(reasonOf(error));
+    if (!request.isSent) throw moveError(reasonOf(error));
     throw new UnknownCommitError(id, error);
   }
 }

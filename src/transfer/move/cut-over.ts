@@ -8,7 +8,7 @@ import type { World } from '../context.ts';
 import { AbortedError, type PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
 import { isCaughtUp, leftOf, progressLine, secondsText } from './progress.ts';
-import type { CutOverOptions } from './orders.ts';
+import type { CutOverOptions } from './control-socket.ts';
 import type { Mover, Plan } from './plan.ts';
 import { percentText, type Reporter } from './reporter.ts';
 import { controllerWithin, unlessAborted } from '../tasks.ts';

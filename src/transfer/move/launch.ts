@@ -5,14 +5,14 @@ import type { Context } from '../context.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
 import { MoveDirectory, type RecordFile } from '../spool/move-directory.ts';
-import { Orders, sendOrder, type OrderOptions } from './orders.ts';
+import { ControlSocket, sendControlRequest, type ControlCommand } from './control-socket.ts';
 import { Reporter } from './reporter.ts';
 import type { SupervisorDeps } from './supervisor.ts';
 
 export interface Launch<Record> {
   readonly dir: string;
   readonly file: RecordFile<Record>;
-  readonly order: OrderOptions | undefined;
+  readonly control: ControlCommand | undefined;
   /** The error message if another process holds the directory, and neither `--cut-over` nor `--give-up` was given. */
   readonly running: string;
   /** Runs the move. Returns false if the move was interrupted. */
@@ -20,26 +20,27 @@ export interface Launch<Record> {
 }
 
 /** Runs the move. If another process already runs it, forwards `--cut-over` or `--give-up` to that process. */
-export async function holdOrOrder<Record>(context: Context, launch: Launch<Record>): Promise<void> {
+export async function runOrControl<Record>(context: Context, launch: Launch<Record>): Promise<void> {
   const reporter = new Reporter(context);
-  const { order } = launch;
-  const orders = new Orders(reporter, order);
-  const directory = await MoveDirectory.open(launch.dir, launch.file, orders.accept);
+  const { control } = launch;
+  const socket = new ControlSocket(reporter, control);
+  const directory = await MoveDirectory.open(launch.dir, launch.file, socket.accept);
   if (directory instanceof Socket) {
-    if (order !== undefined) return sendOrder(directory, order, reporter.say, context.call.signal);
+    if (control !== undefined)
+      return sendControlRequest(directory, control, reporter.say, context.call.signal);
     directory.destroy();
     throw moveError(launch.running);
   }
   try {
-    if (!(await launch.run({ context, reporter, orders }, directory))) throw new AbortedError(true);
-    orders.end();
+    if (!(await launch.run({ context, reporter, socket }, directory))) throw new AbortedError(true);
+    socket.end();
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
     const told =
       error instanceof AbortedError
         ? moveError('interrupted: run it again to go on, or with --give-up')
         : error;
-    orders.end(told);
+    socket.end(told);
     throw told;
   } finally {
     await directory.close();

@@ -3,7 +3,7 @@
  * cluster. All errors are `PiazzaError`s with a one-line message.
  */
 import type { MoveProgress } from './progress.ts';
-import type { CutOverOptions } from './orders.ts';
+import type { CutOverOptions } from './control-socket.ts';
 
 export interface Mover {
   readonly progress: MoveProgress;

@@ -1,6 +1,6 @@
 /**
  * Runs a move (a live migration into or out of Piazza), and shows its progress. Lets `piazza-client compare` wait for
- * the move to catch up, and carries out the operator's `--cut-over` and `--give-up` (*orders*, see `orders.ts`).
+ * the move to catch up, and carries out the operator's `--cut-over` and `--give-up` (see `control-socket.ts`).
  */
 import type { Context } from '../context.ts';
 import { PiazzaError } from '../../client/errors.ts';
@@ -8,7 +8,7 @@ import { serveBarriers } from '../compare/barrier.ts';
 import { secondsText } from './progress.ts';
 import { UnknownCommitError } from './commit.ts';
 import { cutOver, notCutOver } from './cut-over.ts';
-import type { Orders } from './orders.ts';
+import type { ControlSocket } from './control-socket.ts';
 import type { Plan } from './plan.ts';
 import type { Reporter } from './reporter.ts';
 import { controllerWithin, firstOf } from '../tasks.ts';
@@ -16,10 +16,10 @@ import { controllerWithin, firstOf } from '../tasks.ts';
 export interface SupervisorDeps {
   readonly context: Context;
   readonly reporter: Reporter;
-  readonly orders: Orders;
+  readonly socket: ControlSocket;
 }
 
-/** After `cut-over` and `give-up`, the caller cleans up, and then calls `Orders.end`. */
+/** After `cut-over` and `give-up`, the caller cleans up, and then calls `ControlSocket.end`. */
 export type Outcome = 'cut-over' | 'give-up' | 'interrupted';
 
 /**
@@ -34,7 +34,7 @@ export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortS
       (stop) => mover.run(stop),
       (stop) => deps.reporter.follow(mover, stop),
       (stop) => serveBarriers(deps.context, () => mover.catchUp(), stop),
-      async (stop) => void (end.outcome = await serveOrders(plan, deps, stop)),
+      async (stop) => void (end.outcome = await serveRequests(plan, deps, stop)),
     ]);
   } catch (error) {
     // Once the cut-over is committed, the target refuses further migrated writes. That error is expected, and ignored.
@@ -45,18 +45,18 @@ export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortS
   return end.outcome;
 }
 
-/** Carries out orders. An order that the signal interrupts stays pending, so that a restarted move resumes it. */
-async function serveOrders(
+/** Carries out requests. A request that the signal interrupts stays pending, so that a restarted move resumes it. */
+async function serveRequests(
   plan: Plan,
-  { context, reporter, orders }: SupervisorDeps,
+  { context, reporter, socket }: SupervisorDeps,
   signal: AbortSignal,
 ): Promise<Outcome | UnknownCommitError> {
   const { say } = reporter;
-  for (let order = await orders.next(signal); order !== undefined; order = await orders.next(signal)) {
-    if (order.options.kind === 'give-up') return 'give-up';
-    const attempt = controllerWithin(signal, order.signal);
+  for (let request = await socket.next(signal); request !== undefined; request = await socket.next(signal)) {
+    if (request.options.kind === 'give-up') return 'give-up';
+    const attempt = controllerWithin(signal, request.signal);
     try {
-      const heldMs = await cutOver(plan, order.options, {
+      const heldMs = await cutOver(plan, request.options, {
         world: context.world,
         say,
         signal: attempt.signal,
@@ -67,8 +67,8 @@ async function serveOrders(
       if (!(error instanceof PiazzaError)) throw error;
       if (error instanceof UnknownCommitError) return error;
       if (signal.aborted) break;
-      if (order.isOwn) throw notCutOver(error);
-      orders.end(notCutOver(error));
+      if (request.isOwn) throw notCutOver(error);
+      socket.end(notCutOver(error));
       say(notCutOver(error).message);
     } finally {
       attempt.abort();

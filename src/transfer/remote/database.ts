@@ -29,7 +29,7 @@ export const BATCH_KEYS = 500;
 
 export const FIRST_CURSOR = '0';
 
-export class Database {
+export class RemoteDatabase {
   readonly number: number;
   readonly servers: readonly RemoteServer[];
   readonly abilities: Abilities;

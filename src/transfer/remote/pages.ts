@@ -6,7 +6,7 @@ import { NEVER } from '../../redis/keyspace/time.ts';
 import { typeNamed, typeWith } from '../../redis/datatypes/table.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Part } from '../parts.ts';
-import { type Database, FIRST_CURSOR, pageIn, strange, textsOf } from './database.ts';
+import { type RemoteDatabase, FIRST_CURSOR, pageIn, strange, textsOf } from './database.ts';
 
 const PAGE_BYTES = 1 << 20;
 const PAGE_ELEMENTS_MAX = 4_096;
@@ -21,7 +21,7 @@ type PagedType = keyof typeof READERS;
 export const isPaged = (type: string): type is PagedType => Object.hasOwn(READERS, type);
 
 interface Collection {
-  readonly database: Database;
+  readonly database: RemoteDatabase;
   readonly key: Key;
   readonly type: PagedType;
   /** The collection's approximate size. */
@@ -51,7 +51,7 @@ export async function* pagesOf(collection: Collection): AsyncGenerator<Part> {
 }
 
 /** Like `pagesOf`, for a string. */
-export async function* chunksOf(database: Database, key: Key): AsyncGenerator<Buffer> {
+export async function* chunksOf(database: RemoteDatabase, key: Key): AsyncGenerator<Buffer> {
   try {
     const length = Number(await database.demand('STRLEN', key));
     for (let from = 0; from < length; from += PAGE_BYTES) {

@@ -14,7 +14,7 @@ import { isDisabled } from '../cluster/databases.ts';
 import type { Context } from '../context.ts';
 import { AnswerError, RefusedError, UnreachableError } from '../../client/errors.ts';
 import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, RemoteServer } from './server.ts';
-import { type Abilities, Database, NO_KEY } from './database.ts';
+import { type Abilities, RemoteDatabase, NO_KEY } from './database.ts';
 import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { byTitle } from '../indexes/differences.ts';
@@ -64,10 +64,10 @@ export class RemoteStore {
   readonly version: string;
   readonly masters: readonly Master[];
   /** Database 0, which every store has. */
-  readonly main: Database;
+  readonly main: RemoteDatabase;
   readonly #abilities: Abilities;
   readonly #signal: AbortSignal;
-  readonly #databases = new Map<number, Promise<Database | undefined>>();
+  readonly #databases = new Map<number, Promise<RemoteDatabase | undefined>>();
   /**
    * The databases that had keys when they were counted. They must exist, so a refused SELECT of one of them is an
    * error, and not a sign that the database is missing.
@@ -97,11 +97,11 @@ export class RemoteStore {
     this.masters = facts.masters;
     this.#abilities = facts.abilities;
     this.#signal = signal;
-    this.main = new Database(0, servers, facts);
+    this.main = new RemoteDatabase(0, servers, facts);
   }
 
   /** Undefined if the store has no such database. */
-  database(number: number): Promise<Database | undefined> {
+  database(number: number): Promise<RemoteDatabase | undefined> {
     if (number === 0) return Promise.resolve(this.main);
     const database = this.#databases.get(number) ?? this.#select(number);
     this.#databases.set(number, database);
@@ -173,7 +173,7 @@ export class RemoteStore {
       throw new RefusedError('MOVED', `slots of ${this.name} have another master`);
   }
 
-  async #select(number: number): Promise<Database | undefined> {
+  async #select(number: number): Promise<RemoteDatabase | undefined> {
     const servers = await connectionsTo(this.masters, this.#signal);
     for (const server of servers) {
       const reply = await server.ask(['SELECT', `${number}`]);
@@ -182,7 +182,7 @@ export class RemoteStore {
       if (reply.text.startsWith('ERR') && !this.#counted.has(number)) return undefined;
       throw refusalOf(server.endpoint, 'SELECT', reply.text);
     }
-    return new Database(number, servers, { masters: this.masters, abilities: this.#abilities });
+    return new RemoteDatabase(number, servers, { masters: this.masters, abilities: this.#abilities });
   }
 
   async #countsOfRedis(): Promise<Keyspace> {

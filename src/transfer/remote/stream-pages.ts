@@ -28,7 +28,7 @@ import {
 import { FIRST_SETTINGS } from '../../redis/datatypes/stream/producer-layout.ts';
 import { streamType } from '../../redis/datatypes/stream/type.ts';
 import type { Part } from '../parts.ts';
-import { type Database, strange, textsOf } from './database.ts';
+import { type RemoteDatabase, strange, textsOf } from './database.ts';
 import { elementsPerPage } from './pages.ts';
 import { refusalOf, type RemoteServer } from './server.ts';
 
@@ -56,7 +56,7 @@ type Facts = ReadonlyMap<string, Reply>;
  * XADD (its "producers"), or XINFO is refused.
  */
 export async function pagedStreamOf(
-  database: Database,
+  database: RemoteDatabase,
   key: Key,
   { bytes, nowMs }: { readonly bytes: number; readonly nowMs: number },
 ): Promise<PagedStream | undefined> {

@@ -14,7 +14,7 @@ import { PART_BYTES_MAX } from '../../common/limits.ts';
 import { isIntact } from '../../redis/dumps/payload.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Part } from '../parts.ts';
-import { type Database, strange } from './database.ts';
+import { type RemoteDatabase, strange } from './database.ts';
 import { chunksOf, instantIn, isOfOtherType, isPaged, pagesOf } from './pages.ts';
 import { pagedStreamOf } from './stream-pages.ts';
 
@@ -49,7 +49,7 @@ export interface RemoteKey {
 
 /** The approximate size of each key's value, or undefined for a key that does not exist. */
 export async function sizesOf(
-  database: Database,
+  database: RemoteDatabase,
   keys: readonly Key[],
 ): Promise<readonly (number | undefined)[]> {
   return Promise.all(keys.map(async (key) => (await sizeOf(database, key))?.bytes));
@@ -61,7 +61,7 @@ interface Size {
   readonly weight: number;
 }
 
-async function sizeOf(database: Database, key: Key): Promise<Size | undefined> {
+async function sizeOf(database: RemoteDatabase, key: Key): Promise<Size | undefined> {
   const { hasSizes, hasSparseStrings, hasSlowDumps } = database.abilities;
   if (!hasSizes) return { bytes: UNKNOWN_BYTES, weight: UNKNOWN_BYTES };
   if (hasSparseStrings && (await typeOf(database, key)) === 'string') {
@@ -76,7 +76,7 @@ async function sizeOf(database: Database, key: Key): Promise<Size | undefined> {
   return { bytes: Number(reply), weight: Number(reply) * (hasSlowDumps ? SLOW_TIMES : 1) };
 }
 
-async function typeOf(database: Database, key: Key): Promise<string> {
+async function typeOf(database: RemoteDatabase, key: Key): Promise<string> {
   const reply = await database.demand('TYPE', key);
   if (!(reply instanceof Simple)) throw strange(database.serverOf(key));
   return reply.text;
@@ -84,7 +84,7 @@ async function typeOf(database: Database, key: Key): Promise<string> {
 
 /** Yields each key once, in groups, in no particular order. Finish with a group before requesting the next. */
 export async function* valuesOf(
-  database: Database,
+  database: RemoteDatabase,
   keys: readonly Key[],
   wallMs: () => number,
 ): AsyncGenerator<readonly RemoteKey[]> {
@@ -113,14 +113,19 @@ export async function* valuesOf(
   yield await Promise.all(group);
 }
 
-async function dumped(database: Database, key: Key, wallMs: () => number): Promise<RemoteKey> {
+async function dumped(database: RemoteDatabase, key: Key, wallMs: () => number): Promise<RemoteKey> {
   const [payload, time] = await Promise.all([database.demand('DUMP', key), timeOf(database, key)]);
   if (payload === undefined || time === ABSENT) return { key, value: undefined };
   if (!(payload instanceof Buffer && isIntact(payload))) throw strange(database.serverOf(key));
   return { key, value: { payload, expiresAtMs: expiryOf(time, database, wallMs) } };
 }
 
-async function large(database: Database, key: Key, bytes: number, wallMs: () => number): Promise<RemoteKey> {
+async function large(
+  database: RemoteDatabase,
+  key: Key,
+  bytes: number,
+  wallMs: () => number,
+): Promise<RemoteKey> {
   const [type, time] = await Promise.all([typeOf(database, key), timeOf(database, key)]);
   if (time === ABSENT) return { key, value: undefined };
   const expiresAtMs = expiryOf(time, database, wallMs);
@@ -132,10 +137,10 @@ async function large(database: Database, key: Key, bytes: number, wallMs: () => 
   return { key, value: { pages: pagesOf({ database, key, type, bytes }), expiresAtMs } };
 }
 
-const timeOf = (database: Database, key: Key): Promise<Reply> =>
+const timeOf = (database: RemoteDatabase, key: Key): Promise<Reply> =>
   database.demand(database.abilities.hasInstants ? 'PEXPIRETIME' : 'PTTL', key);
 
-function expiryOf(time: Reply, { abilities }: Database, wallMs: () => number): number | undefined {
+function expiryOf(time: Reply, { abilities }: RemoteDatabase, wallMs: () => number): number | undefined {
   const ms = instantIn(time);
   if (ms === undefined || abilities.hasInstants) return ms;
   return Math.min(Number.MAX_SAFE_INTEGER, Math.ceil(wallMs()) + ms);

@@ -16,7 +16,7 @@ import type { IsSkipped } from '../skipped-keys.ts';
 import { inScope } from '../tasks.ts';
 import { KeyBacklog } from './backlog.ts';
 import type { Ends, OpenEnds } from './endpoints.ts';
-import { Rounds, type Tally } from './rounds.ts';
+import { CopyRounds, type Tally } from './rounds.ts';
 
 /**
  * The pause between rounds is as long as the last round, within these bounds. Meanwhile the reports of a busy key are
@@ -132,7 +132,7 @@ export class ScanMover implements Mover {
     };
     const ends = await open({ changed, missed: () => backlog.miss() }, signal);
     await this.#onOpened(ends);
-    const rounds = new Rounds(ends, { backlog, isSkipped, tally: this.#tally });
+    const rounds = new CopyRounds(ends, { backlog, isSkipped, tally: this.#tally });
     signal.addEventListener('abort', () => this.#rest.abort());
     while (!signal.aborted) {
       const startMs = world.monotonicMs();
@@ -166,7 +166,7 @@ export class ScanMover implements Mover {
   }
 
   /** Returns whether everything that the source did before this round has been copied. */
-  async #round({ source, target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
+  async #round({ source, target }: Ends, rounds: CopyRounds, waiters: readonly Waiter[]): Promise<boolean> {
     const backlog = this.#backlog;
     const isScanDue = (): boolean => backlog.isScanDue;
     await source.flush(waiters.some(({ isLast }) => isLast));
@@ -183,7 +183,7 @@ export class ScanMover implements Mover {
     return !isScanDue();
   }
 
-  async #copyOnce({ target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
+  async #copyOnce({ target }: Ends, rounds: CopyRounds, waiters: readonly Waiter[]): Promise<boolean> {
     if (!waiters.some(({ isLast }) => isLast)) return true;
     this.#phase = 'copying';
     await rounds.scan();

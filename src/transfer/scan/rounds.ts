@@ -39,7 +39,7 @@ export interface Setting {
 
 type Work = (keys: readonly Key[]) => Promise<void>;
 
-export class Rounds {
+export class CopyRounds {
   readonly #ends: Ends;
   readonly #setting: Setting;
   readonly #window = new WriteWindow();

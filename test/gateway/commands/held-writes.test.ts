@@ -1,4 +1,4 @@
-/** Waves at the gateway (`common/wave.ts`), with clients and slaves in simulated time. */
+/** Commit groups at the gateway (`common/commit-group.ts`), with clients and slaves in simulated time. */
 import { expect } from 'chai';
 
 import { HeldWrites } from '../../../src/gateway/commands/held-writes.ts';

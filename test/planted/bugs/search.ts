@@ -70,7 +70,11 @@ export const search: readonly Bug[] = [
     leavesOut: 'A search that has to wait sees what its client has sent behind it.',
     test: COMMANDS,
     edits: [
-      { file: 'src/redis/frontend/search/stepping.ts', find: 'suspended.suspend();', replace: 'void 0;' },
+      {
+        file: 'src/redis/frontend/search/stepwise-search.ts',
+        find: 'suspended.suspend();',
+        replace: 'void 0;',
+      },
     ],
   },
   {

@@ -46,8 +46,8 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/requests.ts',
-        find: '    parkForRest(state, replica, request);\n',
-        replace: '    host.out.afterDurable(() => parkForRest(state, replica, request));\n',
+        find: '    parkForCooldown(state, replica, request);\n',
+        replace: '    host.out.afterDurable(() => parkForCooldown(state, replica, request));\n',
       },
     ],
   },

@@ -244,7 +244,7 @@ export const writes: readonly Bug[] = [
     name: 'held-write-overtaken',
     rule: 'W2',
     leavesOut:
-      "A read goes to the gateway's machine while an earlier write of its client waits for its wave.",
+      "A read goes to the gateway's machine while an earlier write of its client waits for its group.",
     test: 'test/gateway/commands/held-writes.test.ts',
     edits: [
       { file: 'src/gateway/commands/held-writes.ts', find: 'if (!isBehind) return', replace: 'return' },

@@ -1,12 +1,12 @@
 /** When a machine writes its file, which the test lets succeed or fail by hand. */
 import { expect } from 'chai';
 
-import { type Done, NO_REWRITE, type Rewrite, Rewrites } from '../../../src/redis/settings/rewrites.ts';
+import { type Done, NO_REWRITE, type Rewrite, ConfigRewrites } from '../../../src/redis/settings/rewrites.ts';
 
 const OTHERS: Rewrite = { version: 50, recordVersion: 3, values: [['hz', '20']] };
 
 describe('the rewrites of a machine', () => {
-  let rewrites: Rewrites;
+  let rewrites: ConfigRewrites;
   let events: string[];
   let running: Done[];
   let isEdited: boolean;
@@ -19,7 +19,7 @@ describe('the rewrites of a machine', () => {
 
   beforeEach(() => {
     [events, running, isEdited] = [[], [], false];
-    rewrites = new Rewrites((values) => events.push(`adopt ${values.join()}`));
+    rewrites = new ConfigRewrites((values) => events.push(`adopt ${values.join()}`));
     rewrites.onNew = ({ version, recordVersion }) => events.push(`share ${version} ${recordVersion}`);
     rewrites.attach({
       last: NO_REWRITE,

@@ -24,7 +24,7 @@ import type { Paging } from '../../../src/storage/prefetch/prefetcher.ts';
 import type { Images } from '../../../src/storage/snapshots/moving-snapshot.ts';
 import type { JobProgram } from '../../../src/storage/table-store.ts';
 import type { Task } from '../../../src/storage/task.ts';
-import { Records } from '../../../src/storage/wal/records.ts';
+import { ResidentRecords } from '../../../src/storage/wal/records.ts';
 import type { StorageCounts } from './counts.ts';
 import { recordsAsRead } from './damaged-record.ts';
 import { LMDB_FILE } from './files.ts';
@@ -167,7 +167,7 @@ export class SimulatedLmdb implements Lmdb {
       hasJournals: false,
       records() {
         if (data.earlier === undefined) return undefined;
-        const records = new Records(undefined);
+        const records = new ResidentRecords(undefined);
         records.apply(putsOf(data.earlier));
         return records;
       },

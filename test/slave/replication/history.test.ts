@@ -11,7 +11,7 @@ import {
   giveUpBeyond,
   giveUpLate,
   merge,
-  OtherHistory,
+  DivergedLog,
 } from '../../../src/slave/replication/history.ts';
 import { decodeItems } from '../../../src/slave/log/entry.ts';
 import type { Waiting } from '../../../src/slave/replication/replica.ts';
@@ -148,7 +148,7 @@ describe('cutting', () => {
     const bench = new HistoryBench('3 3 3', 2);
     expect(() => {
       cutAfter(bench.replica, 1, bench.host);
-    }).to.throw(OtherHistory, 'cannot truncate the log after entry 1: it is committed up to 2');
+    }).to.throw(DivergedLog, 'cannot truncate the log after entry 1: it is committed up to 2');
     cutAfter(bench.replica, 2, bench.host);
     expect(bench.end).to.equal('3.2');
   });
@@ -211,7 +211,7 @@ describe('merging', () => {
 
   it('never contradicts history', () => {
     const bench = new HistoryBench('2 2', 2);
-    expect(() => merge(bench.replica, [entry(2, 3, 2)], bench.host)).to.throw(OtherHistory);
+    expect(() => merge(bench.replica, [entry(2, 3, 2)], bench.host)).to.throw(DivergedLog);
   });
 });
 

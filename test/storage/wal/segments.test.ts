@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { encodeCommit } from '../../../src/common/store/commit-record.ts';
 import { type Change, StoreFailure } from '../../../src/common/store/ordered-store.ts';
-import { type Put, type Records } from '../../../src/storage/wal/records.ts';
+import { type Put, type ResidentRecords } from '../../../src/storage/wal/records.ts';
 import {
   decodeSegment,
   encodeHead,
@@ -41,7 +41,7 @@ function segmentOf(parts: Parts): WalSegment {
   return segment as WalSegment; // As was just seen.
 }
 
-const namesIn = (records: Records | undefined): string =>
+const namesIn = (records: ResidentRecords | undefined): string =>
   [...(records?.entries('', '\uffff') ?? [])].map(([name]) => name).join(' ');
 
 describe('the segments of a log', () => {

@@ -58,7 +58,7 @@ export class Machine {
 
   take(request: Request): void {
     // Nothing ticks here, so a command that came in the rest after a slow one would stay parked (B2).
-    this.#restedMs += this.#slave.bench.state.config.scripts.restMs;
+    this.#restedMs += this.#slave.bench.state.config.scripts.cooldownMs;
     this.#gateway.dispatcher.commands(this.#connection, [request]);
     this.#slave.say();
   }

@@ -3,8 +3,8 @@ import { UsageError } from '../../../client/errors.ts';
 import { giveUpWithoutSpool } from '../../../transfer/move-in/endings.ts';
 import { MoveIn, type MoveInOptions, reportDone } from '../../../transfer/move-in/move-in.ts';
 import { findingsAbout } from '../../../transfer/move-in/check.ts';
-import { holdOrOrder } from '../../../transfer/move/launch.ts';
-import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION, skipOf } from './options.ts';
+import { runOrControl } from '../../../transfer/move/launch.ts';
+import { millisecondsOf, controlCommandOf, CONTROL_OPTIONS, SKIP_OPTION, skipOf } from './options.ts';
 import { Reporter } from '../../../transfer/move/reporter.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Sources } from '../../../transfer/remote/sources.ts';
@@ -34,7 +34,7 @@ const OPTIONS = {
     describe: 'copy as a replica, or key by key; without this, by scan if PSYNC is refused',
   },
   ...SKIP_OPTION,
-  ...ORDER_OPTIONS,
+  ...CONTROL_OPTIONS,
   unverified: {
     type: 'boolean',
     describe: 'with --writers-stopped: continue even if the source cannot confirm that writes have stopped',
@@ -61,40 +61,40 @@ export const moveIn: Command = (parser, run) =>
         const dir = args.dir === undefined ? undefined : plainArg(args.dir);
         if (args.unverified === true && args['writers-stopped'] !== true)
           throw new Misuse('--unverified belongs to --writers-stopped');
-        const order = orderOf(args);
+        const control = controlCommandOf(args);
         const options: MoveInOptions = {
           source: (kept) => endpointOf('from', args, context, kept),
           by: args.by,
           skip: skipOf(args),
-          order,
-          listenMs: millisecondsOf('listen', args.listen ?? `${order === undefined ? LISTEN_SECONDS : 0}`),
+          control,
+          listenMs: millisecondsOf('listen', args.listen ?? `${control === undefined ? LISTEN_SECONDS : 0}`),
         };
         if (args.check === true) return check(context, dir, options);
         if (dir !== undefined) return move(context, dir, options);
-        if (order?.kind !== 'give-up') throw new Misuse('move-in needs --dir, or --check');
+        if (control?.kind !== 'give-up') throw new Misuse('move-in needs --dir, or --check');
         await giveUpWithoutSpool(context, new Reporter(context).say);
         return exit.done;
       }),
   );
 
 async function check(context: Context, dir: string | undefined, options: MoveInOptions): Promise<ExitStatus> {
-  if (options.order !== undefined)
-    throw new Misuse(`--check and --${options.order.kind} cannot be given together`);
+  if (options.control !== undefined)
+    throw new Misuse(`--check and --${options.control.kind} cannot be given together`);
   const { endpoint } = await options.source(undefined);
   const sources = await Sources.open(endpoint, context.call);
   return reportCheck(context, await findingsAbout(sources, { skip: options.skip ?? [], dir }, context));
 }
 
 async function move(context: Context, dir: string, options: MoveInOptions): Promise<ExitStatus> {
-  const { order } = options;
+  const { control } = options;
   const record = await recordIn(dir, SPOOL_RECORD);
-  if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
+  if (record === undefined && control !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Validate the options first, so that wrong ones leave no directory behind.
   if (record === undefined) await options.source(undefined);
-  if (record?.stage === 'done') reportDone(record, order, new Reporter(context).say);
+  if (record?.stage === 'done') reportDone(record, control, new Reporter(context).say);
   else
-    await holdOrOrder(context, {
-      order,
+    await runOrControl(context, {
+      control,
       running: `another move-in is running with ${dir}`,
       dir,
       file: SPOOL_RECORD,

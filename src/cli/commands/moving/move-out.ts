@@ -9,8 +9,8 @@ import {
   type MoveOutOptions,
   reportDone,
 } from '../../../transfer/move-out/move-out.ts';
-import { holdOrOrder } from '../../../transfer/move/launch.ts';
-import { ORDER_OPTIONS, orderOf, SKIP_OPTION, skipOf } from './options.ts';
+import { runOrControl } from '../../../transfer/move/launch.ts';
+import { CONTROL_OPTIONS, controlCommandOf, SKIP_OPTION, skipOf } from './options.ts';
 import { Reporter } from '../../../transfer/move/reporter.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Misuse } from '../../run-errors.ts';
@@ -27,7 +27,7 @@ const OPTIONS = {
   },
   check: { type: 'boolean', describe: 'only say what stands in the way' },
   ...SKIP_OPTION,
-  ...ORDER_OPTIONS,
+  ...CONTROL_OPTIONS,
 } as const;
 
 export const moveOut: Command = (parser, run) =>
@@ -40,37 +40,37 @@ export const moveOut: Command = (parser, run) =>
       run(ofAllDatabases(args), async (context) => {
         // The parser makes a list of an option that is given twice.
         if (Array.isArray(args.dir)) throw new UsageError('--dir can be given only once');
-        const order = orderOf(args);
+        const control = controlCommandOf(args);
         const options: MoveOutOptions = {
           target: (kept) => endpointOf('to', args, context, kept),
           skip: skipOf(args),
-          order,
+          control,
         };
         if (args.check === true) return check(context, options);
         if (args.dir !== undefined) return move(context, plainArg(args.dir), options);
-        if (order?.kind !== 'give-up') throw new Misuse('move-out needs --dir, or --check');
+        if (control?.kind !== 'give-up') throw new Misuse('move-out needs --dir, or --check');
         await liftAnyFence(context, new Reporter(context).say);
         return exit.done;
       }),
   );
 
 async function check(context: Context, options: MoveOutOptions): Promise<ExitStatus> {
-  if (options.order !== undefined)
-    throw new Misuse(`--check and --${options.order.kind} cannot be given together`);
+  if (options.control !== undefined)
+    throw new Misuse(`--check and --${options.control.kind} cannot be given together`);
   const { endpoint } = await options.target(undefined);
   return reportCheck(context, await checkMoveOut(context, endpoint, options.skip ?? []));
 }
 
 async function move(context: Context, dir: string, options: MoveOutOptions): Promise<ExitStatus> {
-  const { order } = options;
+  const { control } = options;
   const record = await recordIn(dir, OUT_RECORD);
-  if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
+  if (record === undefined && control !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Validate the options first, so that wrong ones leave no directory behind.
   if (record === undefined) await options.target(undefined);
-  if (record?.isCutOver === true) reportDone(order, new Reporter(context).say);
+  if (record?.isCutOver === true) reportDone(control, new Reporter(context).say);
   else
-    await holdOrOrder(context, {
-      order,
+    await runOrControl(context, {
+      control,
       running: `another move-out is running with ${dir}`,
       dir,
       file: OUT_RECORD,

@@ -1,7 +1,7 @@
 /** The options shared by `move-in` and `move-out`. */
 import { Misuse } from '../../run-errors.ts';
 import { UsageError } from '../../../client/errors.ts';
-import type { OrderOptions } from '../../../transfer/move/orders.ts';
+import type { ControlCommand } from '../../../transfer/move/control-socket.ts';
 import { indexPattern } from '../../../transfer/skipped-keys.ts';
 import { plainArg } from '../../value-escaping.ts';
 
@@ -36,7 +36,7 @@ export function skipOf({
   return patterns.length === 0 ? undefined : patterns;
 }
 
-export const ORDER_OPTIONS = {
+export const CONTROL_OPTIONS = {
   'cut-over': {
     type: 'boolean',
     describe: 'fence the writers of the source, copy the rest, compare, and end the move',
@@ -62,7 +62,7 @@ interface MoveArgs {
   readonly 'give-up'?: boolean | undefined;
 }
 
-export function orderOf(args: MoveArgs): OrderOptions | undefined {
+export function controlCommandOf(args: MoveArgs): ControlCommand | undefined {
   const {
     'cut-over': isCutOver = false,
     'give-up': isGiveUp = false,

@@ -8,7 +8,7 @@
  * Invariant: a descriptor is not reused within the turn in which it was closed, so no event is attributed to the wrong
  * file.
  */
-import type { System } from './system.ts';
+import type { SystemCalls } from './system.ts';
 
 export interface Watched {
   /** `isReadyFor` is a mask of `READABLE`, `WRITABLE` and `GONE`. */
@@ -20,7 +20,7 @@ interface Waiting {
 }
 
 export class Epoll {
-  readonly system: System;
+  readonly system: SystemCalls;
   readonly #watched: (Watched | undefined)[] = [];
   #count = 0;
   #isDue = false;
@@ -31,7 +31,7 @@ export class Epoll {
   #atEnd: Waiting[] = [];
   #closing: number[] = [];
 
-  constructor(system: System) {
+  constructor(system: SystemCalls) {
     this.system = system;
     system.ready = () => this.#onWoken();
   }

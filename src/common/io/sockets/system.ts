@@ -74,18 +74,18 @@ export interface Client {
 }
 
 /** Binds the native functions. Returns undefined unless this is Linux on x64 or arm64, and native calls work. */
-export function openSystem(): System | undefined {
+export function openSystem(): SystemCalls | undefined {
   const layout = process.platform === 'linux' ? LAYOUTS[process.arch] : undefined;
   const koffi = native();
   if (layout === undefined || koffi === undefined) return undefined;
   try {
-    return new System(koffi, layout);
+    return new SystemCalls(koffi, layout);
   } catch {
     return undefined;
   }
 }
 
-export class System {
+export class SystemCalls {
   readonly #layout: Layout;
   readonly #errno: () => number;
   readonly #accept: Call;

@@ -7,7 +7,7 @@ import { countOf, noKeys } from '../../resp/parse/count.ts';
 import type { Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
-import { Distinct } from '../distinct.ts';
+import { DistinctMembers } from '../distinct.ts';
 import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { addedInTurn, type Arranged, mostCompact } from './encoding.ts';
 import { MemberSet } from './member-set.ts';
@@ -58,7 +58,7 @@ const difference = gathering(eachOnlyInFirst);
 const intersection = gathering(eachInAll);
 
 const union: Combination = (sets) => {
-  const distinct = new Distinct(sets);
+  const distinct = new DistinctMembers(sets);
   for (const { listed } of sets) listed.every((member) => distinct.add(member) >= 0);
   return distinct.members;
 };

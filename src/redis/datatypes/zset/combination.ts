@@ -3,7 +3,7 @@
  *
  * Scores are aggregated from the smallest set to the largest, as in Redis: the sum of doubles depends on their order.
  */
-import { Distinct } from '../distinct.ts';
+import { DistinctMembers } from '../distinct.ts';
 import { ResultBudget } from '../../keyspace/result-budget.ts';
 import type { Items } from '../../keyspace/pages/items.ts';
 import { inOrder } from './ordering.ts';
@@ -38,7 +38,7 @@ const bySize = (sources: readonly Source[]): readonly Source[] =>
   sources.toSorted((a, b) => a.set.size - b.set.size);
 
 export const union: Combine = (sources, aggregate) => {
-  const distinct = new Distinct(sources.map(({ set }) => set));
+  const distinct = new DistinctMembers(sources.map(({ set }) => set));
   const scores: number[] = [];
   for (const { set, weight } of bySize(sources))
     set.members.every(({ member, score }) => {

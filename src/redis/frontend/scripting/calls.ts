@@ -4,7 +4,7 @@
  *
  * Scripts may call commands on keys, commands over the whole keyspace, and server queries. All others are refused.
  */
-import { MetErrors } from './outcomes.ts';
+import { CallErrors } from './outcomes.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { beginsWith, noGoodReplicas } from '../../../common/fault.ts';
 import { type Key, key, keysIn } from '../../../common/ids.ts';
@@ -71,7 +71,7 @@ type Access = 'none' | 'read' | 'write';
 
 /** Runs a script's commands on its write set. */
 export class CallRunner {
-  readonly errors = new MetErrors();
+  readonly errors = new CallErrors();
   readonly #writeSet: WriteSet;
   #named: KeyMap<true> | undefined;
   readonly #options: CallsOptions;

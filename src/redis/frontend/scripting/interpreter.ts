@@ -31,7 +31,7 @@ import { ANYWHERE, CallRunner, type CallsOptions, type Server } from './calls.ts
 import { hasOwnError, isKept, killed } from './outcomes.ts';
 import { noLibraries, compiledAgain } from './libraries.ts';
 import { Interruption, LongScripts, type ScriptKind } from './long-scripts.ts';
-import { Rest } from './rest.ts';
+import { Cooldown } from './cooldown.ts';
 import { ScriptCache } from './script-cache.ts';
 import {
   functionIn,
@@ -126,7 +126,7 @@ export type Beginning =
 
 export class Interpreter {
   readonly scriptCache: ScriptCache;
-  readonly rest: Rest;
+  readonly cooldown: Cooldown;
   readonly long: LongScripts;
   readonly undone: UndoneScripts;
   /** The cluster's function libraries, as far as this server knows them. */
@@ -156,7 +156,7 @@ export class Interpreter {
   constructor(options: InterpreterOptions) {
     this.#options = options;
     this.scriptCache = options.scriptCache ?? new ScriptCache();
-    this.rest = new Rest(options.clock);
+    this.cooldown = new Cooldown(options.clock);
     this.long = new LongScripts(options.clock);
     this.undone = new UndoneScripts(options.clock, (text) => options.log(WARNING, text));
   }
@@ -165,8 +165,8 @@ export class Interpreter {
    * How long the slave must wait before it runs any command. It pauses after slow commands in order to do I/O, and
    * after interrupting a long script in order to receive SCRIPT KILL.
    */
-  get restMs(): number {
-    return Math.max(this.rest.leftMs, this.long.pauseLeftMs);
+  get cooldownMs(): number {
+    return Math.max(this.cooldown.leftMs, this.long.pauseLeftMs);
   }
 
   /**
@@ -219,7 +219,7 @@ export class Interpreter {
     const onKeys = (keys: readonly Key[]): never => {
       throw new KeysNamed(keys);
     };
-    const began = this.rest.begin();
+    const began = this.cooldown.begin();
     try {
       const onEnd = (): never => onKeys([ANYWHERE]);
       const onWriter = this.areWritesLimited && partitions === 1 ? onEnd : undefined;
@@ -230,7 +230,7 @@ export class Interpreter {
       // Without memory, or on an internal error, also rerun the script at an owner, which fails only this command (B3).
       return { kind: 'keys', keys: error instanceof KeysNamed ? error.keys : [ANYWHERE] };
     } finally {
-      this.rest.end(began);
+      this.cooldown.end(began);
     }
   }
 

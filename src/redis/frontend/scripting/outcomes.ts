@@ -9,7 +9,7 @@ import type { ScriptKind } from './long-scripts.ts';
  * The errors that a script's commands have returned to it. Lua knows an error only as a string, so these tell an error
  * that the script passes on from one that it has made up.
  */
-export class MetErrors {
+export class CallErrors {
   /** The errors that are not ordinary, by their texts. Of the others, only the last one is kept. */
   #special: Map<string, Failure> | undefined;
   #last: Failure | undefined;

@@ -49,7 +49,7 @@ import { isLibrariesChange } from './functions.ts';
 import { serveScripts } from './in-scripts.ts';
 import type { InfoSection } from '../info/info.ts';
 import { realRequestOf } from './renamed-commands.ts';
-import { RestingClients } from './resting-clients.ts';
+import { CooldownQueue } from './cooldown-queue.ts';
 import type { Client, DispatcherOptions, RoleCommands } from './role.ts';
 import { keylessReply } from './server-commands.ts';
 import type { Session, Standing, SessionDeps } from './session.ts';
@@ -61,10 +61,10 @@ import { LatencyMonitor } from '../info/latency-monitor.ts';
 import { SlowLog } from '../info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
 import { UnknownCommands } from './unknown-commands.ts';
-import { Queueing } from '../transactions/queueing.ts';
+import { MultiCommands } from '../transactions/multi-commands.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
-import { Stepping } from '../search/stepping.ts';
+import { StepwiseSearch } from '../search/stepwise-search.ts';
 import { standingOf } from '../client/client-state.ts';
 import { RetryQueue } from '../../resp/suspension/retry-queue.ts';
 import { BUILD_DEADLINE } from '../search/build-wait.ts';
@@ -91,13 +91,13 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly cursorTable: CursorTable;
   readonly #aclGuard: AclGuard;
   readonly #clients = new Map<number, C>();
-  readonly #resting: RestingClients;
-  readonly #queueing: Queueing<C>;
+  readonly #cooldownQueue: CooldownQueue;
+  readonly #multi: MultiCommands<C>;
   readonly #others: OtherClients | undefined;
   readonly #monitorFeed: MonitorFeed;
   readonly #scriptCalls: ScriptCalls;
   readonly #migrations: Migrations<C> | undefined;
-  readonly #stepping: Stepping<C>;
+  readonly #search: StepwiseSearch<C>;
   readonly #unknown: UnknownCommands<C>;
   #commands = 0;
 
@@ -118,7 +118,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
     this.#migrations = options.migrating && new Migrations(role, { clock, ...options.migrating });
     this.indexWaiters = new RetryQueue(clock, BUILD_DEADLINE);
-    this.#stepping = new Stepping(role, {
+    this.#search = new StepwiseSearch(role, {
       clock,
       random,
       indexWaiters: this.indexWaiters,
@@ -132,7 +132,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       receive: (client, request) => this.#receive(client, request),
     });
     this.pause = new ClientPause(clock, scripts);
-    this.#resting = new RestingClients(scripts.rest, clock);
+    this.#cooldownQueue = new CooldownQueue(scripts.cooldown, clock);
     this.pubsub = options.pubsub ?? pubsubAlone(clock);
     serveScripts(scripts, this, role);
     this.subscribers = new Subscribers({
@@ -153,7 +153,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     scripts.observerOf = (...run) => this.#scriptCalls.observerOf(...run);
     configuration.follow(({ trackedMax }) => this.tracking.limitTo(trackedMax));
     this.#others = options.isOneOfSeveral === true ? new OtherClients(this) : undefined;
-    this.#queueing = new Queueing(role, options, {
+    this.#multi = new MultiCommands(role, options, {
       others: this.#others,
       pause: this.pause,
       indexWaiters: this.indexWaiters,
@@ -280,7 +280,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     if (client.connection.user !== undefined && this.#role.awaitsDisk?.(client, requests) === true) return;
     const { names } = this.accounts;
     for (const request of requests) {
-      if (this.#resting.holds(client.connection, request)) break;
+      if (this.#cooldownQueue.holds(client.connection, request)) break;
       this.#commands += 1;
       const real = names.areReal ? request : realRequestOf(client, request, names);
       if (real instanceof Failure) refuse(client, real);
@@ -377,7 +377,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { args } = request;
     const refusal = this.#role.refusalOf?.(client, spec, args);
     if (refusal !== undefined) return refuse(client, refusal);
-    if (!client.transaction.concerns(spec) || !this.#queueing.queue(client, { spec, args }))
+    if (!client.transaction.concerns(spec) || !this.#multi.queue(client, { spec, args }))
       this.#answer(client, spec, request);
   }
 
@@ -398,7 +398,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   #holds(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const { connection, transaction } = client;
     if (awaitsEarlierCommands(client, { spec, args })) return true;
-    if (this.pause.holds(connection, spec, args, transaction.queued) || this.#queueing.holds(client, spec))
+    if (this.pause.holds(connection, spec, args, transaction.queued) || this.#multi.holds(client, spec))
       return true;
     return this.subscribers.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;
   }
@@ -414,7 +414,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
         return this.#role.onAllKeys(client, spec, args);
       case 'pubsub':
         this.subscribers.take(connection, spec, args);
-        return this.#queueing.weigh(client);
+        return this.#multi.weigh(client);
       case 'server':
       case 'cluster':
       case 'connection':
@@ -428,7 +428,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { args } = request;
     // A gateway blocks its own clients, so commands from a server do not block here.
     if (spec.blocks !== undefined && !client.isServer && this.#blocks(client, spec, args)) return;
-    if (this.#migrations?.takes(client, spec, args) === true || this.#stepping.takes(client, spec, args))
+    if (this.#migrations?.takes(client, spec, args) === true || this.#search.takes(client, spec, args))
       return;
     if (isKeyless(spec, args)) this.#settle(client, { spec, args });
     else this.#role.onKeys(client, spec, request);

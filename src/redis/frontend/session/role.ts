@@ -5,7 +5,7 @@
 import type { Slot } from '../../../common/ids.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
-import type { WaveLimits } from '../../../common/wave.ts';
+import type { CommitGroupLimits } from '../../../common/commit-group.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import type { Migrating } from '../migrate/migrations.ts';
 import type { ReplyCapture } from '../connections/reply-capture.ts';
@@ -126,8 +126,8 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   /** Shared by all dispatchers of the process. */
   readonly configuration: Settings;
   readonly clock: Clock;
-  /** The limits for batching concurrent writes (`common/wave.ts`). Defaults to the production limits. */
-  readonly waveLimits?: WaveLimits | undefined;
+  /** The limits for batching concurrent writes (`common/commit-group.ts`). Defaults to the production limits. */
+  readonly groupLimits?: CommitGroupLimits | undefined;
   /** Shared by all dispatchers of the process. */
   readonly accounts: Accounts;
   /** Shared by all dispatchers of the process. */

@@ -25,7 +25,7 @@ import { ExecPlan, type Known } from './exec-plan.ts';
 import { type OwnerStep, type Queued, type Step, commandsOf } from './transaction.ts';
 import { notReady } from '../search/build-wait.ts';
 import { interimIn, isStepped } from '../../search/steps.ts';
-import type { Watching } from './watching.ts';
+import type { ClientWatches } from './client-watches.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { suspend } from '../../resp/suspension/suspended-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
@@ -41,7 +41,7 @@ export interface StepwiseDeps extends EarlyDeps, Known {
    */
   run(command: Queued): void;
   send(step: OwnerStep): void;
-  readonly watching: Pick<Watching, 'onUnwatched'>;
+  readonly watching: Pick<ClientWatches, 'onUnwatched'>;
 }
 
 /** The pause between two attempts at a transaction grows with the cost of sending it. */

@@ -23,7 +23,7 @@ import { type CommandSpec, isKeyless, nameOf, runOf, specIn } from '../../comman
 import { areTogether, slotOf } from '../../../common/slot.ts';
 import { notInTransaction } from './exec-errors.ts';
 import { packedBytesOf, CommandPacker } from './packed-commands.ts';
-import { Watching } from './watching.ts';
+import { ClientWatches } from './client-watches.ts';
 
 export type Queued = Part;
 
@@ -114,7 +114,7 @@ const NOTHING: readonly Queued[] = [];
 const reply = (what: Reply): Step => ({ kind: 'reply', reply: what });
 
 export class Transaction {
-  readonly watching = new Watching();
+  readonly watching = new ClientWatches();
   /** Whether the user has lost permission for a command since it was queued. */
   hasDenied = false;
   readonly #partitions: () => number;

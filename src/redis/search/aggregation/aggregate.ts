@@ -8,22 +8,26 @@ import type { Snapshot } from '../index/snapshot.ts';
 import { match, type Matches } from '../matching/matches.ts';
 import { sortedPlaces } from '../results/sorting.ts';
 import type { Work } from '../work.ts';
-import { Aggregated } from './aggregated.ts';
+import { AggregateResults } from './aggregated.ts';
 import { Grouping } from './grouping.ts';
 import { Pipeline } from './pipeline.ts';
 import type { AggregateRequest } from './request.ts';
 import { Result, type Source } from './stage.ts';
 
-export type { Aggregated } from './aggregated.ts';
+export type { AggregateResults } from './aggregated.ts';
 export { type AggregateRequest, parseAggregate } from './request.ts';
 
-export function* aggregate(request: AggregateRequest, snapshot: Snapshot, random: Prng): Work<Aggregated> {
+export function* aggregate(
+  request: AggregateRequest,
+  snapshot: Snapshot,
+  random: Prng,
+): Work<AggregateResults> {
   const { memory, schema, settings } = snapshot;
   const resources = { memory, random, pacer: new Pacer(memory) };
   const pipeline = new Pipeline(request, snapshot, resources);
   if (request.cursor === undefined) pipeline.lastStage.limit(0, settings.maxAggregateResults);
   const matches = yield* match(request.query, request.matchOptions, snapshot);
-  const output = new Aggregated(request, pipeline.properties.names, schema, resources);
+  const output = new AggregateResults(request, pipeline.properties.names, schema, resources);
   output.warnings = matches.warnings;
   const resultAt = yield* matchReader(request, matches, pipeline, snapshot);
   const source: Source = {
@@ -46,7 +50,7 @@ export function* aggregate(request: AggregateRequest, snapshot: Snapshot, random
   return output;
 }
 
-function* run({ stages, lastStage }: Pipeline, documents: Source, output: Aggregated): Work {
+function* run({ stages, lastStage }: Pipeline, documents: Source, output: AggregateResults): Work {
   let source = documents;
   for (const { stage, sink } of stages) {
     yield* stage.run(source, sink);

@@ -21,7 +21,7 @@ import type { Resources, Result } from './stage.ts';
 /** The heap overhead of each array element in a reply. */
 const ELEMENT_BYTES = 128;
 
-export class Aggregated {
+export class AggregateResults {
   /** The number of documents read so far, or the number of groups of the latest GROUPBY. */
   total = 0;
   warnings: readonly string[] = [];

@@ -12,14 +12,14 @@ import type { Resources, Result, Source } from './stage.ts';
 /** The minimum number of surplus results that makes an intermediate sort worthwhile. */
 const SURPLUS_MIN = 64;
 
-export interface Order {
+export interface SortCriterion {
   readonly slot: number;
   /** -1 for a descending order. */
   readonly sign: number;
 }
 
 export class Sorter {
-  readonly #orders: readonly Order[];
+  readonly #orders: readonly SortCriterion[];
   readonly #count: number;
   readonly #resources: Resources;
   #results: (Result | undefined)[] = [];
@@ -27,7 +27,7 @@ export class Sorter {
   /** The worst result that the latest sort has kept. */
   #bound: Result | undefined;
 
-  constructor(orders: readonly Order[], count: number, resources: Resources) {
+  constructor(orders: readonly SortCriterion[], count: number, resources: Resources) {
     this.#orders = orders;
     this.#count = count;
     this.#resources = resources;

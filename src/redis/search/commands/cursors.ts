@@ -7,7 +7,7 @@ import { fault, shortage } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { below, type Prng } from '../../../common/util/prng.ts';
 import { CommandError } from '../../keyspace/command-error.ts';
-import type { Aggregated } from '../aggregation/aggregate.ts';
+import type { AggregateResults } from '../aggregation/aggregate.ts';
 import type { IndexSchema } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
@@ -27,7 +27,7 @@ const NO_ROOM = new CommandError(shortage(`${ROWS_LIMIT}: LOAD fewer fields, or 
 
 interface Opening {
   readonly schema: IndexSchema;
-  readonly rows: Aggregated;
+  readonly rows: AggregateResults;
   /** The page size in rows. The first page has already been sent. */
   readonly count: number;
   readonly maxIdleMs: number;
@@ -43,7 +43,7 @@ interface Page {
   readonly page: Reply;
 }
 
-function* pageOf(rows: Aggregated, span: Span): Work<Page> {
+function* pageOf(rows: AggregateResults, span: Span): Work<Page> {
   return { span, page: yield* rows.page(span.from, Math.min(rows.length, span.from + span.count)) };
 }
 

@@ -28,7 +28,7 @@ export const isInRange = (value: number, range: Range): boolean =>
   (range.includesMin ? value >= range.min : value > range.min) &&
   (range.includesMax ? value <= range.max : value < range.max);
 
-export class Buckets {
+export class NumericBuckets {
   readonly #memory: MemoryAccount;
   readonly #buckets: Bucket[] = [];
   /** The boundary value between each bucket and the next. Both buckets may contain that value. */

@@ -9,7 +9,7 @@ import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { filtered, ordered, restricted, type Scope } from '../structures/doc-id-lists.ts';
 import { DOCS_PER_STEP, type Work } from '../work.ts';
-import { type Bucket, Buckets, isInRange, type Range } from './buckets.ts';
+import { type Bucket, NumericBuckets, isInRange, type Range } from './buckets.ts';
 
 export interface Selection {
   readonly ranges: readonly Range[];
@@ -21,13 +21,13 @@ const TESTS_PER_STEP = 1024;
 const BUCKETS_PER_STEP = 1024;
 
 export class NumericIndex {
-  readonly #buckets: Buckets;
+  readonly #buckets: NumericBuckets;
   /** `#numbers` holds the numbers of all docs, concatenated. `#ends` holds each doc's end offset in `#numbers`. */
   readonly #numbers: Column<Float64Array>;
   readonly #ends: Column<Uint32Array>;
 
   constructor(memory: MemoryAccount) {
-    this.#buckets = new Buckets(memory);
+    this.#buckets = new NumericBuckets(memory);
     this.#numbers = new Column<Float64Array>(Float64Array, memory);
     this.#ends = new Column<Uint32Array>(Uint32Array, memory);
   }

@@ -11,7 +11,7 @@ import type { Log } from '../../../common/io/log.ts';
 import { keepsExpired } from '../../../common/move.ts';
 import { spaceOf } from '../../../common/disk-space.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
-import { type BackupOrder, type DumpFile, writeDumpFile } from '../../../gateway/io/backup-child.ts';
+import { type BackupJob, type DumpFile, writeDumpFile } from '../../../gateway/io/backup-child.ts';
 import type { Live } from '../../../redis/settings/settings.ts';
 import { reserveOf } from '../../../slave/io/disk-space.ts';
 import type { RunningSlave } from '../../../slave/io/running-slave.ts';
@@ -34,7 +34,7 @@ const READABLE_MS = 10_000;
 /** The server components that dumps need. They are attached later, since they start after `Saves` is created. */
 export interface Source {
   readonly clients: RunningSlave['clients'];
-  readonly order: () => BackupOrder;
+  readonly job: () => BackupJob;
   readonly client: (signal: AbortSignal) => OwnClient;
   /** Called before each dump. */
   readonly onDump: () => Promise<void>;
@@ -188,7 +188,7 @@ export class Saves {
     if (this.#options.machines > 1) await untilReadable(source, signal);
     await untilAborted(source.onDump(), signal);
     try {
-      await (isLast ? source.client(signal).save(file) : writeDumpFile({ file, ...source.order() }, signal));
+      await (isLast ? source.client(signal).save(file) : writeDumpFile({ file, ...source.job() }, signal));
       signal.throwIfAborted();
       await files.publish(targets);
     } finally {

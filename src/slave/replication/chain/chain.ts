@@ -21,7 +21,7 @@ import type { Configuration } from '../../../common/view.ts';
 import { advance } from '../history.ts';
 import { bringUpToDate, heldUpTo, probe, settleOwner, tellCommitted } from '../owner.ts';
 import type { Progress } from '../progress.ts';
-import { answerReads, mayReadStrongly, ReadsAnywhere } from '../reads.ts';
+import { answerReads, mayReadStrongly, CraqReads } from '../reads.ts';
 import { type Host, isOpen, type Replica, type ReplicationProtocol } from '../replica.ts';
 import { NO_ECHO } from '../leases.ts';
 
@@ -78,7 +78,7 @@ function acknowledge(replica: Replica, host: Host): void {
 }
 
 /** The tail is the first to know what is committed. */
-const strongReads = new ReadsAnywhere(({ members }) => members.at(-1)?.slave);
+const strongReads = new CraqReads(({ members }) => members.at(-1)?.slave);
 
 export const chain: ReplicationProtocol = {
   sourceOf,

@@ -13,13 +13,13 @@
  * resynced before it accepts new entries.
  */
 import { settleOwner, tellCommitted } from '../owner.ts';
-import { answerReads, mayReadStrongly, ReadsAnywhere } from '../reads.ts';
+import { answerReads, mayReadStrongly, CraqReads } from '../reads.ts';
 import type { Host, Replica, ReplicationProtocol } from '../replica.ts';
 import { successor } from '../successor.ts';
 import { remindVoters, voting } from './voting.ts';
 
 /** For a strong read, a follower asks the owner what is committed, since the owner knows that first. */
-const strongReads = new ReadsAnywhere(({ members }) => members[0]?.slave);
+const strongReads = new CraqReads(({ members }) => members[0]?.slave);
 
 function commitHeld(replica: Replica, host: Host): void {
   settleOwner(replica, host);

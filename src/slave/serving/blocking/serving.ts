@@ -28,7 +28,7 @@ import type { State } from '../../state.ts';
 import { answerWhenCommitted } from '../requests/committed-replies.ts';
 import { duringMove, evaluate } from '../requests/evaluation.ts';
 import { dedupTableOf, type PendingEntry, type WriteBatch } from '../writes/write-batch.ts';
-import { type BlockedCommand, type GatewayLink, type Queue, type Waiter, Waiters } from './waiters.ts';
+import { type BlockedCommand, type GatewayLink, type WaiterQueue, type Waiter, Waiters } from './waiters.ts';
 
 /** A gateway that sent a command within this time before a write counts as alive, so busy gateways delay no writes. */
 const HEARD_MS_MAX = 10;
@@ -112,7 +112,7 @@ interface Serving {
 }
 
 /** Serves a queue's waiters in order. Returns false if the batch filled up first. */
-function serveQueue(serving: Serving, key: Key, queue: Queue): boolean {
+function serveQueue(serving: Serving, key: Key, queue: WaiterQueue): boolean {
   const { state, batch, pendingEntry } = serving;
   for (const waiter of queue.inOrder()) {
     if (batch.isFull) return false;
@@ -128,7 +128,7 @@ function serveQueue(serving: Serving, key: Key, queue: Queue): boolean {
 }
 
 /** As in Redis, a key of another type wakes nobody. */
-function mayHaveSomething({ readView }: PendingEntry, key: Key, { rule }: Queue): boolean {
+function mayHaveSomething({ readView }: PendingEntry, key: Key, { rule }: WaiterQueue): boolean {
   if (rule.endsWithKey === true) return true;
   const entry = new WriteSet(readView).entry(key);
   return entry !== undefined && typeOf(entry) === rule.type;

@@ -80,7 +80,7 @@ export interface Waiter {
 }
 
 /** The waiters of one group at one key. */
-export class Queue {
+export class WaiterQueue {
   readonly rule: BlockingRule;
   #waiters = new Set<Waiter>();
   #latest = 0;
@@ -119,7 +119,7 @@ export class Waiters {
   readonly ready = new KeyMap<true>();
   readonly #all = new Set<Waiter>();
   /** The queues, by key and then by group. */
-  readonly #queues = new KeyMap<Map<string, Queue>>();
+  readonly #queues = new KeyMap<Map<string, WaiterQueue>>();
   /** The number of waiters of each gateway. */
   readonly #gateways = new Map<GatewayLink, number>();
 
@@ -131,7 +131,7 @@ export class Waiters {
     return this.#gateways.keys();
   }
 
-  queuesAt(key: Key): Iterable<Queue> {
+  queuesAt(key: Key): Iterable<WaiterQueue> {
     return this.#queues.get(key)?.values() ?? [];
   }
 
@@ -142,8 +142,8 @@ export class Waiters {
     if (gateway !== undefined) this.#gateways.set(gateway, (this.#gateways.get(gateway) ?? 0) + 1);
     for (const key of keys) {
       noteProgress();
-      const queues = this.#queues.get(key) ?? new Map<string, Queue>();
-      const queue = queues.get(group) ?? new Queue(rule);
+      const queues = this.#queues.get(key) ?? new Map<string, WaiterQueue>();
+      const queue = queues.get(group) ?? new WaiterQueue(rule);
       queue.add(waiter);
       this.#queues.set(key, queues.set(group, queue));
     }

@@ -58,7 +58,7 @@ import { readingOf, readUnlessInterrupted } from '../reads/committed-reads.ts';
 import type { ScriptMessages } from '../notifications/script-messages.ts';
 import type { State } from '../../state.ts';
 import { reporting } from './traces.ts';
-import type { WaveOptions } from '../../../common/wave.ts';
+import type { CommitGroupOptions } from '../../../common/commit-group.ts';
 import { CommandBatches, type BatchHost } from '../fast-path/batches.ts';
 
 /** The most unanswered requests of all connections, including those of connections that have closed. */
@@ -124,7 +124,7 @@ export class DataCommands {
   #readsAsFollower = 0;
   #isStopping = false;
 
-  constructor(host: DataHost, batching?: WaveOptions) {
+  constructor(host: DataHost, batching?: CommitGroupOptions) {
     this.#batches = new CommandBatches(host, batching);
     this.#keys = new CommandKeys(host, () => this.messages);
     this.#host = host;

@@ -2,13 +2,19 @@
  * Batches clients' commands before they are fed to the slave's state machine. Each batch of writes becomes a replicated
  * log entry, whose overhead exceeds the cost of ten commands. So with one partition, writes are collected while the
  * previous entry is uncommitted; a second entry would wait for the same disks anyway. A batch also waits for clients
- * that tend to send their next write right after a reply; such a group of clients is a *wave* (`common/wave.ts`).
+ * that tend to send their next write right after a reply; such clients form a *commit group*
+ * (`common/commit-group.ts`).
  *
  * Invariant: commands are fed in arrival order. A delayed command is fed when the state machine next replies, after
- * `HELD_MS_MAX`, or when its wave is complete.
+ * `HELD_MS_MAX`, or when its group is complete.
  */
 import type { Instant } from '../../../common/time.ts';
-import { Wave, WAVE_WRITES_MAX, type WaveOptions, type WaveClient } from '../../../common/wave.ts';
+import {
+  CommitGroup,
+  GROUP_WRITES_MAX,
+  type CommitGroupOptions,
+  type GroupWriter,
+} from '../../../common/commit-group.ts';
 import type { State } from '../../state.ts';
 import type { Request } from '../requests/request.ts';
 
@@ -31,64 +37,64 @@ export interface BatchHost {
 
 export class CommandBatches {
   readonly #host: BatchHost;
-  readonly #clock: WaveOptions['clock'] | undefined;
-  readonly #wave: Wave | undefined;
+  readonly #clock: CommitGroupOptions['clock'] | undefined;
+  readonly #group: CommitGroup | undefined;
   #gathered: Request[] = [];
-  /** Whether all gathered requests are writes of the current wave. */
-  #isWaveOnly = true;
+  /** Whether all gathered requests are writes of the current group. */
+  #isGroupOnly = true;
   #isFeeding = false;
   #hasTimer = false;
 
   /** Without `options`, requests are never delayed. */
-  constructor(host: BatchHost, options: WaveOptions | undefined) {
+  constructor(host: BatchHost, options: CommitGroupOptions | undefined) {
     this.#host = host;
     this.#clock = options?.clock;
-    this.#wave = options && new Wave(options, () => this.#feed(false));
+    this.#group = options && new CommitGroup(options, () => this.#feed(false));
   }
 
   /**
-   * Adds a request to the batch. `writer` identifies the client within waves. If it is given for a write, `answered`
-   * must be called when that write is answered.
+   * Adds a request to the batch. `writer` identifies the client within commit groups. If it is given for a write,
+   * `answered` must be called when that write is answered.
    */
-  add(request: Request, writer?: WaveClient): void {
+  add(request: Request, writer?: GroupWriter): void {
     this.#gathered.push(request);
     const isWrite = writer !== undefined && request.run.kind === 'write';
-    if (!isWrite || this.#wave?.arrive(writer, request.at) !== true) this.#isWaveOnly = false;
-    if (this.#isFeeding || this.#awaitsWave(request.at)) return;
+    if (!isWrite || this.#group?.arrive(writer, request.at) !== true) this.#isGroupOnly = false;
+    if (this.#isFeeding || this.#awaitsGroup(request.at)) return;
     if (this.#clock === undefined || !this.#awaitsEntry(request)) return this.#feed(false);
     if (this.#hasTimer) return;
     this.#hasTimer = true;
     const clock = this.#clock;
     clock.after(HELD_MS_MAX, () => {
       this.#hasTimer = false;
-      if (!this.#awaitsWave(clock.now())) this.#feed(false);
+      if (!this.#awaitsGroup(clock.now())) this.#feed(false);
     });
   }
 
-  /** Call this when the state machine has given replies. Feeds the batch, unless it is waiting for its wave. */
+  /** Call this when the state machine has given replies. Feeds the batch, unless it is waiting for its group. */
   goOn(now: Instant): void {
-    if (!this.#awaitsWave(now)) this.#feed(true);
+    if (!this.#awaitsGroup(now)) this.#feed(true);
   }
 
-  answered(writer: WaveClient, now: Instant): void {
-    this.#wave?.answered(writer, now);
+  answered(writer: GroupWriter, now: Instant): void {
+    this.#group?.answered(writer, now);
   }
 
   /** Removes and returns the requests that have not been fed to the state machine yet. */
   take(): readonly Request[] {
     const requests = this.#gathered;
     this.#gathered = [];
-    this.#isWaveOnly = true;
-    this.#wave?.release();
+    this.#isGroupOnly = true;
+    this.#group?.release();
     return requests;
   }
 
   get #hasRoom(): boolean {
-    return this.#host.state.view?.settings.partitions === 1 && this.#gathered.length < WAVE_WRITES_MAX;
+    return this.#host.state.view?.settings.partitions === 1 && this.#gathered.length < GROUP_WRITES_MAX;
   }
 
-  #awaitsWave(now: Instant): boolean {
-    return this.#isWaveOnly && this.#hasRoom && this.#wave?.mustWait(now) === true;
+  #awaitsGroup(now: Instant): boolean {
+    return this.#isGroupOnly && this.#hasRoom && this.#group?.mustWait(now) === true;
   }
 
   #awaitsEntry({ run, isBehind }: Request): boolean {

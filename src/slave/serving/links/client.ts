@@ -9,7 +9,7 @@ import type { User } from '../../../redis/keyspace/rights.ts';
 import { OWN_CLIENT, SERVER } from '../../../redis/acl/user.ts';
 import type { Partition } from '../../../common/ids.ts';
 import type { Failure } from '../../../common/reply.ts';
-import { WaveClient } from '../../../common/wave.ts';
+import { GroupWriter } from '../../../common/commit-group.ts';
 import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
 import { LinkScripts } from './link-scripts.ts';
 import { type Line, PendingCommands } from './pending.ts';
@@ -34,7 +34,7 @@ export class Client<Connection extends Answering = Answering> {
   /** Keeps commands in order across refusals and retries. Set only for a gateway's link. */
   order: LinkOrder<InFlight> | undefined;
   readonly pending = new PendingCommands();
-  readonly writer = new WaveClient();
+  readonly writer = new GroupWriter();
   /** Callbacks to run once the client has no pending commands. */
   afterwards: (() => void)[] = [];
   readonly transaction: Transaction;

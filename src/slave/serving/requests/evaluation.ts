@@ -45,7 +45,7 @@ export function evaluate(state: State, writeSet: WriteSet, run: Run, command: Co
   const known = run.kind === 'write' ? run.fingerprint : undefined;
   const refusal = enter(state, known ?? fingerprintOf(command.args, scripts.scriptCache));
   if (refusal !== undefined) return refusal;
-  const began = scripts.rest.begin();
+  const began = scripts.cooldown.begin();
   writeSet.lookups?.begin(lookupModeOf(command.args));
   scripts.long.enter(command.args);
   try {
@@ -65,7 +65,7 @@ export function evaluate(state: State, writeSet: WriteSet, run: Run, command: Co
   } finally {
     leave(state);
     scripts.long.leave();
-    scripts.rest.end(began);
+    scripts.cooldown.end(began);
   }
 }
 

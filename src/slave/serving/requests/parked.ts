@@ -2,7 +2,7 @@
  * Parked requests wait, in order per partition, before they are evaluated. The reasons are:
  *
  *     held back      while a learner catches up, a leadership transfer begins, or too much is on its way to the followers
- *     resting        after a slice of slow commands (`redis/frontend/scripting/rest.ts`), and in the pauses of a long script
+ *     cooldown       after a slice of slow commands (`scripting/cooldown.ts`), and in the pauses of a long script
  *     no room        until more is evicted (`eviction/eviction.ts`)
  *     not yet sure   until other servers confirm that this slave may still answer requests (`authority.ts`)
  *
@@ -10,7 +10,7 @@
  */
 import { addTo } from '../../../common/util/add-to.ts';
 import { after, type Instant } from '../../../common/time.ts';
-import { takeInTurn } from '../../../redis/frontend/scripting/rest.ts';
+import { takeInTurn } from '../../../redis/frontend/scripting/cooldown.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../../replication/history.ts';
 import { ping } from '../../replication/leases.ts';
 import type { Replica } from '../../replication/replica.ts';
@@ -51,25 +51,25 @@ export function giveUpParked(state: State): void {
 }
 
 /**
- * Parks a request if the slave is resting (pausing evaluation to handle I/O after slow commands), or if earlier
+ * Parks a request if the slave is in a cooldown (pausing evaluation to handle I/O after slow commands), or if earlier
  * requests of the partition are still parked for that reason. Returns whether it parked the request.
  */
-export function parksForRest(state: State, replica: Replica, request: Request): boolean {
-  if (!state.resting.has(replica) && state.config.scripts.restMs === 0) return false;
-  parkForRest(state, replica, request);
+export function parksForCooldown(state: State, replica: Replica, request: Request): boolean {
+  if (!state.coolingDown.has(replica) && state.config.scripts.cooldownMs === 0) return false;
+  parkForCooldown(state, replica, request);
   return true;
 }
 
-export function parkForRest(state: State, replica: Replica, request: Request): void {
-  state.resting.add(replica);
+export function parkForCooldown(state: State, replica: Replica, request: Request): void {
+  state.coolingDown.add(replica);
   state.host.busy.noteBacklog(state.host.now);
   park(state, replica, request);
 }
 
 /** Removes and returns the parked requests that may be retried. */
-export function takeReleased({ host, parked, resting, config }: State): readonly Request[] {
-  if (resting.size > 0 && config.scripts.restMs === 0)
-    for (const replica of takeInTurn(resting)) host.released.add(replica);
+export function takeReleased({ host, parked, coolingDown, config }: State): readonly Request[] {
+  if (coolingDown.size > 0 && config.scripts.cooldownMs === 0)
+    for (const replica of takeInTurn(coolingDown)) host.released.add(replica);
   if (host.released.size === 0) return [];
   const requests: Request[] = [];
   for (const replica of host.released) {

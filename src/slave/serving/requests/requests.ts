@@ -53,7 +53,7 @@ import { areGatewaysHeard, block, endProbing, hasLeft, serveReady, blockedBy } f
 import { duringMove, evaluate } from './evaluation.ts';
 import { judge } from '../writes/known-writes.ts';
 import { isLong, announceParts, runInPart } from '../reads/long-replies.ts';
-import { park, parkForRest, parksForRest, takeReleased } from './parked.ts';
+import { park, parkForCooldown, parksForCooldown, takeReleased } from './parked.ts';
 import { isPaused } from '../backup/pause.ts';
 import { lacksGoodReplicas, refusalWithoutReplicas } from '../writes/replicas-to-write.ts';
 import type { Look, Request } from './request.ts';
@@ -107,14 +107,14 @@ function onRequest(state: State, batch: WriteBatch, request: Request): void {
   const { partition } = request;
   const replica = state.replicas[partition];
   if (replica === undefined) return host.out.answer(request.ticket, redirect(state, partition, request.slot));
-  if (parksForRest(state, replica, request)) return;
+  if (parksForCooldown(state, replica, request)) return;
   try {
     take(state, batch, replica, request);
   } catch (error) {
     if (!(error instanceof Interruption)) throw error;
     // A long script was rolled back so that it can be killed, and has logged nothing. It will run again in its original
     // order, since all later requests are parked behind it (L11).
-    parkForRest(state, replica, request);
+    parkForCooldown(state, replica, request);
   }
 }
 

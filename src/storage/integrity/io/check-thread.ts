@@ -14,7 +14,7 @@ import type { Meta } from '../../lmdb/meta.ts';
 import type { Audit } from '../../table-store.ts';
 import { checkTables, type IndexRecipe } from '../table-check.ts';
 
-export interface CheckOrder {
+export interface CheckJob {
   readonly kind: 'check';
   readonly dir: string;
   readonly fd: number;
@@ -24,7 +24,7 @@ export interface CheckOrder {
 
 export function checkInThread(program: URL, dir: string, file: LmdbFile): StartCheck {
   return (recipe, onReply) => {
-    const workerData: CheckOrder = { kind: 'check', dir, fd: file.fd, meta: file.meta, recipe };
+    const workerData: CheckJob = { kind: 'check', dir, fd: file.fd, meta: file.meta, recipe };
     const worker = new Worker(program, { name: 'check', workerData });
     worker.on('message', onReply);
     worker.on('error', (error) => onReply({ kind: 'failed', why: messageOf(error) }));
@@ -37,7 +37,7 @@ export function checkInThread(program: URL, dir: string, file: LmdbFile): StartC
   };
 }
 
-export function runCheck({ dir, fd, meta, recipe }: CheckOrder, audit: Audit): void {
+export function runCheck({ dir, fd, meta, recipe }: CheckJob, audit: Audit): void {
   lowerThreadPriority();
   const forEachRecord = (take: (record: StoredRecord) => void): void => {
     const file = new LmdbFile(dir, fd, meta);

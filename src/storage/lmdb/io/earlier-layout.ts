@@ -17,7 +17,7 @@ import { seal } from '../../../common/store/sealed.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { checkFormat } from '../../format.ts';
 import { storageLimits } from '../../limits.ts';
-import { keyOf, Records } from '../../wal/records.ts';
+import { keyOf, ResidentRecords } from '../../wal/records.ts';
 import type { EarlierRecords } from '../lmdb.ts';
 import { keysInSteps } from '../steps.ts';
 import type { LmdbEnvironment } from './lmdb-environment.ts';
@@ -47,7 +47,7 @@ export class EarlierLayout implements EarlierRecords {
   }
 
   /** All records in the order of their keys; undefined if they have been migrated already. */
-  records(): Records | undefined {
+  records(): ResidentRecords | undefined {
     const { data, meta } = this.#lmdb.earlier;
     const layout = meta.get(LAYOUT_KEY);
     // The layout record has no checksum, so verify it against the signposts, which do. A newer layout would change
@@ -59,7 +59,7 @@ export class EarlierLayout implements EarlierRecords {
       checkFormat(Number(layout.toString()), LAYOUT);
       return undefined;
     }
-    const records = new Records(undefined);
+    const records = new ResidentRecords(undefined);
     for (const [name, value] of data.entries(LOWEST, HIGHEST))
       records.apply([{ kind: 'put', key: keyOf(name), value }]);
     for (const { changes } of this.#laterCommits()) records.apply(changes);
@@ -87,7 +87,7 @@ export class EarlierLayout implements EarlierRecords {
   }
 
   /** Undoes `leave`: restores the old layout. All records must still be in memory. */
-  writeBack(records: Records): void {
+  writeBack(records: ResidentRecords): void {
     const { data, meta } = this.#lmdb.earlier;
     this.#lmdb.writeNow(() => {
       for (const key of SIGNPOSTS) data.remove(key);

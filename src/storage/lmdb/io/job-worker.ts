@@ -11,7 +11,7 @@ import { mayRefuseMemory } from '../../../common/io/resources.ts';
 import { noteProgressIn } from '../../../common/progress.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
-import { type CheckOrder, runCheck } from '../../integrity/io/check-thread.ts';
+import { type CheckJob, runCheck } from '../../integrity/io/check-thread.ts';
 import { pagingOf } from '../../prefetch/io/paging.ts';
 import type { JobProgram } from '../../table-store.ts';
 import { StoreJobs, type ThreadLmdb } from '../jobs.ts';
@@ -78,7 +78,7 @@ function failureOf(error: unknown): JobFailure {
 export function runJobs(program: JobProgram): void {
   const port = parentPort;
   invariant(port !== null, 'jobs run in a thread');
-  const data = workerData as JobWorkerData | CheckOrder;
+  const data = workerData as JobWorkerData | CheckJob;
   if (data.kind === 'check') return runCheck(data, program.newAudit());
   noteProgressIn(data.progress);
   let jobs: OpenJobs | undefined;

@@ -115,7 +115,7 @@ describe('the dispatcher', () => {
     dispatcher = new Dispatcher(role, { ...dispatcherOptionsOf(clock), scripts });
     const clients = [1, 2].map((id) => new DispatcherClient(dispatcher, { id }));
     const order: number[] = [];
-    scripts.rest.end(-200);
+    scripts.cooldown.end(-200);
     for (const one of clients) {
       expect(one.say('PING')).to.deep.equal([]);
       const resume = one.connection.resume.bind(one.connection);

@@ -294,7 +294,7 @@ describe('commands at a slave', () => {
       bench.lookMs = LOOK_MS;
     });
 
-    it('run one in a step, with a rest after each, and what came behind them keeps its place', () => {
+    it('run one in a step, with a cooldown after each, and what came behind them keeps its place', () => {
       expect(say(client, ENDLESS, ENDLESS, `SET ${K1} 1`, `GET ${K1}`)).to.have.length(1);
       const heard = [1, 4, 1, 4].map((ms) => {
         bench.wait(ms);

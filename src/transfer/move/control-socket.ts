@@ -1,8 +1,8 @@
 /**
- * Delivers the operator's commands `--cut-over` and `--give-up` (called *orders* here) to the process that runs a live
+ * Delivers the operator's commands `--cut-over` and `--give-up` to the process that runs a live
  * migration (a *move*). That process listens on a Unix socket, which also locks the move's directory. A sender writes
- * its order as a line of JSON, and gets JSON lines back: messages to print, and finally the outcome. If the sender
- * disconnects, its order is cancelled.
+ * its request as a line of JSON, and gets JSON lines back: messages to print, and finally the outcome. If the sender
+ * disconnects, its request is cancelled.
  */
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -26,41 +26,41 @@ export interface CutOverOptions {
   readonly pauseMs: number;
 }
 
-export type OrderOptions = CutOverOptions | { readonly kind: 'give-up' };
+export type ControlCommand = CutOverOptions | { readonly kind: 'give-up' };
 
-export interface Order {
-  readonly options: OrderOptions;
-  /** Whether the order comes from this process's own command line. If so, the process exits when the order finishes. */
+export interface ControlRequest {
+  readonly options: ControlCommand;
+  /** Whether the request comes from this process's own command line. If so, the process exits when it is done. */
   readonly isOwn: boolean;
-  /** Aborts when the order is withdrawn. */
+  /** Aborts when the request is withdrawn. */
   readonly signal: AbortSignal;
 }
 
-interface OrderReply {
+interface ControlReply {
   readonly line?: string | undefined;
   readonly isDone?: boolean | undefined;
   /** The error code, if `line` is an error. */
   readonly code?: string | undefined;
 }
 
-const optionsShape = union<OrderOptions>({
+const optionsShape = union<ControlCommand>({
   'cut-over': { areWritersStopped: flag, isUnverified: optional(flag), pauseMs: integer(1, 2 ** 31 - 1) },
   'give-up': {},
 });
 
-const replyShape = record<OrderReply>({
+const replyShape = record<ControlReply>({
   line: optional(text(Infinity)),
   isDone: optional(flag),
   code: optional(text(64)),
 });
 
-/** Holds the order in progress. Only one order runs at a time. */
-export class Orders {
+/** Holds the request in progress. Only one request runs at a time. */
+export class ControlSocket {
   readonly #reporter: Reporter;
-  #current: (Order & { readonly socket?: Socket }) | undefined;
+  #current: (ControlRequest & { readonly socket?: Socket }) | undefined;
   readonly #changes = new ConditionVariable();
 
-  constructor(reporter: Reporter, own: OrderOptions | undefined) {
+  constructor(reporter: Reporter, own: ControlCommand | undefined) {
     this.#reporter = reporter;
     this.#current = own && { options: own, isOwn: true, signal: new AbortController().signal };
   }
@@ -82,13 +82,13 @@ export class Orders {
   };
 
   /**
-   * Waits for an order, and keeps returning it until `end` is called. Resolves with undefined when the signal aborts.
+   * Waits for a request, and keeps returning it until `end` is called. Resolves with undefined when the signal aborts.
    */
-  async next(signal: AbortSignal): Promise<Order | undefined> {
+  async next(signal: AbortSignal): Promise<ControlRequest | undefined> {
     return (await this.#changes.until(() => this.#current !== undefined, signal)) ? this.#current : undefined;
   }
 
-  /** Ends the current order, and tells its sender, if any, the outcome. */
+  /** Ends the current request, and tells its sender, if any, the outcome. */
   end(error?: PiazzaError): void {
     const socket = this.#current?.socket;
     this.#current = this.#reporter.echo = undefined;
@@ -97,12 +97,12 @@ export class Orders {
 }
 
 /**
- * Resolves when the lock's holder has carried out the order. The signal withdraws the order; the running move then
+ * Resolves when the lock's holder has carried out the request. The signal withdraws the request; the running move then
  * reports the outcome.
  */
-export async function sendOrder(
+export async function sendControlRequest(
   holder: Socket,
-  options: OrderOptions,
+  options: ControlCommand,
   say: Reporter['say'],
   signal: AbortSignal,
 ): Promise<void> {
@@ -127,7 +127,7 @@ export async function sendOrder(
   throw new PiazzaError('UNCERTAIN', why, false);
 }
 
-const jsonLine = (value: OrderOptions | OrderReply): string => `${JSON.stringify(value)}\n`;
+const jsonLine = (value: ControlCommand | ControlReply): string => `${JSON.stringify(value)}\n`;
 
 function answer(socket: Socket, error: PiazzaError | undefined): void {
   socket.end(jsonLine(error === undefined ? { isDone: true } : { code: error.code, line: error.message }));

@@ -1,5 +1,5 @@
 /**
- * Time slicing for slow commands: after each slice, the server takes a short "rest" (protocol, B2). During the rest it
+ * Time slicing for slow commands: after each slice, the server has a short cooldown (protocol, B2), in which it
  * does I/O, so that it can renew its leases, commit evaluated writes, and receive other clients' commands.
  *
  *     slow commands ─► a slice is used up ─► no command begins for a moment ─► the waiting clients resume
@@ -11,25 +11,25 @@
  */
 const QUICK_MS = 0.2;
 
-/** How long slow commands may run in total before a rest. */
+/** How long slow commands may run in total before a cooldown. */
 const SLICE_MS = 40;
 
-/** The length of a rest: enough for a round trip to the replicas. */
-const REST_MS = 4;
+/** The length of a cooldown: enough for a round trip to the replicas. */
+const COOLDOWN_MS = 4;
 
-export class Rest {
+export class Cooldown {
   readonly #clock: () => number;
   #workedMs = 0;
   /** When the last slow command ended. */
   #endedAt = 0;
-  /** The end of the current rest; undefined if there is none. */
+  /** The end of the current cooldown; undefined if there is none. */
   #until: number | undefined;
 
   constructor(clock: () => number) {
     this.#clock = clock;
   }
 
-  /** The time left of the current rest; 0 if there is none. */
+  /** The time left of the current cooldown; 0 if there is none. */
   get leftMs(): number {
     if (this.#until === undefined) return 0;
     const leftMs = this.#until - this.#clock();
@@ -45,12 +45,12 @@ export class Rest {
   end(began: number): void {
     const ended = this.#clock();
     if (ended - began < QUICK_MS) return;
-    // A long enough gap between slow commands counts as a rest.
-    if (began - this.#endedAt >= REST_MS) this.#workedMs = 0;
+    // A long enough gap between slow commands counts as a cooldown.
+    if (began - this.#endedAt >= COOLDOWN_MS) this.#workedMs = 0;
     this.#endedAt = ended;
     this.#workedMs += ended - began;
     if (this.#workedMs < SLICE_MS) return;
-    this.#until = ended + REST_MS;
+    this.#until = ended + COOLDOWN_MS;
     this.#workedMs = 0;
   }
 }

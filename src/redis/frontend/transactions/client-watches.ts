@@ -39,7 +39,7 @@ interface Watch {
   hasEnded: boolean;
 }
 
-export class Watching {
+export class ClientWatches {
   /** Called with the numbers of the watches that the slot's owner may discard. */
   onUnwatched: (slot: Slot, numbers: readonly number[]) => void = () => undefined;
   /** Each watched key, with the first WATCH that named it and was not refused. */

@@ -1,10 +1,10 @@
 /**
- * Backpressure: holds clients back while the server yields ("rests") after slow commands (`scripting/rest.ts`). No
- * command is dispatched during a rest, because reads and keyless scripts would run immediately. Clients that send
+ * Backpressure: holds clients back during the cooldown after slow commands (`scripting/cooldown.ts`). No
+ * command is dispatched during a cooldown, because reads and keyless scripts would run immediately. Clients that send
  * scripts are then released in batches ("portions").
  *
- *     a rest ─► clients wait ──────────────────────► a timer, which lets sockets be read ─► all resume
- *                 └─ scripts beyond a portion ─► the backlog, in order ─► one portion resumes
+ *     a cooldown ─► clients wait ──────────────────► a timer, which lets sockets be read ─► all resume
+ *                     └─ scripts beyond a portion ─► the backlog, in order ─► one portion resumes
  *
  * So a client with ordinary commands waits for at most one batch of scripts, even if thousands of scripts are queued.
  */
@@ -12,19 +12,19 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { commandOf } from '../../commands/registry.ts';
 import type { Request } from '../../resp/request.ts';
-import { type Rest, takeInTurn } from '../scripting/rest.ts';
+import { type Cooldown, takeInTurn } from '../scripting/cooldown.ts';
 import { isScript } from '../scripting/script-args.ts';
 import type { Suspendable } from '../../resp/suspension/suspended-command.ts';
 import { WaitQueue } from '../../resp/suspension/wait-queue.ts';
 
 /**
- * How many clients are released after a rest. The number doubles while they cause no new rest, so that quick scripts
- * drain fast.
+ * How many clients are released after a cooldown. The number doubles while they cause no new cooldown, so that quick
+ * scripts drain fast.
  */
 export const PORTION = 32;
 
-export class RestingClients {
-  readonly #rest: Rest;
+export class CooldownQueue {
+  readonly #cooldown: Cooldown;
   readonly #clock: Pick<Clock, 'after'>;
   readonly #waiting = new WaitQueue();
   readonly #backlog = new WaitQueue();
@@ -33,17 +33,17 @@ export class RestingClients {
   #portion = PORTION;
   #isTimerSet = false;
 
-  constructor(rest: Rest, clock: Pick<Clock, 'after'>) {
-    this.#rest = rest;
+  constructor(cooldown: Cooldown, clock: Pick<Clock, 'after'>) {
+    this.#cooldown = cooldown;
     this.#clock = clock;
   }
 
   /** Whether this command has to wait. If so, the client is held back. */
   holds(client: Suspendable, request: Request): boolean {
-    const isResting = this.#waiting.size > 0 || this.#rest.leftMs > 0;
+    const isCoolingDown = this.#waiting.size > 0 || this.#cooldown.leftMs > 0;
     const isCrowded = this.#backlog.size > 0 || this.#waiting.size >= PORTION;
     if (isCrowded && !this.#due.has(client) && callsScript(request)) this.#backlog.add(client);
-    else if (isResting) this.#waiting.add(client);
+    else if (isCoolingDown) this.#waiting.add(client);
     else return false;
     this.#resumeLater();
     return true;
@@ -52,15 +52,15 @@ export class RestingClients {
   #resumeLater(): void {
     if (this.#isTimerSet) return;
     this.#isTimerSet = true;
-    this.#clock.after(Math.ceil(this.#rest.leftMs), () => {
+    this.#clock.after(Math.ceil(this.#cooldown.leftMs), () => {
       this.#isTimerSet = false;
       this.#resume();
     });
   }
 
   #resume(): void {
-    const hasRested = this.#waiting.size > 0 || this.#rest.leftMs > 0;
-    this.#portion = hasRested ? PORTION : Math.min(2 * this.#portion, this.#backlog.size);
+    const hadCooldown = this.#waiting.size > 0 || this.#cooldown.leftMs > 0;
+    this.#portion = hadCooldown ? PORTION : Math.min(2 * this.#portion, this.#backlog.size);
     const due = takeInTurn(new Set(this.#waiting.clients));
     this.#due = new WeakSet(due);
     for (const client of due) this.#waiting.wake(client);

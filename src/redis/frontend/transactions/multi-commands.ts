@@ -38,7 +38,7 @@ interface QueueingDeps<C> {
   replyTo(client: C, command: Queued): Reply;
 }
 
-export class Queueing<C extends Client> {
+export class MultiCommands<C extends Client> {
   readonly #role: RoleCommands<C>;
   readonly #options: DispatcherOptions;
   readonly #dispatcher: QueueingDeps<C>;

@@ -1,12 +1,12 @@
 /**
  * Group commit for closed-loop clients, which write again as soon as they get a reply. Without coordination they drift
- * into several groups, and each group costs a commit at every replica. So their writes are held briefly, and sent
- * together as one *wave*.
+ * into several batches, and each batch costs a commit at every replica. So their writes are held briefly, and sent
+ * together as one *commit group*.
  *
  *     arrive ─► held ─► all expected clients have written, or deadline ─► release ─► away ─► answered ─► arrive …
  *
- * A client "returns" when it sends its next write, and becomes a *member* of the wave after many prompt returns. Other
- * clients are neither delayed nor waited for. The wave waits for a member only if that member's last round trip
+ * A client "returns" when it sends its next write, and becomes a *member* of the group after many prompt returns. Other
+ * clients are neither delayed nor waited for. The group waits for a member only if that member's last round trip
  * predicts a return before the deadline, so it never waits for clients of a slow slave. The caller holds the commands;
  * this module only decides when to send them.
  *
@@ -17,7 +17,7 @@
 import type { Clock } from './runner.ts';
 import { after, FOREVER, type Instant, LONG_AGO } from './time.ts';
 
-export interface WaveLimits {
+export interface CommitGroupLimits {
   /** The minimum number of members. Fewer clients save too little by waiting for each other. */
   readonly membersMin: number;
   /** The score from which a client is a member. Each prompt return adds one, up to twice this value. */
@@ -26,31 +26,31 @@ export interface WaveLimits {
   readonly roundTripFactor: number;
 }
 
-const WAVE_LIMITS: WaveLimits = { membersMin: 8, memberScore: 8, roundTripFactor: 2.5 };
+const GROUP_LIMITS: CommitGroupLimits = { membersMin: 8, memberScore: 8, roundTripFactor: 2.5 };
 
-/** A wave with this many writes is released at once, since they are worth a commit of their own. */
-export const WAVE_WRITES_MAX = 128;
+/** A group with this many writes is released at once, since they are worth a commit of their own. */
+export const GROUP_WRITES_MAX = 128;
 
 /** The longest time that a write is held. */
 const HELD_MS_MAX = 20;
 
-/** The maximum number of members that a wave waits for. With more clients, commits are large enough without waiting. */
-const AWAY_MAX = 4 * WAVE_WRITES_MAX;
+/** The maximum number of members that a group waits for. With more clients, commits are large enough anyway. */
+const AWAY_MAX = 4 * GROUP_WRITES_MAX;
 
 /** The amount by which a client's score drops when its next write comes late. */
 const LATE_PENALTY = 3;
 
-export interface WaveOptions {
+export interface CommitGroupOptions {
   readonly clock: Pick<Clock, 'now' | 'after'>;
-  readonly waveLimits?: WaveLimits | undefined;
+  readonly groupLimits?: CommitGroupLimits | undefined;
 }
 
 /** What is remembered of one client's writes. */
-export class WaveClient {
+export class GroupWriter {
   /** The number of unanswered writes. */
   open = 0;
   isHeld = false;
-  /** Whether the current wave waits for this client. */
+  /** Whether the current group waits for this client. */
   isExpected = false;
   score = 0;
   sentAt = LONG_AGO;
@@ -62,13 +62,13 @@ export class WaveClient {
   roundTripMs = 0;
 }
 
-export class Wave {
-  readonly #clock: WaveOptions['clock'];
-  readonly #limits: WaveLimits;
+export class CommitGroup {
+  readonly #clock: CommitGroupOptions['clock'];
+  readonly #limits: CommitGroupLimits;
   readonly #onDeadline: () => void;
-  #held: WaveClient[] = [];
+  #held: GroupWriter[] = [];
   /** The members whose writes were released, and whose next write has not arrived yet. */
-  readonly #away = new Set<WaveClient>();
+  readonly #away = new Set<GroupWriter>();
   /** The earliest deadline of the held writes. */
   #deadline = FOREVER;
   /** How many of the members in `#away` should be back by the deadline. Undefined if they must be recounted. */
@@ -76,14 +76,14 @@ export class Wave {
   #cancelTimer: (() => void) | undefined;
 
   /** `onDeadline` must send the held writes, and call `release`. */
-  constructor({ clock, waveLimits = WAVE_LIMITS }: WaveOptions, onDeadline: () => void) {
+  constructor({ clock, groupLimits = GROUP_LIMITS }: CommitGroupOptions, onDeadline: () => void) {
     this.#clock = clock;
-    this.#limits = waveLimits;
+    this.#limits = groupLimits;
     this.#onDeadline = onDeadline;
   }
 
-  /** Records the arrival of a write. Returns whether the write belongs to the wave, and so may be held. */
-  arrive(writer: WaveClient, now: Instant): boolean {
+  /** Records the arrival of a write. Returns whether the write belongs to the group, and so may be held. */
+  arrive(writer: GroupWriter, now: Instant): boolean {
     writer.open += 1;
     if (writer.open > 1) return writer.isHeld;
     const { memberScore, roundTripFactor } = this.#limits;
@@ -99,7 +99,7 @@ export class Wave {
     return writer.isHeld;
   }
 
-  #hold(writer: WaveClient, deadline: Instant): void {
+  #hold(writer: GroupWriter, deadline: Instant): void {
     this.#held.push(writer);
     if (deadline >= this.#deadline) return;
     this.#deadline = deadline;
@@ -155,7 +155,7 @@ export class Wave {
     this.#expected = undefined;
   }
 
-  answered(writer: WaveClient, now: Instant): void {
+  answered(writer: GroupWriter, now: Instant): void {
     writer.open -= 1;
     if (writer.open === 0) writer.tookMs = now - writer.sentAt;
   }

@@ -1,16 +1,16 @@
 /** Who goes on when a server has rested. */
 import { expect } from 'chai';
 
-import { Rest } from '../../../../src/redis/frontend/scripting/rest.ts';
-import { PORTION, RestingClients } from '../../../../src/redis/frontend/session/resting-clients.ts';
+import { Cooldown } from '../../../../src/redis/frontend/scripting/cooldown.ts';
+import { PORTION, CooldownQueue } from '../../../../src/redis/frontend/session/cooldown-queue.ts';
 import { after } from '../../../../src/common/time.ts';
 import { requestOf } from '../../../support/fakes/dispatcher-client.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 
 describe('thousands of clients with scripts', () => {
   let clock: HandClock;
-  let rest: Rest;
-  let resting: RestingClients;
+  let cooldown: Cooldown;
+  let queue: CooldownQueue;
   /** The commands that have run, in their order. */
   let done: string[];
   let turn: (() => void)[];
@@ -19,12 +19,12 @@ describe('thousands of clients with scripts', () => {
   function send(line: string, ms: number): void {
     const client = { suspend: () => undefined, resume: () => void turn.push(attempt) };
     function attempt(): void {
-      // Looking at a command takes time too, so a rest can end before the sockets are read again.
+      // Looking at a command takes time too, so a cooldown can end before the sockets are read again.
       clock.time = after(clock.time, 0.05);
-      if (resting.holds(client, requestOf(line))) return;
-      const began = rest.begin();
+      if (queue.holds(client, requestOf(line))) return;
+      const began = cooldown.begin();
       clock.time = after(clock.time, ms);
-      rest.end(began);
+      cooldown.end(began);
       done.push(line);
     }
     attempt();
@@ -45,8 +45,8 @@ describe('thousands of clients with scripts', () => {
 
   beforeEach(() => {
     clock = new HandClock();
-    rest = new Rest(() => clock.now());
-    resting = new RestingClients(rest, clock);
+    cooldown = new Cooldown(() => clock.now());
+    queue = new CooldownQueue(cooldown, clock);
     [done, turn] = [[], []];
   });
 

@@ -51,7 +51,7 @@ interface Suspect extends Pair {
   readonly key: Key;
 }
 
-export class Sides {
+export class KeyComparer {
   readonly #deps: SidesDeps;
 
   constructor(deps: SidesDeps) {

@@ -53,7 +53,7 @@ interface Running<C> {
   denial: Failure | undefined;
 }
 
-export class Stepping<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
+export class StepwiseSearch<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
   readonly #router: Pick<Router<C>, 'ask'>;
   readonly #deps: SteppingDeps<C>;
   #commands = 0;
