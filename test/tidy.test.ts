@@ -135,7 +135,7 @@ describe('the house', () => {
       ).to.deep.equal([]);
     });
 
-    // A server calls a transfer as a function, and not by the words of a command.
+    // A server calls a transfer as a function, and not by the arguments of a command.
     it('never lead to the command line except from the archiver', () => {
       const isOutside = (file: string): boolean => !/^src\/(cli|archive)\//.test(file);
       expect(importsThat((from, to) => isOutside(from) && to.startsWith('src/cli/'))).to.deep.equal([]);

@@ -26,7 +26,7 @@ import { exit, type ExitStatus, type World } from './world.ts';
 
 const HELP_COLUMNS_MAX = 100;
 
-/** The options that take the next word as their value. */
+/** The options that take the next argument as their value. */
 const VALUED: ReadonlySet<string> = new Set(
   Object.entries<Options>(OPTIONS).flatMap(([name, { requiresArg, alias }]) =>
     requiresArg === true ? [`--${name}`, ...(typeof alias === 'string' ? [`-${alias}`] : [])] : [],

@@ -6,10 +6,10 @@
  *
  *     RefusedError      the cluster refused it                  definite
  *     UnreachableError  no server could be reached in time      definite
- *     TimeoutError      a read got no answer in time            definite (a read changes nothing)
+ *     TimeoutError      a read got no reply in time             definite (a read changes nothing)
  *     UncertainError    a write was sent, with unknown outcome  NOT definite
  *     AbortedError      the caller's own signal, or `close`     see `definite`
- *     AnswerError       an answer that makes no sense           NOT definite
+ *     AnswerError       a reply that makes no sense             NOT definite
  *     UsageError        the call itself is invalid              definite
  *
  * Some errors have a `reason`, which is more specific than the code. `ABORTED` has two meanings: with the reason

@@ -6,7 +6,7 @@
  *                          │ ▲ └── MOVED: at once, elsewhere    │
  *                          │ └──────────────── back-off over ◄──┘
  *                          ▼
- *                        settled   an answer, a refusal, UNCERTAIN, or the deadline
+ *                        settled   a reply, a refusal, UNCERTAIN, or the deadline
  *
  * The configured server addresses ("contact points") are tried in turn. If none could be reached, the session waits
  * before the next round. There is one deadline for everything. `retry.ts` says what may be repeated. A *numbered* write

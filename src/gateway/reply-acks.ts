@@ -12,7 +12,7 @@
 import { after, type Instant } from '../common/time.ts';
 import { earlier, type Forward, type Lane, type State } from './state.ts';
 
-/** Answers are acknowledged at this interval, or as soon as they amount to `UNTOLD_BYTES_MAX`. */
+/** Replies are acknowledged at this interval, or as soon as they amount to `UNTOLD_BYTES_MAX`. */
 const TELL_EVERY_MS = 1_000;
 const UNTOLD_BYTES_MAX = 4 << 20;
 

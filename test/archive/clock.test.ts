@@ -39,7 +39,7 @@ describe("the archiver's time", () => {
     expect(ahead).to.deep.equal([10_000, 5_000, 0, 0]);
   });
 
-  it('takes a slow answer for no wrong clock', () => {
+  it('takes a slow reply for no wrong clock', () => {
     const clock = new ArchiveClock();
     const heard = { monotonic: 4_000, wall: NOW + 4_000 };
     clock.hear('s1', NOW + 5, { monotonic: 0, wall: NOW }, heard);

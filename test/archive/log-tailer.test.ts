@@ -36,7 +36,7 @@ function timesIn(tailer: LogTailer): readonly number[] {
 }
 
 describe('following a log', () => {
-  it('takes an answer once, and no entry that does not continue the log', () => {
+  it('takes a reply once, and no entry that does not continue the log', () => {
     const tailer = following();
     const twice = exchange(tailer, 2_000, { entries: entryAt(11), head: HEAD });
     tailer.onReply(twice);
@@ -88,7 +88,7 @@ describe('following a log', () => {
     expect(tailer.gap).to.include('no server has the log');
   });
 
-  it('declares none while a slave has the entries, and no room for them in its answers', () => {
+  it('declares none while a slave has the entries, and no room for them in its replies', () => {
     const tailer = following();
     hear(tailer, 2_000, { isFound: false, head: HEAD });
     hear(tailer, HOUR, { hasMore: true });

@@ -32,7 +32,7 @@ const CONNECTIONS = 50;
 const IDLE_LOOK_MS = 250;
 const IDLE_LOOKS_MAX = 40;
 
-/** No longer word can be given to `redis-benchmark`. */
+/** No longer argument can be given to `redis-benchmark`. */
 const ARG_BYTES_MAX = 128 << 10;
 
 interface Work {

@@ -1,5 +1,5 @@
 /**
- * As little as a server in Node can do for GET and SET: find the words, ask a Map, answer. How near Piazza comes to it says what
+ * As little as a server in Node can do for GET and SET: find the arguments, ask a Map, answer. How near Piazza comes to it says what
  * Piazza's own work costs, apart from what Node does. It believes whatever it is sent.
  */
 import { createServer } from 'node:net';
@@ -8,7 +8,7 @@ import { HOST } from '../support/processes/cluster-processes.ts';
 
 const store = new Map<string, string>();
 
-/** The words of one command that stands whole at this place, and where it ends. */
+/** The arguments of one command that stands whole at this place, and where it ends. */
 function commandAt(
   text: string,
   from: number,

@@ -9,7 +9,7 @@ import { valueIn } from '../../src/redis/dumps/payload.ts';
 import { mapCluster, status, stringWorld, told } from './string-world.ts';
 
 describe('status --watch', () => {
-  /** Looks as often as there are answers, then is told to stop. */
+  /** Looks as often as there are replies, then is told to stop. */
   async function watched(
     replies: readonly (typeof status | Error)[],
     terminal: boolean,

@@ -61,7 +61,7 @@ describe('piazza-client', () => {
       { argv: ['--connect', 'h:1', '--connect', 'h:2', 'put', ' k ', ' v '], key: ' k ', value: ' v ' },
     ];
     for (const { argv, key, value } of args) {
-      it(`stores the words of ${JSON.stringify(argv)} unchanged`, async () => {
+      it(`stores the arguments of ${JSON.stringify(argv)} unchanged`, async () => {
         const cluster = mapCluster();
         expect((await told(stringWorld(cluster), ...argv)).status).to.equal(0);
         expect([...cluster.table].map(([name, bytes]) => [name, bytes.toString()])).to.deep.equal([

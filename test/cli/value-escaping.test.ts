@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import { plainArg, shielded } from '../../src/cli/value-escaping.ts';
 
-describe('a shielded word', () => {
+describe('a shielded argument', () => {
   const arg = fc.oneof(
     fc.constantFrom('-', '--', '-x', '--json', '\0', '\0-', '', '-5', '-.5', 'put'),
     fc.string(),

@@ -12,7 +12,7 @@ export type Behaviour = (args: readonly string[]) => { readonly reply: Reply } |
 export interface FakeServer {
   readonly port: number;
   readonly address: string;
-  /** Every command that arrived, its words joined by blanks. */
+  /** Every command that arrived, its arguments joined by blanks. */
   readonly heard: readonly string[];
   close(): Promise<void>;
 }

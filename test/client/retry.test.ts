@@ -28,7 +28,7 @@ describe('the rules of repeating', () => {
     });
   }
 
-  it('repeats a numbered write like a read, unless its answer is lost', () => {
+  it('repeats a numbered write like a read, unless its reply is lost', () => {
     for (const { trouble, read } of rows) expect(judge(trouble, 'numbered')).to.equal(read);
     for (const lost of [uncertain('answer-lost').text, 'UNCERTAIN answer-lost in other words'])
       expect(judge(refused(lost), 'numbered')).to.equal('uncertain');

@@ -59,7 +59,7 @@ const says = (attempt: number, text: string, ms = 0): Input => ({
 });
 
 describe('a session', () => {
-  it('begins at its first contact point and ends with the answer', () => {
+  it('begins at its first contact point and ends with the reply', () => {
     const { state, say } = begun('write');
     expect(state.attempt).to.equal(1);
     say(sent(1));
@@ -234,7 +234,7 @@ describe('a session', () => {
     expect(reasonAfter('numbered', sent(1), says(1, slow), ...later)).to.equal('copy-slow');
   });
 
-  it('does not ask again for an answer that is lost', () => {
+  it('does not ask again for a reply that is lost', () => {
     const { say } = begun('numbered');
     say(sent(1));
     expect(say(says(1, uncertain('answer-lost').text))).to.equal('uncertain');

@@ -27,7 +27,7 @@ describe('an unknown outcome', () => {
     for (const cause of causes) expect(causeOf(`UNCERTAIN ${cause} in other words`)).to.equal(cause);
   });
 
-  it('is understood if its answer is lost, which is said without the word, and then gets that word once', () => {
+  it('is understood if its reply is lost, which is said without the word, and then gets that word once', () => {
     expect(causeOf(LOST)).to.equal('answer-lost');
     expect(withCause(LOST)).to.match(/^UNCERTAIN answer-lost the outcome/);
     expect(withCause(withCause(LOST))).to.equal(withCause(LOST));

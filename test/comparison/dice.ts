@@ -25,7 +25,7 @@ export class Dice {
     return Math.floor((Math.max(1, most) + 1) ** this.#random.next());
   }
 
-  /** These words, or none. */
+  /** These arguments, or none. */
   maybe(...args: readonly string[]): readonly string[] {
     return this.oneIn(2) ? args : [];
   }

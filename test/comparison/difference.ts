@@ -2,7 +2,7 @@
 import type { Answer } from './connection.ts';
 import type { Command } from './scene.ts';
 
-/** Answers whose rows Redis gives in any order, and how many elements a row has. */
+/** Replies whose rows Redis gives in any order, and how many elements a row has. */
 const UNORDERED: Readonly<Record<string, number>> = {
   HGETALL: 2,
   HKEYS: 1,

@@ -12,7 +12,7 @@ import { onStreams } from './streams.ts';
 type Maker = (scene: Scene) => Command;
 
 export interface Family {
-  /** The words that add the element of this number. */
+  /** The arguments that add the element of this number. */
   readonly element: (scene: Scene, number: number) => Command;
   /** What stands before them. */
   readonly adding: (key: string) => Command;

@@ -4,7 +4,7 @@ import { differenceIn, shownReply, shownCommand } from './difference.ts';
 import { forOracle, ORACLE_CALL } from './empty-weights.ts';
 import type { Command } from './scene.ts';
 
-/** Its arguments are commands, each behind the number of its words. */
+/** Its arguments are commands, each behind the number of its arguments. */
 const CALLING = `local answers, at = {}, 1
 while at <= #ARGV do
   local last = at + ARGV[at]

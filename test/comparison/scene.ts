@@ -1,4 +1,4 @@
-/** What one seed works on: a few keys of one type, the shape of what they hold, and random words for commands about them. */
+/** What one seed works on: a few keys of one type, the shape of what they hold, and random arguments for commands about them. */
 import { Dice, times } from './dice.ts';
 import { keyShapeOf, type Scoring, scoringOf, type Shape, sizeOf, textShapeOf } from './shapes.ts';
 

@@ -87,7 +87,7 @@ describe('a control link that closes', () => {
     expect(bench.stageOf(copy)).to.equal('dead');
   });
 
-  it('is none when the slave is back before the answer comes, or it was of an earlier start', () => {
+  it('is none when the slave is back before the reply comes, or it was of an earlier start', () => {
     const { bench, copy } = cast();
     bench.feed({ kind: 'link-closed', link: bench.links.get(copy) ?? 0 });
     bench.feed({ kind: 'probe-refused', slave: slaveId(copy), store: storeOf(copy), nonce: 'other' });

@@ -5,7 +5,7 @@ import { replyText, shownText, typedText } from '../../src/dashboard/replies.ts'
 import { bytesOf } from '../../src/dashboard/keys.ts';
 import { splitInline } from '../../src/redis/resp/inline.ts';
 
-describe('an answer for people', () => {
+describe('a reply for people', () => {
   it('looks as in redis-cli', () => {
     expect(
       replyText([['a', 1], [], { nil: true }, { status: 'OK' }, { more: 5_000 }]).split('\n'),
@@ -19,7 +19,7 @@ describe('an answer for people', () => {
     ]);
   });
 
-  it('has words that give the same bytes when they are typed', () => {
+  it('has arguments that give the same bytes when they are typed', () => {
     const args = fc.oneof(
       fc.uint8Array().map((all) => String.fromCharCode(...all)),
       fc.string({ unit: 'binary' }).map(bytesOf),

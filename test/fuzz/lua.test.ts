@@ -30,7 +30,7 @@ const damaged = fc
   });
 
 describe('the language of scripts, fed with anything', () => {
-  it('gives an answer of one line or a proper reply, within its limits', () => {
+  it('gives a reply of one line or a proper reply, within its limits', () => {
     fc.assert(
       fc.property(fc.oneof(noise, shuffled, damaged), (text) => {
         const script = compile(Buffer.from(text, 'latin1'));

@@ -6,7 +6,7 @@ import { DEADLINE_GRAIN_MS } from '../../src/gateway/gateway.ts';
 import type { Routed } from '../../src/gateway/routing.ts';
 import { quietWorld, get, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
 
-describe('gateway, with answers that a partition keeps', () => {
+describe('gateway, with replies that a partition keeps', () => {
   let world: World;
 
   beforeEach(() => {
@@ -33,7 +33,7 @@ describe('gateway, with answers that a partition keeps', () => {
   });
 
   for (const reply of [':1', '$-1', '+DONE', '~0', '-ERR of a script'])
-    it(`tells of ${reply}: such answers of scripts would fill the shelf for ever`, () => {
+    it(`tells of ${reply}: such replies of scripts would fill the shelf for ever`, () => {
       world.commands(1, set(10, 0));
       world.replies('s1', reply);
       world.pass(10_000);
@@ -116,7 +116,7 @@ describe('gateway, after UNCERTAIN', () => {
     expect(world.answers.get(10)).to.match(/^-UNCERTAIN a copy/);
   });
 
-  it('asks no further if the answer is lost', () => {
+  it('asks no further if the reply is lost', () => {
     const lost = uncertain('answer-lost').text;
     world.replies('s1', '+OK', '+OK', `-${lost}`);
     expect(world.answers.get(10)).to.equal(`-${lost}`);

@@ -19,7 +19,7 @@ export const newBoot = (dir: string, id: string): void => writeFileSync(fileOf(d
 
 const MOUNT = 'mount --bind "$0" /proc/sys/kernel/random/boot_id && exec "$@"';
 
-/** The words before a command that runs on a machine with this boot. */
+/** The arguments before a command that runs on a machine with this boot. */
 export function bootedAs(dir: string, id: string): readonly string[] {
   newBoot(dir, id);
   return ['unshare', '--mount', '--propagation', 'slave', 'sh', '-c', MOUNT, fileOf(dir, id)];

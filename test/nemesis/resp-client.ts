@@ -2,7 +2,7 @@
  * One connection, one question at a time, and the plain truth about what became of it.
  *
  *     no connection                     refused: nothing was sent
- *     an answer, or an error            as it says
+ *     a reply, or an error            as it says
  *     the connection breaks, or time    unknown: it may have been done, or may be done yet
  *
  * It sends nothing twice. If it knows several addresses, it goes to the next one when a connection fails.

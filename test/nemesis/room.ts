@@ -33,9 +33,9 @@ export function noRoomReason(): string | undefined {
   return status === 0 ? undefined : `no namespaces of our own: ${stderr.trim()}`;
 }
 
-/** The words that run a command in such a room. */
+/** The arguments that run a command in such a room. */
 export const inRoom = (command: readonly string[]): readonly string[] => ['unshare', ...FLAGS, ...command];
 
-/** The words that run a command in a room where only loopback is up, so that nothing outside can be reached. */
+/** The arguments that run a command in a room where only loopback is up, so that nothing outside can be reached. */
 export const withoutRoute = (command: readonly string[]): readonly string[] =>
   inRoom(['sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...command]);

@@ -30,7 +30,7 @@ const LATE_MS = 500;
 /** With a wall clock that was set ahead or back by an hour nothing more can be asked of the partitions' clocks. */
 const JUMPED = { earlyMs: 2 * 3_600_000, lateMs: 2 * 3_600_000 };
 
-/** So much of a long word or answer tells which it is. */
+/** So much of a long word or reply tells which it is. */
 const ARG_MAX = 40;
 const REPLY_MAX = 120;
 

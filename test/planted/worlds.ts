@@ -18,7 +18,7 @@ export const MORTALS: readonly Manner[] = [
   'direct-mortal',
 ];
 
-/** Machines lose their power, mostly just behind a word. */
+/** Machines lose their power, mostly just behind a message. */
 export const CRASHES: Choice = {
   ...SMALL,
   kinds: ['crash-behind', 'crash-behind', 'crash', 'slow-disk', 'rush'],

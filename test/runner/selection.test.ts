@@ -34,13 +34,13 @@ describe('the selection of tests', () => {
     expect(allFiles).to.include.members([...smokeFiles, ...longUnitFiles, ...demandingFiles]);
   });
 
-  it('takes a file once, however many words select it', () => {
+  it('takes a file once, however many arguments select it', () => {
     expect(filesFor('./test/runner/', 'test/runner/queue.test.ts')).to.deep.equal(
       filesBelow('test/runner', '.test.ts'),
     );
   });
 
-  it('refuses a word that selects nothing', () => {
+  it('refuses an argument that selects nothing', () => {
     expect(() => filesFor('test/runn')).to.throw('is no test file');
   });
 });

@@ -1,4 +1,4 @@
-/** What a word on the runner's command line selects: a named set of tests, a folder or a file. */
+/** What an argument on the runner's command line selects: a named set of tests, a folder or a file. */
 import { relative } from 'node:path';
 
 import { chanceOf, currentCommit } from './commit.ts';

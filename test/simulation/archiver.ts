@@ -1,6 +1,6 @@
 /**
  * An archiver in a world: the production follower, base reader and replay. It asks whether or not a reply is still
- * owed, so answers come late and twice, and now and then it is away.
+ * owed, so replies come late and twice, and now and then it is away.
  *
  *     complete means complete   a partition that is called so has every entry that an owner had committed when it was asked (A2)
  *     no needless gap           none is declared while a slave that answers has the next entry (A3)

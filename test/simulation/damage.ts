@@ -35,7 +35,7 @@ export function crashServer(cluster: Cluster, server: CoordinationProcess, ms: n
 /** How long a machine goes on when its disk has stopped: what was said arrives, and is answered. */
 export const LAST_MOMENTS_MS = 12;
 
-/** It loses its power just behind a word, if it says that before this time is over, and comes back soon. */
+/** It loses its power just behind a message, if it says that before this time is over, and comes back soon. */
 export function crashServerBehind(
   cluster: Cluster,
   server: CoordinationProcess,

@@ -3,7 +3,7 @@
  *
  *     R1       a member has one vote in each epoch, and none for a log that ends before its own
  *     R2, R3   a member neither votes nor campaigns while another owner relies on its lease
- *     F1       the answer to a fence covers every lease on which another slave relies
+ *     F1       the reply to a fence covers every lease on which another slave relies
  *
  * Leases are read at their holders, since the member that has granted them may have restarted and forgotten them.
  */

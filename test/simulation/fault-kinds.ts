@@ -55,7 +55,7 @@ export interface Fault {
   readonly kind: FaultKind;
   /** Of the slaves by number, beginning with 1; those that do not exist are others. */
   readonly slave: number;
-  /** Another one, or which word it is about. */
+  /** Another one, or which message it is about. */
   readonly other: number;
   readonly ms: number;
 }

@@ -5,7 +5,7 @@
  *     an authority counts on nothing      that a member did not promise, nor for longer than it did
  *                                         by the store that is named: another under its id is a stranger (N3)
  *     who answers a READONLY client       is a level member of its configuration, and its owner has promised
- *     who answers as the owner            is the authority in the moment that the answer is given, not only before
+ *     who answers as the owner            is the authority in the moment that the reply is given, not only before
  *     who answers without promises        answers what came before anybody else opened the partition under a later epoch
  *
  * A giver that has started since has forgotten whom it promised what, and a fence knows that (F1); one that sleeps, or

@@ -1,4 +1,4 @@
-/** A stranger at all ports of a simulated cluster, and words of slaves that come a second time. */
+/** A stranger at all ports of a simulated cluster, and messages of slaves that come a second time. */
 import { expect } from 'chai';
 
 import { slaveId } from '../../src/common/ids.ts';

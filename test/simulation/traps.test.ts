@@ -1,4 +1,4 @@
-/** Traps: each springs once, behind its own word, and not when its time is over. */
+/** Traps: each springs once, behind its own message, and not when its time is over. */
 import { expect } from 'chai';
 
 import { slaveId } from '../../src/common/ids.ts';
@@ -16,7 +16,7 @@ function armed(word: Word): { traps: Traps; sprung: number[] } {
 }
 
 describe('a trap', () => {
-  it('springs once, behind its word', () => {
+  it('springs once, behind its message', () => {
     const { traps, sprung } = armed('pong');
     traps.slaveSaid('a', [REPLY], 1);
     traps.slaveSaid('b', [PONG], 2);
@@ -26,7 +26,7 @@ describe('a trap', () => {
     expect(sprung).to.deep.equal([1]);
   });
 
-  it('waits for words of the coordination server too', () => {
+  it('waits for messages of the coordination server too', () => {
     const { traps, sprung } = armed('fence');
     traps.coordinationSaid('a', 'grow', 1);
     traps.coordinationSaid('a', 'fence', 2);

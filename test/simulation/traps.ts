@@ -1,11 +1,11 @@
 /**
- * Traps: a machine that loses its power just behind a word that it said.
+ * Traps: a machine that loses its power just behind a message that it said.
  *
- *     armed ──► the word is said ──► from now on its disk completes nothing ──► the power goes ──► back soon
+ *     armed ──► the message is said ──► from now on its disk completes nothing ──► the power goes ──► back soon
  *
- * What a word stands on must be durable before it is said. Whoever says it too early is found out by such a
- * moment and by hardly any other: what was on its way to the disk is gone, and the word has arrived. A trap
- * knows the names of words, not what they mean.
+ * What a message stands on must be durable before it is said. Whoever says it too early is found out by such a
+ * moment and by hardly any other: what was on its way to the disk is gone, and the message has arrived. A trap
+ * knows the names of messages, not what they mean.
  */
 import { invariant } from '../../src/common/invariant.ts';
 import type { VoterReply } from '../../src/common/journal/voter.ts';
@@ -64,7 +64,7 @@ export const SERVER_WORDS = [
   'registered',
 ] satisfies readonly Word[];
 
-/** Which word a trap waits for. */
+/** Which message a trap waits for. */
 export const wordOf = <Some>(words: readonly Some[], number: number): Some => {
   const word = words[number % words.length];
   invariant(word, 'there are words');

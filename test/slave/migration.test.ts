@@ -143,7 +143,7 @@ describe('a grow that is taken back', () => {
     expect(grown(a)).to.have.length(2);
   });
 
-  it('while the hard state is on its way to the disk is not dropped: the answer will be that it has grown', () => {
+  it('while the hard state is on its way to the disk is not dropped: the reply will be that it has grown', () => {
     const a = adopting();
     drop(a);
     expect(a.toldOf('grow-dropped')).to.deep.equal([]);
@@ -169,7 +169,7 @@ describe('a grow that is taken back', () => {
 });
 
 describe('a fence during the adoption', () => {
-  it('wins: the larger list is never in force, and the answer tells the smaller', () => {
+  it('wins: the larger list is never in force, and the reply tells the smaller', () => {
     const a = adopting();
     a.fence(9);
     a.persist();

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 
 export interface ManualStep {
-  /** The command's words, without the program's name. */
+  /** The command's arguments, without the program's name. */
   readonly args: readonly string[];
   readonly line: string;
   /** Matches the lines below the command, with any numbers and spacing, and any text in place of `…`. */
@@ -11,7 +11,7 @@ export interface ManualStep {
 
 /**
  * Finds the first command that contains `text`, or else the first that prints it, in a section such as
- * `emergencies.md#Salvage`. `actual` has the test's own words for the page's example paths and addresses.
+ * `emergencies.md#Salvage`. `actual` has the test's own arguments for the page's example paths and addresses.
  */
 export function manualStep(
   section: string,

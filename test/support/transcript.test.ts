@@ -10,11 +10,11 @@ describe('transcript', () => {
     );
   });
 
-  it('says that there was no answer', () => {
+  it('says that there was no reply', () => {
     expect(retell('hush\n----\n', () => '')).to.equal('hush\n----\n(nothing)\n');
   });
 
-  it('refuses an answer that would end its own exchange', () => {
+  it('refuses a reply that would end its own exchange', () => {
     expect(() => retell('go\n----\n', () => 'one\n\ntwo')).to.throw('blank line');
   });
 

@@ -1,4 +1,4 @@
-/** Answers whose elements Redis gives in any order, because it keeps them in a hash table: some hashes and sorted sets, and what it gathers of sets. */
+/** Replies whose elements Redis gives in any order, because it keeps them in a hash table: some hashes and sorted sets, and what it gathers of sets. */
 import { Members, Pairs, type Reply } from '../../src/common/reply.ts';
 import { decodeReply } from '../../src/redis/resp/decoder.ts';
 import { encodeReply } from '../../src/redis/resp/writer.ts';

@@ -1,7 +1,7 @@
 /**
  * Every way into a server, and who gets in there. `doors.test.ts` tries it all, and docs/security.md has it in short.
  *
- *     in        no guard refuses            closed     no connection, or no answer but that it needs TLS
+ *     in        no guard refuses            closed     no connection, or no reply but that it needs TLS
  *     NOAUTH …  the error of Redis          401, 403   the status of HTTP
  *     internal  only servers may send it
  */

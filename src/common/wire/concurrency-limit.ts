@@ -1,8 +1,8 @@
 /**
  * An adaptive limit on how many of a connection's commands are in progress at once.
  *
- *     fast answer     the limit rises by one, if the client uses at least half of it
- *     slow answer     the limit falls by one
+ *     fast reply     the limit rises by one, if the client uses at least half of it
+ *     slow reply     the limit falls by one
  *
  * Commands beyond the limit wait at the client, and their request timeouts have not started. So an overloaded server
  * answers late rather than with errors. The scheme resembles TCP's slow start.

@@ -7,7 +7,7 @@ export interface Input {
   readonly end: number;
 }
 
-/** Memory in which answers are written, one after the other. */
+/** Memory in which replies are written, one after the other. */
 export interface Output {
   readonly buffer: Buffer;
   /** Where the next reply goes. */

@@ -208,7 +208,7 @@ export class OwnerWaits {
 
   /**
    * Sends UNBLOCK ahead of queued commands, or the waiter might be served meanwhile. If the BLOCK is still unanswered,
-   * the UNBLOCK may overtake it, and so is sent again after that answer.
+   * the UNBLOCK may overtake it, and so is sent again after that reply.
    */
   #unblock(waits: Waits, id: number, { isBlocked }: OpenWait): void {
     this.#host.tell(waits.partition, ['UNBLOCK', `${id}`]);

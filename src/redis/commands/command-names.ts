@@ -1,7 +1,7 @@
 /**
  * The names by which the clients of a server know its commands, after `rename-command` (S6).
  *
- *     a client's words ──realOf──► the words with the real name, or none: there is no such command
+ *     a client's arguments ──realOf──► the arguments with the real name, or none: there is no such command
  *
  * A name is translated once, when the command arrives from a client or script. All later stages, including other
  * servers, see only real names. ACL rules also use real names, as in Redis.

@@ -61,7 +61,7 @@ export class ReplyQueue<Command extends Sized = Sized> {
   #first: ReplySlot<Command> | undefined;
   #last: ReplySlot<Command> | undefined;
   #closed = false;
-  /** Push messages to write just before a reply, by the number of that answer. */
+  /** Push messages to write just before a reply, by the number of that reply. */
   #ahead: Map<number, Buffer[]> | undefined;
   #blocking = -1;
   length = 0;

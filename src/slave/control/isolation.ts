@@ -3,7 +3,7 @@
  * the diagram, a "window" is the failure timeout, and a "look" is one check.
  *
  *     heartbeats answered ──► connected
- *     no answer for a window ──► the peers are asked, at each look ──► one of them answers ──► connected
+ *     no reply for a window ──► the peers are asked, at each look ──► one of them answers ──► connected
  *                                                                  └─► none for half a window ──► alone
  *
  * An open link does not prove contact: when packets are lost, it seems open for seconds. Expired leases do not prove

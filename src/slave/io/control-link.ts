@@ -2,7 +2,7 @@
  * The link to a coordination server: dials it, registers, and keeps the link. When the link ends, the next server is
  * tried.
  *
- *     waiting ─► dialling ─► registering ─► registered ─► (closed, refused, no answer) ─► waiting …
+ *     waiting ─► dialling ─► registering ─► registered ─► (closed, refused, no reply) ─► waiting …
  *                 100 ms, doubling to 500 ms, after each failure; the servers in turn, at first without a pause
  *
  * A dead host closes no connections. So when the current server falls silent, the slave keeps that link, and also tries

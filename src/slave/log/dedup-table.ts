@@ -94,7 +94,7 @@ const KEPT_BYTES_MAX = 16 << 20;
 export interface Kept {
   clients: number;
   replyCaches: number;
-  /** Answers above 64 KiB count in these two fields instead. */
+  /** Replies above 64 KiB count in these two fields instead. */
   longClients: number;
   longReplyCaches: number;
 }

@@ -12,7 +12,7 @@
  *     renew  ► renewed      leases on all partitions that the two share
  *     ping   ► pong         leases on some of them, at once
  *     probe  ► position     "this is the configuration: where does your log end?"
- *     level                 the answer to a position: "the log ends here" (once for each position)
+ *     level                 the reply to a position: "the log ends here" (once for each position)
  *     fetch  ► fetched      a new owner asks the member with the best log for what it lacks
  *     query  ► version      "how far is the log committed?" (asked of the member that commits first)
  *     vote-request ► vote   "may there be writes?" (two-phase)

@@ -19,7 +19,7 @@ describe('trace', () => {
     expect(world.printed).to.match(/^"7"\n\nclient .*\n└ gateway .* ms\n$/);
   });
 
-  it('says so when there is no trace in the answer', async () => {
+  it('says so when there is no trace in the reply', async () => {
     const cluster = mapCluster({ command: () => Promise.resolve(Buffer.from('x')) });
     const { status, err } = await told(stringWorld(cluster), 'trace', 'get', 'k');
     expect([status, err[0]]).to.deep.equal([4, 'ANSWER PIAZZA TRACE was answered without a trace']);

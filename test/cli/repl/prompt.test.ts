@@ -167,7 +167,7 @@ describe('the prompt', () => {
     expect(await purposesOf(...ordering)).to.deep.equal(ordering.map(() => 'write'));
   });
 
-  it('goes on after a refusal, wrong words, and quotes that do not close', async () => {
+  it('goes on after a refusal, wrong arguments, and quotes that do not close', async () => {
     const cluster = mapCluster({ command: () => Promise.reject(new RefusedError('ERR', 'no such thing')) });
     const { err, status } = await typed(cluster, ['NIX', '', '   ', 'put k', 'get "k'], pipe);
     expect(err[0]).to.equal('(error) ERR no such thing');

@@ -1,4 +1,4 @@
-/** Redis commands as the words of `piazza-client`. */
+/** Redis commands as the arguments of `piazza-client`. */
 import { expect } from 'chai';
 
 import type { CommandOptions } from '../../../src/client/client.ts';
@@ -17,7 +17,7 @@ async function sent(line: string, reply: Reply | Error = OK) {
   return { ...(await told(stringWorld(cluster), ...line.split(' '))), call: calls[0] };
 }
 
-describe('a Redis command as the words of piazza-client', () => {
+describe('a Redis command as the arguments of piazza-client', () => {
   const lines = [
     ['set k v EX 10', 'set k v EX 10'],
     ['del a b', 'del a b'],

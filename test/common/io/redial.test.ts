@@ -17,7 +17,7 @@ describe('redialling', () => {
     redial = new Redial({ firstMs: 20, maxMs: 50 }, () => undefined, { after });
   });
 
-  it('pauses twice as long after each failure, up to a limit, and shortly again after an answer', () => {
+  it('pauses twice as long after each failure, up to a limit, and shortly again after a reply', () => {
     for (let failures = 0; failures < 4; failures += 1) redial.later();
     expect(redial.isSlowest).to.equal(true);
     redial.reset();

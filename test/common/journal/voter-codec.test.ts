@@ -78,7 +78,7 @@ describe('the codec between a server and the voters of its journal', () => {
     );
   });
 
-  it('brings every answer back as it went', () => {
+  it('brings every reply back as it went', () => {
     fc.assert(
       fc.property(replies, (reply) => {
         expect(decodeVoterReply(frameOf(reply))).to.deep.equal(reply);

@@ -10,7 +10,7 @@ import {
 } from '../../../src/common/message/admin.ts';
 import { ringPicture, status } from '../../cli/string-world.ts';
 
-describe("a cluster's answer about itself", () => {
+describe("a cluster's reply about itself", () => {
   it('is read back as it was written, with fields that nobody here knows', () => {
     const newer = { ...status, weather: 'fine' };
     expect(decodeStatus(JSON.stringify(newer))).to.deep.equal(newer);

@@ -2,13 +2,13 @@ import { expect } from 'chai';
 
 import { ConcurrencyLimit } from '../../../src/common/wire/concurrency-limit.ts';
 
-/** Answers that a client waits for, which has always as many commands under way as are taken. */
+/** Replies that a client waits for, which has always as many commands under way as are taken. */
 function answer(concurrencyLimit: ConcurrencyLimit, times: number, tookMs: number): void {
   for (let count = 0; count < times; count += 1) concurrencyLimit.onAnswered(tookMs, concurrencyLimit.size);
 }
 
 describe('a concurrency limit', () => {
-  it('doubles with each round of quick answers, up to its most', () => {
+  it('doubles with each round of quick replies, up to its most', () => {
     const concurrencyLimit = new ConcurrencyLimit(1_000, 500);
     const before = concurrencyLimit.size;
     answer(concurrencyLimit, before, 5);
@@ -24,7 +24,7 @@ describe('a concurrency limit', () => {
     expect(concurrencyLimit.size).to.equal(before);
   });
 
-  it('shrinks while answers take long, and never to nothing', () => {
+  it('shrinks while replies take long, and never to nothing', () => {
     const concurrencyLimit = new ConcurrencyLimit(1_000, 500);
     answer(concurrencyLimit, 10, 501);
     expect(concurrencyLimit.size).to.equal(54);

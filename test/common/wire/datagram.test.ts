@@ -47,7 +47,7 @@ describe('the heartbeat datagram', () => {
     );
   });
 
-  it('keeps the layout of its answer', () => {
+  it('keeps the layout of its reply', () => {
     expect(encodeHeartbeatReply(reply).toString('hex')).to.equal(
       '505a5a41 03 02 01 026331 000000000008'.replaceAll(' ', ''),
     );

@@ -103,7 +103,7 @@ describe('a server that looks for its journal', () => {
     expect([bench.election.isLeading, bench.election.term > 5_000]).to.deep.equal([true, true]);
   });
 
-  it('counts what a voter has, although its answer was lost with the link', () => {
+  it('counts what a voter has, although its reply was lost with the link', () => {
     const bench = new Bench(journalOf('Pab'));
     const a = bench.voter('a', journalOf('Pab'));
     bench.election.opened(a.store, a.mark, (question) =>

@@ -96,7 +96,7 @@ describe('heartbeats that are missing', () => {
   });
 });
 
-describe('answers to heartbeats that are missing', () => {
+describe('replies to heartbeats that are missing', () => {
   it('at one slave cost it the partition, but not its copy', () => {
     const scene = new SickScene();
     const [owner] = scene.roles;

@@ -8,7 +8,7 @@ function orderIn(text: string) {
   return orderOf(name.toLowerCase() as OrderName, args, 256);
 }
 
-describe("an operator's words", () => {
+describe("an operator's arguments", () => {
   it('are an order, in capitals or not', () => {
     expect(orderIn('DRAIN s1')).to.deep.equal({ kind: 'drain', slave: 's1' });
     expect(orderIn('forget s1')).to.deep.equal({ kind: 'forget', slave: 's1' });

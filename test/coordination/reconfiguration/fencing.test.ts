@@ -122,7 +122,7 @@ describe('a fence', () => {
     expect(bench.stageOf(copy)).to.equal('alive');
   });
 
-  it('takes no answer of another number, and each slave’s only once', () => {
+  it('takes no reply of another number, and each slave’s only once', () => {
     const { bench, owner, copy } = restarted();
     const end = { epoch: epoch(0), seq: 0 };
     const reply = { partition: P, end, adopted: bench.configuration, promised: [], promisedAllMs: 0 };

@@ -89,14 +89,14 @@ describe('commands at the gateway', () => {
 
   beforeEach(() => start(PARTITIONS));
 
-  it('send the leader all partitions, but no words that its link would not take', () => {
+  it('send the leader all partitions, but no arguments that its link would not take', () => {
     const partitions = Array.from({ length: 16_384 }, (_, index) => index).join(' ');
     expect(client.say(`PIAZZA FORFEIT ${partitions} YES-LOSE-DATA`)).to.deep.equal(['+OK']);
     for (const args of ['x'.repeat(1 << 20), 'x '.repeat(40_000)])
       expect(client.say(`PIAZZA WHERE ${args}`)[0]).to.match(/^-LIMIT .* 1 MiB/);
   });
 
-  it('get a long answer in parts from the slave that promises it', () => {
+  it('get a long reply in parts from the slave that promises it', () => {
     client.say('HELLO 3');
     expect(client.say('HGETALL a', 'GET b')).to.deep.equal([]);
     answer(1, '$1\r\nb\r\n');
@@ -112,7 +112,7 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal(['%2 $1 f $1 x $1 g $1 y', '$1 b']);
   });
 
-  it('begin again if the slave dies before a long answer is whole, unless the client has sent more', () => {
+  it('begin again if the slave dies before a long reply is whole, unless the client has sent more', () => {
     client.say('SMEMBERS a');
     answer(0, '+PARTS s1 name-1\r\n');
     answer(1, '-CLUSTERDOWN gone\r\n');
@@ -193,7 +193,7 @@ describe('commands at the gateway', () => {
       expect(sent()).to.deep.equal([]);
     });
 
-    it('go packed from feature version 4 on, and only then with more than 65,536 words', () => {
+    it('go packed from feature version 4 on, and only then with more than 65,536 arguments', () => {
       const members = ' m'.repeat(70_000);
       expect(client.say(`SADD a${members}`)[0]).to.match(/^-LIMIT .* until the upgrade is finished/);
       expect(client.say('MULTI', `SADD a${members}`, 'EXEC')[2]).to.match(/^-LIMIT .* until the upgrade/);
@@ -328,7 +328,7 @@ describe('commands at the gateway', () => {
   });
 
   // Libraries of the version before know a lost reply by its text alone. Without that they would go on asking.
-  it('that their client has numbered hear of a lost answer as before, and all others with its word', () => {
+  it('that their client has numbered hear of a lost reply as before, and all others with its word', () => {
     const { text } = uncertain('answer-lost');
     client.say('PIAZZA ONCE 0123456789abcdef 1 5 SET a 1', 'SET a 2');
     for (const request of [0, 1]) answer(request, `-${text}\r\n`);

@@ -325,7 +325,7 @@ describe('commands at a gateway in a slave', () => {
       expect(client.say()).to.deep.equal(counts);
     });
 
-    it('are all answered after a failover, also reads with long answers', () => {
+    it('are all answered after a failover, also reads with long replies', () => {
       const client = redis.clientAt(other);
       client.say(`SET k ${LONG}`, 'GET none', 'GET k', 'STRLEN k');
       loseReplies(() => client.send('INCR n', 'STRLEN k', 'GET k', 'STRLEN k', 'DEL k'));

@@ -148,7 +148,7 @@ describe('the way of commands', () => {
       expect(['-NOREPLICAS too few', '+OK'].map(kindBehind)).to.deep.equal(['read', 'numbered']);
     });
 
-    it('leaves a read as it is after a long answer, until it has had many short ones', () => {
+    it('leaves a read as it is after a long reply, until it has had many short ones', () => {
       const kindOfRead = (): string | undefined => {
         client.say('SET k 1', 'GET k');
         const kind = kinds()[1];

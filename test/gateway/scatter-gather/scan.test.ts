@@ -17,7 +17,7 @@ describe('a part of a backup (PIAZZA SNAPSHOT)', () => {
     return found;
   };
 
-  it('goes to the owner as it came, beside the commands of clients, and so does its answer', () => {
+  it('goes to the owner as it came, beside the commands of clients, and so does its reply', () => {
     const world = quietWorld();
     world.open('s1 large');
     world.commands(1, read('PIAZZA SNAPSHOT READ 2 name 9000'));

@@ -22,7 +22,7 @@ export interface Setup {
   readonly options: readonly string[];
   readonly count?: number;
   readonly disk?: DiskKind;
-  /** The words of a command that runs each server. */
+  /** The arguments of a command that runs each server. */
   readonly prefix?: readonly string[];
 }
 

@@ -84,14 +84,14 @@ export const direct: readonly Bug[] = [
   {
     name: 'long-read-numbered',
     rule: 'E12',
-    leavesOut: 'A read goes as a transaction although its answers are too long to be kept.',
+    leavesOut: 'A read goes as a transaction although its replies are too long to be kept.',
     test: IN_A_CLUSTER,
     edits: [{ file: READS, find: ' && this.#shortRepliesDue.get(spec) === 0', replace: '' }],
   },
   {
     name: 'more-open-than-kept',
     rule: 'E12',
-    leavesOut: 'A gateway has more writes open than its account keeps answers.',
+    leavesOut: 'A gateway has more writes open than its account keeps replies.',
     test: IN_A_CLUSTER,
     edits: [{ file: READS, find: 'this.#kept.open < KEPT_MAX', replace: 'true' }],
   },

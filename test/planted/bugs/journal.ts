@@ -183,7 +183,7 @@ export const journal: readonly Bug[] = [
   {
     name: 'starved-leader-steps-aside',
     rule: 'U9',
-    leavesOut: 'A leader on a starved machine steps aside when answers are late.',
+    leavesOut: 'A leader on a starved machine steps aside when replies are late.',
     test: 'test/coordination/election/election-timer.test.ts',
     guardedBy: 'simulated coordination servers, whose timers are never late.',
     edits: [

@@ -38,7 +38,7 @@ export const once: readonly Bug[] = [
   {
     name: 'known-answer-given-at-once',
     rule: 'E2',
-    leavesOut: 'The answer to a write that comes again does not wait until the write is committed.',
+    leavesOut: 'The reply to a write that comes again does not wait until the write is committed.',
     test: 'test/slave/serving/requests/request.test.ts',
     edits: [
       {
@@ -162,7 +162,7 @@ export const once: readonly Bug[] = [
   {
     name: 'long-answers-are-dropped',
     rule: 'E10',
-    leavesOut: 'Long answers are not kept: if one is lost, nobody ever gets the value that it took away.',
+    leavesOut: 'Long replies are not kept: if one is lost, nobody ever gets the value that it took away.',
     test: 'test/slave/serving/requests/request.test.ts',
     edits: [
       {

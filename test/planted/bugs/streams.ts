@@ -37,7 +37,7 @@ export const streams: readonly Bug[] = [
   {
     name: 'delivered-entries-not-kept',
     rule: 'X3',
-    leavesOut: 'The answer to XREADGROUP is not kept, so with NOACK a failover loses its entries.',
+    leavesOut: 'The reply to XREADGROUP is not kept, so with NOACK a failover loses its entries.',
     test: `${TESTS}/group-commands.test.ts`,
     edits: [{ file: `${SOURCES}/reading.ts`, find: '    takes: true,\n', replace: '' }],
   },

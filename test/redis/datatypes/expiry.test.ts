@@ -62,7 +62,7 @@ describe('EXPIRE and its relatives', () => {
     `);
   });
 
-  it('refuse other words, and words that do not go together', () => {
+  it('refuse other arguments, and arguments that do not go together', () => {
     expectTalk(
       `
       EXPIRE a 10 foo      → ERR Unsupported option foo

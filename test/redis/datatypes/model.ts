@@ -118,7 +118,7 @@ export function textOf(given: Reply): string {
 
 const isList = (reply: Reply): reply is readonly Reply[] => Array.isArray(reply);
 
-/** Words at blanks; `''` is the empty one, and `\\xff` a byte. */
+/** Arguments at blanks; `''` is the empty one, and `\\xff` a byte. */
 export const argsOf = (line: string): readonly Buffer[] =>
   line
     .trim()

@@ -27,7 +27,7 @@ describe('random elements', () => {
     expect(chosenFrom([], -5, prng(1))).to.deep.equal([]);
   });
 
-  it('are not so many that no answer could hold them', () => {
+  it('are not so many that no reply could hold them', () => {
     expect(() => chosenFrom(ALL, -1_048_577, prng(1))).to.throw(
       CommandError,
       'LIMIT an answer has at most 1048576',

@@ -15,7 +15,7 @@ export function fieldMakers({ pick, chance, some }: Draw, key: () => Buffer): Ma
   const counted = (make: () => Args): Args => {
     const all = [make(), ...Array.from({ length: pick([0, 1, 2]) }, make)];
     const count = chance(92) ? Buffer.from(`${all.length}`) : pick(args('0 1 9 -1 x'));
-    // Valkey 9.1.0 takes any word in its place; later ones do not.
+    // Valkey 9.1.0 takes any argument in its place; later ones do not.
     return [pick(args('FIELDS fields')), count, ...all.flat()];
   };
   const named = (): Args => counted(() => [pick(fields)]);

@@ -8,7 +8,7 @@ const DIGESTS = '9555e8555c62dcfd|9555E8555C62DCFD|0123456789abcdeg';
 const INTEGERS = '0|1|-3|7|100|9223372036854775807|-9223372036854775808|1.5';
 const FLOATS = '0|0.1|-2.5|7|1e20|1e4932|-1e4932|inf|-inf|x';
 
-/** Of each list of words, one is taken. */
+/** Of each list of arguments, one is taken. */
 const FORMS = [
   'SET a|b|c 0|1|xyz|hello',
   'SET a|b|c|z1 0|1 IFNE|ifeq 0|1',

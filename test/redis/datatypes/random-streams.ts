@@ -10,7 +10,7 @@ export const streamKeys = ['x1', 'x2'].map((name) => Buffer.from(name));
 const ODD_IDS =
   '0 0-0 - + $ > x 1- -1 1-2-3 (0 (- (+ 01-+2 0-* 1-1-* 18446744073709551616 (18446744073709551615-18446744073709551615';
 
-/** Of the words between bars, one is taken, and one that ends with `?` only sometimes. `_` joins words that come together. */
+/** Of the arguments between bars, one is taken, and one that ends with `?` only sometimes. `_` joins arguments that come together. */
 const FORMS = {
   xadd: [
     'KEY NEW f|g 1|v',

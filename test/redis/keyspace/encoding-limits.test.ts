@@ -26,7 +26,7 @@ function modelWith(line: string): Model {
 }
 
 describe('an intset', () => {
-  it('is sorted in every answer, and so are its members when a text follows them', () => {
+  it('is sorted in every reply, and so are its members when a text follows them', () => {
     expectTalk(`
       SADD s 30 1 20 -5 -40      → 5
       SADD t 25 20 1             → 3

@@ -63,7 +63,7 @@ describe('a script', () => {
     }
   });
 
-  it('says whether an error ended it, or is its answer', () => {
+  it('says whether an error ended it, or is its reply', () => {
     expect(ended('return redis.error_reply("no")').cause).to.equal('return');
     expect(ended('return redis.pcall("nosuch")').cause).to.equal('return');
     expect(ended('return redis.call("nosuch")').cause).to.equal('error');

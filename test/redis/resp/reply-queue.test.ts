@@ -14,14 +14,14 @@ function queue() {
   return { replies, settled, written: () => Buffer.concat(writer.take()).toString() };
 }
 
-describe('answer queue', () => {
+describe('reply queue', () => {
   it('writes at once while nothing waits', () => {
     const { replies, written } = queue();
     replies.reply(OK, 2);
     expect(written()).to.equal('+OK\r\n');
   });
 
-  it('lets go of a command whose answer waits behind another', () => {
+  it('lets go of a command whose reply waits behind another', () => {
     const { replies } = queue();
     const measured: number[] = [];
     replies.onMeasured = ({ weight }) => measured.push(weight);
@@ -32,7 +32,7 @@ describe('answer queue', () => {
     expect(measured).to.deep.equal([2, 1]);
   });
 
-  it('writes late answers in the order of their commands', () => {
+  it('writes late replies in the order of their commands', () => {
     const { replies, written } = queue();
     const [first, second, third] = [
       replies.defer(2, { weight: 1 }),
@@ -46,7 +46,7 @@ describe('answer queue', () => {
     expect(written()).to.equal(':2\r\n:3\r\n');
   });
 
-  it('lets a message overtake what is owed, where nobody takes it for an answer', () => {
+  it('lets a message overtake what is owed, where nobody takes it for a reply', () => {
     const { replies, written } = queue();
     const message = Buffer.from('>1\r\n:0\r\n');
     const ticket = replies.defer(3, { weight: 1 });
@@ -104,7 +104,7 @@ describe('answer queue', () => {
     expect(settled).to.deep.equal([7, 100]);
   });
 
-  it('ignores answers once it is closed', () => {
+  it('ignores replies once it is closed', () => {
     const { replies, settled, written } = queue();
     const ticket = replies.defer(2, { weight: 1 });
     replies.close();
@@ -112,7 +112,7 @@ describe('answer queue', () => {
     expect([written(), settled.length, replies.pending]).to.deep.equal(['', 0, 0]);
   });
 
-  it('takes a second answer to one command for the mistake that it is', () => {
+  it('takes a second reply to one command for the mistake that it is', () => {
     const { replies } = queue();
     const ticket = replies.defer(2, { weight: 1 });
     ticket.answer(OK);
@@ -121,7 +121,7 @@ describe('answer queue', () => {
     }).to.throw('answered once');
   });
 
-  it('expects answers like the largest of late', () => {
+  it('expects replies like the largest of late', () => {
     const { replies } = queue();
     for (let turn = 0; turn < 500; turn += 1) replies.reply(OK, 2);
     expect(replies.usualReplyBytes).to.be.below(100);

@@ -49,8 +49,8 @@ const rows: readonly Row[] = [
     ]),
   },
   { title: 'an empty map', wire: '%0\r\n', reply: new Pairs([]) },
-  { title: 'an answer with an attribute', wire: '|1\r\n+ttl\r\n:9\r\n$1\r\na\r\n', reply: bytes('a') },
-  { title: 'an answer with an empty attribute', wire: '|0\r\n:1\r\n', reply: 1 },
+  { title: 'a reply with an attribute', wire: '|1\r\n+ttl\r\n:9\r\n$1\r\na\r\n', reply: bytes('a') },
+  { title: 'a reply with an empty attribute', wire: '|0\r\n:1\r\n', reply: 1 },
   {
     title: 'an element with an attribute',
     wire: '*2\r\n|1\r\n+a\r\n*1\r\n:0\r\n:1\r\n:2\r\n',
@@ -76,7 +76,7 @@ const offences: readonly { readonly title: string; readonly wire: string }[] = [
   { title: 'a double that is none', wire: ',1.2.3\r\n' },
   { title: 'a stream without a length', wire: '$?\r\n' },
   { title: 'arrays nested too deeply', wire: nested(161) },
-  { title: 'a bulk string longer than any answer', wire: `$${REPLY_BYTES_MAX}\r\nabc` },
+  { title: 'a bulk string longer than any reply', wire: `$${REPLY_BYTES_MAX}\r\nabc` },
 ];
 
 describe('reply scanner', () => {
@@ -144,7 +144,7 @@ describe('reply decoder', () => {
     ':1\r\n:2\r\n',
     '|1\r\n',
   ]) {
-    it(`refuses ${JSON.stringify(wire)}, which is not one whole answer`, () => {
+    it(`refuses ${JSON.stringify(wire)}, which is not one whole reply`, () => {
       const reply = decodeReply(bytes(wire));
       expect(reply instanceof Failure && reply.text).to.match(/^MALFORMED /);
     });

@@ -95,7 +95,7 @@ describe('reply writer', () => {
     expect(encodeReply(new Failure(text), 2).toString('utf8')).to.equal(`-${text}\r\n`);
   });
 
-  it('puts many small answers into one piece', () => {
+  it('puts many small replies into one piece', () => {
     const writer = new RespWriter();
     for (let index = 0; index < 1_000; index += 1) writer.write(OK, 2);
     expect(writer.take()).to.have.length(1);

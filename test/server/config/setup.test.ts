@@ -303,7 +303,7 @@ describe('the setup of piazza-server', () => {
   });
 
   describe('from flags', () => {
-    it('takes several words for one, in all the ways of Redis', () => {
+    it('takes several arguments for one, in all the ways of Redis', () => {
       const { config, redis } = setup('', [
         '--save',
         '--bind',
@@ -322,7 +322,7 @@ describe('the setup of piazza-server', () => {
       expect(redis.save).to.equal('60 1');
     });
 
-    it('takes an empty word for no value', () => {
+    it('takes an empty argument for no value', () => {
       expect(setup('logfile /l', ['--logfile', '', '--save', '']).config.logFile).to.equal(undefined);
     });
 

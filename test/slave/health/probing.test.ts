@@ -68,7 +68,7 @@ describe('a write that is under way when the last follower leaves', () => {
     [1, 0, 'OK'],
     [0, 1_000, 'OK'],
   ] as const)
-    it(`gets ${reply ?? 'no answer'} if min-replicas-to-write was ${before}, and is ${after}`, () => {
+    it(`gets ${reply ?? 'no reply'} if min-replicas-to-write was ${before}, and is ${after}`, () => {
       const [a = expect.fail()] = cluster(configuration(1, 'ab'));
       a.state.host.replicasToWrite = before;
       const [ticket = 0] = a.ask(`SET ${K1} x`);

@@ -74,13 +74,13 @@ describe('dedup entries of gateways', () => {
     expect(dedupTable.judge(once(4, 0, { writer: OTHER })), 'another gateway').to.deep.equal(NEW);
   });
 
-  it('leave long answers out', () => {
+  it('leave long replies out', () => {
     dedupTable.note(once(1), Buffer.alloc(5_000), NOW);
     expect(dedupTable.judge(once(1))).to.deep.equal(LOST);
     expect(taken(dedupTable.encode()).judge(once(1))).to.deep.equal(LOST);
   });
 
-  it('keep the last 512 answers at least, and forget all when nobody asks any more', () => {
+  it('keep the last 512 replies at least, and forget all when nobody asks any more', () => {
     for (let number = 1; number <= 5_000; number += 1) dedupTable.note(once(number, number - 1), number, NOW);
     expect(dedupTable.judge(once(4_489))).to.deep.equal(done(4_489));
     expect(dedupTable.judge(once(1))).to.deep.equal(LOST);
@@ -100,7 +100,7 @@ describe('dedup entries of gateways', () => {
     expect(dedupTable.judge(own)).to.deep.equal(NEW);
   });
 
-  describe('whose answers have taken something away (E10)', () => {
+  describe('whose replies have taken something away (E10)', () => {
     const hears = { hears: true };
     const value = (name: string, length = 60_000): Buffer => Buffer.alloc(length, name);
 
@@ -141,7 +141,7 @@ describe('dedup entries of gateways', () => {
           expect(known.judge(once(length))).to.deep.equal(done(value('a', length)));
     });
 
-    it('are no dedup entries if a long answer is cut off anywhere in its head or at its end', () => {
+    it('are no dedup entries if a long reply is cut off anywhere in its head or at its end', () => {
       dedupTable.note(onceOfClient({ writer: OTHER, number: 1 }), value('a', 70_000), NOW, true);
       const bytes = dedupTable.encode();
       for (const end of [29, 30, 31, 33, 34, bytes.length - 1])

@@ -192,7 +192,7 @@ function sentAfter(owner: SlaveBench, ms: number, kind: PeerMessage['kind']): nu
 }
 
 describe('an owner that copies much at once', () => {
-  it('gives a part with a long answer its time before it sends it again', () => {
+  it('gives a part with a long reply its time before it sends it again', () => {
     const [a, c] = pair();
     const own = {
       once: onceOfClient({ writer: 'client-1', number: 1 }),

@@ -208,7 +208,7 @@ describe('an owner that is told to grow', () => {
     expect(c.replica.log.end.seq).to.equal(2);
   });
 
-  it('begins again when the first word was lost', () => {
+  it('begins again when the first message was lost', () => {
     const [a, c] = pair();
     grow(a);
     a.sent = [];
@@ -388,7 +388,7 @@ describe('new writes, while a learner becomes level', () => {
     expect(tickets.filter((ticket) => a.replies.get(ticket) === 'TRYAGAIN')).to.deep.equal([tickets.at(-1)]);
   });
 
-  it('are let go by a fence, with a definite answer', () => {
+  it('are let go by a fence, with a definite reply', () => {
     const [a] = nearly();
     const [ticket = 0] = a.ask(`SET ${K3} three`);
     a.fence(9);

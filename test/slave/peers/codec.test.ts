@@ -65,7 +65,7 @@ describe('the peer codec', () => {
     );
   });
 
-  it('keeps the layout of a renewal and its answer', () => {
+  it('keeps the layout of a renewal and its reply', () => {
     expect(
       layoutOf({ kind: 'renew', sentAt: 1, after: 2, items: [{ partition: P, epoch: E, lead: 2 }] }),
     ).to.equal(

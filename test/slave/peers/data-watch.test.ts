@@ -43,7 +43,7 @@ describe('the watch over data that was sent', () => {
     expect(watch.isOverdue(at(dueAt + 1))).to.equal(true);
   });
 
-  it('does not take an answer that comes again for the next one', () => {
+  it('does not take a reply that comes again for the next one', () => {
     const watch = new DataWatch();
     watch.ask(100, at(0));
     watch.answered(1);

@@ -32,7 +32,7 @@ class HistoryBench {
     for (const one of entries(log)) this.replica.log.append(one);
     this.replica.durable = this.replica.log.end.seq;
     advance(this.replica, committed, this.host);
-    // An authority, so that answers tell of state.
+    // An authority, so that replies tell of state.
     Object.assign(this.replica, { role: { ...newOwner(), phase: 'open' }, authorityUntil: FOREVER });
   }
 

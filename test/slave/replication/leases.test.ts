@@ -159,7 +159,7 @@ describe('a slave that slept', () => {
     expect(mayServe(a)).to.equal(false);
   });
 
-  it('relies on no answer to what it asked before: its own clock stood still meanwhile (P5)', () => {
+  it('relies on no reply to what it asked before: its own clock stood still meanwhile (P5)', () => {
     const [a] = pair();
     const askedAt = a.now;
     a.wait(1);

@@ -1,4 +1,4 @@
-/** The outbox: a turn's worth of words for each peer, in few messages and in order. */
+/** The outbox: a turn's worth of messages for each peer, in few messages and in order. */
 import { expect } from 'chai';
 
 import { epoch, slaveId } from '../../../src/common/ids.ts';
@@ -55,7 +55,7 @@ describe('an outbox', () => {
     ).to.deep.equal([1, 2, 3, 4, 5, 6]);
   });
 
-  it('never puts answers to different questions together', () => {
+  it('never puts replies to different questions together', () => {
     const outbox = new Outbox();
     const position = {
       partition: P,

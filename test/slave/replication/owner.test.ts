@@ -217,7 +217,7 @@ describe('a new owner', () => {
     expect(owner.sentOf('level')).to.have.length(1);
   });
 
-  it('asks again where no answer comes', () => {
+  it('asks again where no reply comes', () => {
     const [owner] = catchingUp('ab', '2');
     owner.wait(600);
     owner.tick();
@@ -230,7 +230,7 @@ describe('a new owner', () => {
     expect(owner.sentOf('probe', 'b')).to.have.length(2);
   });
 
-  it('stops when it is fenced, and no answer opens it', () => {
+  it('stops when it is fenced, and no reply opens it', () => {
     const [owner, peers] = catchingUp('ab', '2');
     peers.position('b', at(2, 1));
     owner.fence(4);

@@ -138,7 +138,7 @@ describe('renewals', () => {
   });
 });
 
-describe('the answer to a renewal', () => {
+describe('the reply to a renewal', () => {
   it('names what it does not cover', () => {
     const [a, b] = pair();
     b.fence(7);

@@ -19,7 +19,7 @@ const JOB = Buffer.alloc(100_000, 'j');
 
 const write = (number: number): Once => onceOfClient({ writer: '\xff'.repeat(8), number });
 
-describe('a dedup entry with a long answer', () => {
+describe('a dedup entry with a long reply', () => {
   let store: MemoryStore;
   let table: Table;
 
@@ -59,7 +59,7 @@ describe('a dedup entry with a long answer', () => {
     expect(fillTable()).to.be.below(100);
   });
 
-  it('is replaced by the next one, and leaves the store when its answers are short', () => {
+  it('is replaced by the next one, and leaves the store when its replies are short', () => {
     const next = Buffer.alloc(JOB.length, 'n');
     answer(2, next);
     fillTable();

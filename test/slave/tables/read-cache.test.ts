@@ -19,7 +19,7 @@ function ask(cache, keys: number, nameOf = (at: number) => `key:${at}`) {
   return { misses, furthest };
 }
 
-describe('the ring of the answer cache', () => {
+describe('the ring of the read cache', () => {
   it('stays small under keys that are asked for once, beside a few popular ones', () => {
     const { furthest } = ask(new ReadCache(), 50_000, (at) => (at % 2 ? `job:${at}` : `hot:${at % 100}`));
     expect(furthest).to.be.within(3 * MIB, 4 * MIB);

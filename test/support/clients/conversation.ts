@@ -1,4 +1,4 @@
-/** A client that says lines of words, and keeps all that it hears as text: answers and messages, with blanks for line ends. */
+/** A client that says lines of words, and keeps all that it hears as text: replies and messages, with blanks for line ends. */
 import { connect, type Socket } from 'node:net';
 
 import type { Address } from '../../../src/common/address.ts';

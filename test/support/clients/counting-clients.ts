@@ -22,7 +22,7 @@ interface Counter {
 }
 
 export class CountingClients {
-  /** The first answers that were not the next number. */
+  /** The first replies that were not the next number. */
   readonly wrong: string[] = [];
   /** The longest wait for a reply. */
   longestMs = 0;

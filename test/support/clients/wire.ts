@@ -55,7 +55,7 @@ export class Wire {
   }
 }
 
-/** The words as a client would send them. */
+/** The arguments as a client would send them. */
 export const commandBytes = (...args: readonly (string | Buffer)[]): Buffer =>
   Buffer.concat([
     Buffer.from(`*${args.length}\r\n`),

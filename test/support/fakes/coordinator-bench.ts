@@ -1,6 +1,6 @@
 /**
  * The coordination server's machine on a bench: its journal is durable when it is told to be, slaves are
- * names whose words are written by hand, and time moves only when it is moved.
+ * names whose messages are written by hand, and time moves only when it is moved.
  */
 import { epoch, type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';

@@ -84,7 +84,7 @@ export const TAKEN = ['LATER', 'taken'] as const;
 const TAKEN_BYTES = encodeCommand(TAKEN);
 
 /**
- * A handler whose reply is the command's last word; a command named LATER gets a ticket instead,
+ * A handler whose reply is the command's last argument; a command named LATER gets a ticket instead,
  * VALUE a value of so many bytes, AUTH lets the client in, QUIT is the end.
  */
 export class Echo implements RespHandler {

@@ -1,7 +1,7 @@
 /**
  * A valid form of every row of the command table, from which its largest commands are made.
  *
- *     [a b]      these words are repeated
+ *     [a b]      these arguments are repeated
  *     #          a number that differs in each repetition
  *     @          a text that differs in each repetition
  *     N          the number of repetitions
@@ -190,7 +190,7 @@ const KEYS_OF_GROUPS: Readonly<Record<string, string>> = {
   bitmap: 'string',
 };
 
-/** Its key, and as many more words as it needs or takes. */
+/** Its key, and as many more arguments as it needs or takes. */
 function plainFormOf({ name, arity, group, keys }: CommandSpec): string {
   const args = name.split('|');
   if (keys.length > 0) args.push(KEYS_OF_GROUPS[group] ?? group);

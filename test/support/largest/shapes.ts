@@ -8,7 +8,7 @@ const UNHASHED_BYTES = 16_400;
 
 export interface Shape {
   readonly name: string;
-  /** Whether it has many words. */
+  /** Whether it has many arguments. */
   readonly isRepeating?: true;
   commandsAt(share: number): readonly (readonly Buffer[])[];
 }
@@ -24,7 +24,7 @@ const padded = (index: number): string => `${index}`.padStart(7, '0');
 
 const ONCE: Filling = { times: 1, textOf: () => '1', numberOf: () => 1 };
 
-/** A word, or words in brackets. */
+/** An argument, or arguments in brackets. */
 const partsOf = (command: string): readonly string[] => command.match(/\[.*?\]|\S+/g) ?? [];
 
 const repeatedIn = (part: string): readonly string[] =>
@@ -65,7 +65,7 @@ function repeating(commands: readonly string[]): readonly Shape[] {
   ];
 }
 
-/** One word of the first command is as long as a value may be. A key is refused at that length, so it is also as long as a key. */
+/** One argument of the first command is as long as a value may be. A key is refused at that length, so it is also as long as a key. */
 function lengthening([first = '', ...others]: readonly string[], named: number): readonly Shape[] {
   const rest = others.map((command) => filled(command, ONCE));
   const shapeOf = (place: number, letter: string, bytesAt: (share: number) => number): Shape => ({
@@ -92,7 +92,7 @@ const matching = (commands: readonly string[]): Shape => ({
     }),
 });
 
-/** `named`: how many words name the row. */
+/** `named`: how many arguments name the row. */
 export function shapesOf(form: string, named: number): readonly Shape[] {
   const commands = form.split(' ; ');
   return [...repeating(commands), ...lengthening(commands, named), matching(commands)];

@@ -27,7 +27,7 @@ export class PiazzaServer {
   args: readonly string[] = [];
   /** Its `redis.conf`. */
   file: string | undefined;
-  /** The words of a command that runs it, such as in a network namespace. They count from the next start on, too. */
+  /** The arguments of a command that runs it, such as in a network namespace. They count from the next start on, too. */
   prefix: readonly string[];
   #program: Program | undefined;
 

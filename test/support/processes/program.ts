@@ -51,7 +51,7 @@ export class Program {
   readonly #waiting = new Set<() => void>();
   #end: ProgramEnd | undefined;
 
-  /** `detached`: in a session of its own, as from another terminal. `prefix`: the words of a command that runs it. */
+  /** `detached`: in a session of its own, as from another terminal. `prefix`: the arguments of a command that runs it. */
   constructor(
     name: ProgramName,
     args: readonly string[],

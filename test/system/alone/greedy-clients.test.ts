@@ -76,7 +76,7 @@ describe('greedy clients', function () {
       await until('it has all', () => Math.round(replies) === wanted);
     });
 
-    it(`that never read cost ${name} no more than a few answers`, async () => {
+    it(`that never read cost ${name} no more than a few replies`, async () => {
       const { port, pid } = await find();
       const client = modest(port);
       await client.set('key', 'x'.repeat(MIB));

@@ -91,7 +91,7 @@ describe('bad input', function () {
         expect(await wireTo(port).askUntilServed('EXISTS {a}0 {a}1\r\n')).to.equal(':0\r\n');
       });
 
-      it('a command that is unknown, or has too few words, is refused and the next is served', async () => {
+      it('a command that is unknown, or has too few arguments, is refused and the next is served', async () => {
         const wire = wireTo(await portFor('k'));
         expect(await wire.ask('NOSUCH a b\r\n')).to.match(/^-ERR unknown command 'NOSUCH'/i);
         expect(await wire.ask('SET k\r\n')).to.equal("-ERR wrong number of arguments for 'set' command\r\n");

@@ -27,7 +27,7 @@ describe('changes of keys', function () {
     return client;
   }
 
-  it('are heard at the gateway, from whichever slave, from the answer to the subscription on', async () => {
+  it('are heard at the gateway, from whichever slave, from the reply to the subscription on', async () => {
     const listener = connect();
     const heard: string[] = [];
     listener.on('pmessage', (_, channel: string, message: string) => heard.push(`${channel} ${message}`));

@@ -91,7 +91,7 @@ describe('channels', function () {
     await until('the command is seen', () => seen.includes('set colour ochre'));
   });
 
-  it('do not come with answers that a client does not want', async () => {
+  it('do not come with replies that a client does not want', async () => {
     const socket = dial({ host: HOST, port: cluster.ports.port });
     ends.push(() => socket.destroy());
     let replies = '';

@@ -117,7 +117,7 @@ describe('with default options', function () {
   }
 
   describe('ioredis at the gateway, beyond one slot,', () => {
-    it('sends pipelines of 10,000 to all slaves, and gets the answers in order', async () => {
+    it('sends pipelines of 10,000 to all slaves, and gets the replies in order', async () => {
       const client = single();
       const pipeline = client.pipeline();
       for (let number = 0; number < 5_000; number += 1)

@@ -136,7 +136,7 @@ describe('habits of Redis', function () {
       expect(await client.say('MULTI\r\nSET {t}first mine\r\nEXEC', 'QUEUED\r\n*')).to.match(/\*-1\r\n$/);
     });
 
-    it(`get long answers whole, and in their place, at ${name}`, async () => {
+    it(`get long replies whole, and in their place, at ${name}`, async () => {
       const client = dial(await portOf());
       const args = Array.from({ length: 5_000 }, (_, index) => `w${index}`);
       await client.say(`DEL {t}long\r\nRPUSH {t}long ${args.join(' ')}`, ':5000\r\n');

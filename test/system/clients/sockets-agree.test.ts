@@ -12,7 +12,7 @@ describe('slaves with different sockets', () => {
 
   after(() => Promise.all(clusters.map((cluster) => cluster.end())));
 
-  it('give the same answers', async () => {
+  it('give the same replies', async () => {
     for (const kind of ['net', 'auto']) {
       const slave = ['--sockets', kind, '--durability', 'os'];
       clusters.push(await ClusterProcesses.start({ slaves: 1, coordination: ['--replicas', '1'], slave }));

@@ -53,7 +53,7 @@ for (const kind of SOCKETS)
       server = await serveEcho(kind, new Echo(), { encryption, limits });
     };
 
-    /** What a client hears in answer to these commands, or why it could not connect. */
+    /** What a client hears in reply to these commands, or why it could not connect. */
     const ask = async (options: ConnectionOptions, ...args: readonly string[]): Promise<string> => {
       const socket = connect({ host: HOST, port: server.port, ca, ...options });
       let heard = '';

@@ -32,7 +32,7 @@ describe('a client that writes before it reads', function () {
     ['the gateway', gateway],
     ['a slave', slave],
   ] as const)
-    it(`gets all answers from ${name}`, async () => {
+    it(`gets all replies from ${name}`, async () => {
       const socket = connect({ host: HOST, port: await find() });
       let received = 0;
       socket.on('data', (chunk: Buffer) => (received += chunk.length));

@@ -1,4 +1,4 @@
-/** Beside a real Redis, with collections at and above the sizes at which answers come in parts (`test/comparison`). */
+/** Beside a real Redis, with collections at and above the sizes at which replies come in parts (`test/comparison`). */
 import { describeScenes } from '../../comparison/scene-tests.ts';
 import { Scene } from '../../comparison/scene.ts';
 

@@ -90,7 +90,7 @@ describe('the client', function () {
       expect(new Set(server.heard).size, server.heard.join('; ')).to.equal(1);
     });
 
-    it('calls a write uncertain when no answer comes in time', async () => {
+    it('calls a write uncertain when no reply comes in time', async () => {
       const server = await serve(() => 'silence');
       const error = await errorOf((await connect([server.address], 200)).delete('k'));
       expect(error.name).to.equal('UncertainError');
@@ -172,7 +172,7 @@ describe('the client', function () {
       expect((await errorOf(client.get('k'))).name).to.equal('UsageError');
     });
 
-    it('does not mistake a late answer for that of the next call', async () => {
+    it('does not mistake a late reply for that of the next call', async () => {
       const server = await serve(([, key]) => ({ reply: Buffer.from(`value of ${key ?? ''}`) }));
       const client = await connect([server.address]);
       const call = new AbortController();
@@ -198,7 +198,7 @@ describe('the client', function () {
       await new Promise((resolve) => server.close(resolve));
     });
 
-    it('answers a thousand calls side by side, each with its own answer', async () => {
+    it('answers a thousand calls side by side, each with its own reply', async () => {
       const server = await serve(([, key]) => ({ reply: Buffer.from(key ?? '') }));
       const client = await connect([server.address]);
       const keys = Array.from({ length: 1_000 }, (_, index) => `k${index}`);

@@ -45,7 +45,7 @@ const LISTING: Readonly<Record<string, readonly string[]>> = {
   z: ['ZSCAN @ 0 COUNT 1', 'ZRANDMEMBER @ 9999 WITHSCORES'],
 };
 
-/** Its arguments are commands, each behind the number of its words. */
+/** Its arguments are commands, each behind the number of its arguments. */
 const CALLING = Buffer.from(`local at = 1
 while at <= #ARGV do redis.call(unpack(ARGV, at + 1, at + ARGV[at])) at = at + ARGV[at] + 1 end`);
 

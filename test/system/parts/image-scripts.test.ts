@@ -1,4 +1,4 @@
-/** The scripts of the image, in a folder that is laid out like it. A stand-in for the server prints its user and its words. */
+/** The scripts of the image, in a folder that is laid out like it. A stand-in for the server prints its user and its arguments. */
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,

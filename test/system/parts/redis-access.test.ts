@@ -135,7 +135,7 @@ const asOfRedis7 = (reply: string): string =>
 
 function dryRunOf(user: string, { name: full, arity }: CommandSpec): Args {
   const args = full.split('|');
-  // Redis 7.0 wants a word more for these.
+  // Redis 7.0 wants an argument more for these.
   const count = Math.abs(arity) + Number(full.startsWith('command|getkeys'));
   const rest = Array.from({ length: Math.max(0, count - args.length) }, () => '1');
   return argsOf(['ACL DRYRUN', user, ...args, ...rest].join(' '));

@@ -390,7 +390,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   ],
 };
 
-/** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
+/** Replies are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
 function environmentFor(dir: string): NodeJS.ProcessEnv {
   const file = join(dir, 'killed-at');
   if (!existsSync(file)) return process.env;

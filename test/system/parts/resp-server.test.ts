@@ -19,7 +19,7 @@ for (const kind of SOCKETS)
     const scene = echoScene(kind);
     const { serve, join, handed } = scene;
 
-    describe('answers', () => {
+    describe('replies', () => {
       it('come in the order of their commands, also when they are known later', async () => {
         await serve();
         const client = await join();
@@ -123,7 +123,7 @@ for (const kind of SOCKETS)
     });
 
     describe('ends', () => {
-      it('a connection after its last answer, when the handler wishes so', async () => {
+      it('a connection after its last reply, when the handler wishes so', async () => {
         await serve();
         const client = await join();
         client.send(['LATER', 'a'], ['QUIT'], ['ECHO', 'not heard']);
@@ -133,7 +133,7 @@ for (const kind of SOCKETS)
         expect(await client.gone()).to.equal(':1\r\n+OK\r\n');
       });
 
-      it('the connection that breaks the protocol, after its earlier answers, and no other', async () => {
+      it('the connection that breaks the protocol, after its earlier replies, and no other', async () => {
         await serve();
         const [broken, other] = [await join(), await join()];
         broken.send(['LATER', 'a']);

@@ -23,7 +23,7 @@ const serverOf = (program: string) =>
   (['piazza-server', 'slave-server'] as const).find((name) => program.endsWith(name)) ??
   'coordination-server';
 
-/** Throws if the program would not start with these words. The file of Redis need not be there. */
+/** Throws if the program would not start with these arguments. The file of Redis need not be there. */
 function configOf({ program, args }: ServiceFile): object {
   const server = serverOf(program);
   const outcome =

@@ -7,7 +7,7 @@ import { endMove } from '../../../src/transfer/move/commit.ts';
 import type { Args } from '../../../src/client/args.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 
-/** The exit status and the message, if the cluster falls silent at the command with so many words. */
+/** The exit status and the message, if the cluster falls silent at the command with so many arguments. */
 function failureAt(length: number): Promise<string> {
   const command = (args: Args) =>
     args.length === length ? Promise.reject(new AbortedError(true)) : Promise.resolve(['m1', 'in']);
@@ -24,7 +24,7 @@ describe('the commit of a cut-over', () => {
     expect(await failureAt(['PIAZZA', 'MOVE'].length)).to.equal('1 the cluster has not answered in time');
   });
 
-  it('has an unknown outcome if its answer is lost, and says how to find out', async () => {
+  it('has an unknown outcome if its reply is lost, and says how to find out', async () => {
     expect(await failureAt(['PIAZZA', 'MOVE', 'END', 'm1'].length)).to.match(
       /^4 it is not known whether .* PIAZZA MOVE shows m1 as ended/,
     );

@@ -6,7 +6,7 @@
  * (`suspend`). The next command runs only when none of these is outstanding.
  *
  *     run ─► the command ─┬─ answers, now or with a ticket ─► done once reply and client are both released
- *                         └─ holds its client back without an answer ─► runs again once released
+ *                         └─ holds its client back without a reply ─► runs again once released
  */
 import type { Reply } from '../../../common/reply.ts';
 import type { Ticket } from '../../resp/reply-queue.ts';

@@ -58,7 +58,7 @@ export class ArchiveReads {
     this.#host = host;
   }
 
-  /** `words`: what follows `PIAZZA ARCHIVE`. */
+  /** `args`: what follows `PIAZZA ARCHIVE`. */
   answer([step = EMPTY, slave, arg = EMPTY, from]: readonly Buffer[]): Reply {
     const { view, config } = this.#host.state;
     const at = { now: this.#host.now(), wall: this.#host.wall() };

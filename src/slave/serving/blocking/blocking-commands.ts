@@ -140,7 +140,7 @@ export class BlockingCommands {
   #drop(waiter: Waiter): void {
     waiter.blocked?.among.remove(waiter);
     const known = this.#end(waiter);
-    // A local client that has no first reply yet learns of the drop from that answer.
+    // A local client that has no first reply yet learns of the drop from that reply.
     if (known?.isAnswered === true || waiter.gateway !== undefined) known?.caller.dropped(waiter);
   }
 

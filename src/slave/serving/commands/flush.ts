@@ -28,7 +28,7 @@ import { latestOf } from '../requests/read-view.ts';
 import type { ClientCommand } from '../requests/request.ts';
 import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
 
-/** `words`: what follows FLUSH. */
+/** `args`: what follows FLUSH. */
 export function flushWriteIn(state: State, [index, arg, swaps]: readonly Buffer[]): ClientCommand | Failure {
   const partition = partitionIn(index, state.view?.settings.partitions);
   const database = arg && databaseFrom(arg, DATABASES_MAX);

@@ -1,7 +1,7 @@
 /**
  * Tracks the pub/sub messages that a script publishes, from its evaluation at the partition's owner to its reply (M5).
  *
- *     evaluated ─► announced ─┬─ committed ─► sent; the answer waits until they have arrived
+ *     evaluated ─► announced ─┬─ committed ─► sent; the reply waits until they have arrived
  *                             ├─ refused ───► taken back
  *                             └─ uncertain, or this slave dies ─► the channels' subscribers are disconnected
  *

@@ -26,7 +26,7 @@ export class ReplyParts {
     this.#state = host.state;
   }
 
-  /** If `reply` announces a long reply and the client cannot fetch parts itself, returns that answer's name. */
+  /** If `reply` announces a long reply and the client cannot fetch parts itself, returns that reply's name. */
   leasedTo({ takesParts }: Client, reply: Reply): string | undefined {
     return takesParts ? undefined : leasedBy(this.#state, reply);
   }

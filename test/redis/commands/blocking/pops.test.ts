@@ -20,7 +20,7 @@ describe('a command that could wait', () => {
     `);
   });
 
-  it('says what is wrong with its words, then with its time, and then with its key', () => {
+  it('says what is wrong with its arguments, then with its time, and then with its key', () => {
     const [badTime, wrongType] = [
       'ERR timeout is not a float or out of range',
       'WRONGTYPE Operation against a key holding the wrong kind of value',

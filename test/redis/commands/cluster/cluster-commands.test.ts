@@ -216,7 +216,7 @@ describe('CLUSTER NODES', () => {
     expect(text).to.equal(`${ID1} 10.0.0.1:7001@17001 myself,master - 0 0 0 connected\n`);
   });
 
-  it('has the gateway in its own answer, without slots', () => {
+  it('has the gateway in its own reply, without slots', () => {
     const [first, ...others] = bulkText(ask('NODES', usual, asGateway))
       .trim()
       .split('\n');

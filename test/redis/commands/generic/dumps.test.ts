@@ -1,4 +1,4 @@
-/** DUMP and RESTORE: answers, options and errors as in Redis 7.0, and what they leave. */
+/** DUMP and RESTORE: replies, options and errors as in Redis 7.0, and what they leave. */
 import { expect } from 'chai';
 
 import { Crc64 } from '../../../../src/redis/rdb/crc64.ts';

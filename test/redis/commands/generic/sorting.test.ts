@@ -116,7 +116,7 @@ describe('SORT', () => {
     `);
   });
 
-  it('refuses strange words first, and then what has no elements', () => {
+  it('refuses strange arguments first, and then what has no elements', () => {
     const strange = ['FOO', 'BY', 'GET', 'STORE', 'LIMIT 1', 'ASC 1'];
     const wrong = 'WRONGTYPE Operation against a key holding the wrong kind of value';
     expectTalk(`

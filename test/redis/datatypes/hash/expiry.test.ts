@@ -107,7 +107,7 @@ for (const [form, recordBytes] of [
       );
     });
 
-    it('say the latest time that an answer has taken for past', () => {
+    it('say the latest time that a reply has taken for past', () => {
       const lapses = [
         'HGET h c',
         'HGET h a',

@@ -13,7 +13,7 @@ export interface Case {
   readonly matches: readonly Box[];
 }
 
-/** The name, the words behind the path, and the reply. */
+/** The name, the arguments behind the path, and the reply. */
 type Command = (given: Case) => readonly [name: string, words: readonly string[], reply: unknown];
 
 /** The index of each box's first occurrence is that of the order in the text. */

@@ -42,7 +42,7 @@ describe('a consumer group', () => {
     );
   });
 
-  it('has the answers kept that deliver entries, so that a failover loses none', () => {
+  it('has the replies kept that deliver entries, so that a failover loses none', () => {
     for (const name of ['xreadgroup', 'xclaim', 'xautoclaim'])
       expect(runNamed(name), name).to.include({ takes: true });
   });

@@ -1,4 +1,4 @@
-/** The commands that set a whole value: answers, options in any order, and what they leave. */
+/** The commands that set a whole value: replies, options in any order, and what they leave. */
 import { expect } from 'chai';
 
 import { stamp } from '../../../../src/common/time.ts';

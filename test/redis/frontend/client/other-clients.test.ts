@@ -212,7 +212,7 @@ describe('the clients of three machines', () => {
       expect(ask(admin, 'CLIENT KILL ID 30', c)).to.equal(':1');
     });
 
-    it('the answer comes when it is declared dead', () => {
+    it('the reply comes when it is declared dead', () => {
       expect(ask(admin, 'CLIENT PAUSE 10 WRITE', c)).to.equal('');
       declareDead(c);
       expect(ask(admin, [])).to.equal('+OK');

@@ -43,7 +43,7 @@ describe('client memory', () => {
     expect(cuts).to.deep.equal([]);
   });
 
-  it('cut off who has read least when answers become too many, and say why', () => {
+  it('cut off who has read least when replies become too many, and say why', () => {
     const all = [
       client('small', { unreadBytes: 20 * MIB }),
       client('large', { unreadBytes: 60 * MIB }),
@@ -63,7 +63,7 @@ describe('client memory', () => {
     expect(names()).to.have.length(7);
   });
 
-  it('look at answers only now and then', () => {
+  it('look at replies only now and then', () => {
     const { clientMemory, cuts } = clientMemoryOf(client('a', { unreadBytes: 101 * MIB }));
     for (let count = 0; count < 6; count += 1) clientMemory.answered(MIB);
     expect(cuts).to.have.length(0);

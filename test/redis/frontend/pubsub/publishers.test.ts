@@ -69,7 +69,7 @@ describe('a connection that publishes', () => {
     expect([client.heard(), atOwner.length]).to.deep.equal([[':1'], 1]);
   });
 
-  it('loses no message by hanging up before its answer', () => {
+  it('loses no message by hanging up before its reply', () => {
     client.say('SET a 1', 'PUBLISH news 1');
     client.leave();
     world.settle();

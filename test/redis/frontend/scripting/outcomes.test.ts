@@ -6,7 +6,7 @@ import { OneRedis, type Talker } from '../../../simulation/one-redis.ts';
 
 const TOO_LONG = "'set',('k'):rep(70000),1";
 
-/** A command's words are split at blanks, so these are escaped. */
+/** A command's arguments are split at blanks, so these are escaped. */
 const script = (text: string): string => `EVAL ${text.replaceAll('_ ', '\t').replaceAll(' ', '\\032')} 1 n`;
 
 for (const [place, name] of ['the owner', 'another machine'].entries())

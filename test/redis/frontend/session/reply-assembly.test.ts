@@ -10,7 +10,7 @@ import {
 
 const list = encodeReply([Buffer.from('x'.repeat(100))], 2);
 
-describe('a long answer that is gathered', () => {
+describe('a long reply that is gathered', () => {
   let replies: string[];
   const ticket = {
     answer: (reply: Reply) => void replies.push(encodeReply(reply, 2).toString()),

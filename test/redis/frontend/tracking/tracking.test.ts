@@ -19,7 +19,7 @@ const HERE = '__redis__:invalidate';
 class Client {
   session: FakeSession;
   readonly #heard: string[] = [];
-  /** Behind which answers it was to be told once more. */
+  /** Behind which replies it was to be told once more. */
   readonly behind: number[] = [];
 
   constructor(id: number, protocol: 2 | 3) {
@@ -135,7 +135,7 @@ describe('CLIENT TRACKING', () => {
     expect(anna.heard).to.deep.equal(['>2 $10 invalidate *1 $1 b']);
   });
 
-  it('tells once more behind the answer of a script, which may have changed what it answers with', () => {
+  it('tells once more behind the reply of a script, which may have changed what it answers with', () => {
     Object.assign(anna.session, { nextReply: 4 });
     say(anna, 'CLIENT TRACKING ON');
     Object.assign(anna.session, { nextReply: 5 });
@@ -210,7 +210,7 @@ describe('CLIENT TRACKING', () => {
     expect(anna.heard).to.deep.equal(['>2 $21 tracking-redir-broken :2']);
   });
 
-  it('tells at once, and once more behind the last answer that may hold what was there before', () => {
+  it('tells at once, and once more behind the last reply that may hold what was there before', () => {
     Object.assign(anna.session, { nextReply: 4 });
     say(anna, 'CLIENT TRACKING ON');
     Object.assign(anna.session, { nextReply: 5 });

@@ -185,7 +185,7 @@ describe('a transaction with commands that have no keys', () => {
   });
 });
 
-describe('a transaction as words', () => {
+describe('a transaction as arguments', () => {
   const plain = (step: Step | undefined): unknown =>
     step?.kind === 'execute' && [
       step.slot,
@@ -205,14 +205,14 @@ describe('a transaction as words', () => {
       .map((arg) => Buffer.from(arg));
 
   for (const isPacked of [true, false])
-    it(`arrives as it was sent, ${isPacked ? 'packed' : 'word by word'}`, () => {
+    it(`arrives as it was sent, ${isPacked ? 'packed' : 'argument by argument'}`, () => {
       const step = executing('SET a 1 EX 5', 'PING', 'SET a ', `SET a ${'x'.repeat(5_000)}`, 'GET a');
       const [{ spec, args }] = step.commands as [Queued];
       const told = { ...step, commands: [...step.commands, { spec, args, database: 255 }, ...step.commands] };
       expect(plain(executeOf(argsFor(told, isPacked)))).to.deep.equal(plain(told));
     });
 
-  it('has few words however many commands it has, and none above the largest value', () => {
+  it('has few arguments however many commands it has, and none above the largest value', () => {
     const large = `SET a ${'x'.repeat(16 << 20)}`;
     const args = argsFor(executing(...Array<string>(20_000).fill('GET a'), large), true);
     expect(args.length).to.be.below(20);

@@ -99,7 +99,7 @@ describe('elections', () => {
     expect([saidYes(bench, 'a'), saidYes(bench, 'b')]).to.deep.equal([[true], [false]]);
   });
 
-  it('gives the same answer again to a candidate that has not heard it', () => {
+  it('gives the same reply again to a candidate that has not heard it', () => {
     const bench = forsaken();
     stand(bench, 'a', 9);
     bench.persist();

@@ -255,7 +255,7 @@ describe('a snapshot of partitions', () => {
     expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
   });
 
-  it('is refused if its words make no sense', () => {
+  it('is refused if its arguments make no sense', () => {
     for (const args of [
       '',
       'OPEN',

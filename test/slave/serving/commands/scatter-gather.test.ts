@@ -35,7 +35,7 @@ describe('FLUSHALL at a slave', () => {
     });
   });
 
-  /** Until there is nothing more to do: turns end, the disk writes, answers arrive. */
+  /** Until there is nothing more to do: turns end, the disk writes, replies arrive. */
   function settle(): void {
     for (let isBusy = true; isBusy;) {
       const ending = turns.splice(0);

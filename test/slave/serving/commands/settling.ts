@@ -2,7 +2,7 @@
 import type { SlaveCommands } from '../../../../src/slave/serving/commands/slave-commands.ts';
 import type { SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
-/** Until there is nothing more to do: turns end, the disk writes, answers and news arrive. */
+/** Until there is nothing more to do: turns end, the disk writes, replies and news arrive. */
 export function settleAt(slave: SlaveCommands, bench: SlaveBench, turns: (() => void)[]): void {
   for (let isBusy = true; isBusy;) {
     const ending = turns.splice(0);

@@ -169,7 +169,7 @@ describe('commands at a slave', () => {
     expect(say(client, `PIAZZA TRACE GET ${K1}`)[0]).to.match(/^\*2 \$6 secret \$/);
   });
 
-  it('that took a value away are known until the gateway has heard the answer', () => {
+  it('that took a value away are known until the gateway has heard the reply', () => {
     const gateway = (id: number): DispatcherClient => {
       const link = new DispatcherClient(slave.dispatcher, { id });
       say(link, 'PIAZZA GATEWAY 0123456789abcdef 1 HEARD', 'PIAZZA RESUME 0 7');

@@ -126,7 +126,7 @@ describe('a batch of a move', () => {
     expect(dispatcher.batch('m a 0 0 1', 'INCR n')).to.equal(':1');
   });
 
-  it('is refused at other stages, and if its words make no sense', () => {
+  it('is refused at other stages, and if its arguments make no sense', () => {
     for (const stage of ['checking', 'emptying', 'giving-up', 'ended'] as const)
       expect(moving().at(stage).batch('m a 0 0 1', 'INCR n'), stage).to.include('ERR');
     for (const head of ['m a 1 0 1', 'm a 0 -1 1', 'm a 0 0 9007199254740992', 'm a 0 0 0', 'm a 0 0 1 torn'])

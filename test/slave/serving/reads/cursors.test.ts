@@ -6,7 +6,7 @@ import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 const numbered = (count: number, prefix: string): readonly string[] =>
   Array.from({ length: count }, (_, number) => `${prefix}${number}`);
 
-/** A line has blanks only between its words. */
+/** A line has blanks only between its arguments. */
 const script = (text: string): string => `EVAL ${text.trim().replace(/\s+/g, '\t')} 0`;
 
 function filled(names: readonly string[]): SlaveDispatcher {

@@ -1,4 +1,4 @@
-/** Answers that are too long for one turn. */
+/** Replies that are too long for one turn. */
 import { expect } from 'chai';
 
 import { K1 } from '../../../support/fakes/slave-bench.ts';
@@ -7,7 +7,7 @@ import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 
 const COUNT = 10_000;
 
-describe('a long answer of a slave', () => {
+describe('a long reply of a slave', () => {
   let scene: ServingScene;
   const args = Array.from({ length: COUNT }, (_, index) => `word-${index}`);
   const whole = `*${COUNT} ${args.map((arg) => `$${arg.length} ${arg}`).join(' ')}`;
@@ -82,7 +82,7 @@ describe('a long answer of a slave', () => {
       expect(announced()).to.not.equal('');
     });
 
-    it('is one answer if the gateway is of the version before', () => {
+    it('is one reply if the gateway is of the version before', () => {
       gateway = new DispatcherClient(scene.slave.dispatcher, { id: 9 });
       ask('PIAZZA GATEWAY 0123456789abcdee 1 HEARD');
       expect(ask(`LRANGE ${K1} 0 -1`)).to.equal('');

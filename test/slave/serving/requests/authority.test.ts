@@ -39,7 +39,7 @@ describe('an owner whose promises have run out', () => {
     expect(heard(a, tickets)).to.deep.equal(['OK', 'x']);
   });
 
-  it('answers also where every answer takes longer than a promise lasts', () => {
+  it('answers also where every reply takes longer than a promise lasts', () => {
     const benches = lapsed();
     const [a, b] = [named(benches, 'a'), named(benches, 'b')];
     const tickets = a.ask(`GET ${K1}`);
@@ -51,7 +51,7 @@ describe('an owner whose promises have run out', () => {
     expect(heard(a, tickets)).to.deep.equal(['(absent)']);
   });
 
-  it('does not count an answer to what it asked before the request came', () => {
+  it('does not count a reply to what it asked before the request came', () => {
     const benches = lapsed();
     const [a, b] = [named(benches, 'a'), named(benches, 'b')];
     a.ask(`GET ${K1}`);
@@ -63,7 +63,7 @@ describe('an owner whose promises have run out', () => {
     expect(heard(a, tickets)).to.deep.equal([undefined]);
   });
 
-  it('needs the answers of all, not of most', () => {
+  it('needs the replies of all, not of most', () => {
     const benches = lapsed('abc');
     const a = named(benches, 'a');
     const tickets = a.ask(`GET ${K1}`);
@@ -115,7 +115,7 @@ describe('an owner that is fenced because another member is gone', () => {
     expect(a.run(`SET ${K1} x`)).to.equal('TRYAGAIN');
   });
 
-  it('does not read on the answer to an older question, nor when somebody else is the owner', () => {
+  it('does not read on the reply to an older question, nor when somebody else is the owner', () => {
     const a = fenced();
     const before = a.now;
     a.wait(1);
@@ -142,7 +142,7 @@ describe('the head of a chain that is fenced, and left alone', () => {
     if (a === undefined || b === undefined) return;
     a.ask(`SET ${K1} x`);
     a.persist();
-    // The tail has it, and its word never arrives.
+    // The tail has it, and its message never arrives.
     for (const { message } of a.sent.splice(0)) b.from('a', message);
     b.persist();
     a.fence(7);

@@ -93,7 +93,7 @@ describe('a command', () => {
     expect(bench.run(`INCR ${K1}`)).to.match(/^ERR/);
   });
 
-  it('is told from one that differs only early in a long word, or in a late one', () => {
+  it('is told from one that differs only early in a long argument, or in a late one', () => {
     const texts = ['a', 'b'].flatMap((one) => [
       `SET ${K1} ${one}${'x'.repeat(30)}`,
       `SET ${K1} ${one}${'x'.repeat(300)}`,

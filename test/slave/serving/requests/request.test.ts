@@ -95,7 +95,7 @@ describe('a value that was taken away', () => {
     bench.persist();
   }
 
-  it('is still in the answer when the gateway asks again, also after a restart (E10)', () => {
+  it('is still in the reply when the gateway asks again, also after a restart (E10)', () => {
     for (const text of [`GETDEL ${K1}`, `GETSET ${K1} y`, `SET ${K1} y GET`, `GETEX ${K1} PXAT 1`]) {
       let [a] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
       a.run(`SET ${K1} ${value}`);
@@ -119,7 +119,7 @@ describe('a value that was taken away', () => {
     expect(take(a, `GETEX ${K1} EX 100`, 5)).to.equal('UNCERTAIN');
   });
 
-  it('stays where it is while there is no room for the answer', () => {
+  it('stays where it is while there is no room for the reply', () => {
     const [a] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
     a.run(`SET ${K1} ${value}`);
     let number = 1;

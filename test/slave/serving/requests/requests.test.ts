@@ -287,7 +287,7 @@ describe('a slave that does not answer for a slot', () => {
 });
 
 describe('what a script publishes', () => {
-  it('is announced before its entry leaves, and sent when all followers have that, before its answer', () => {
+  it('is announced before its entry leaves, and sent when all followers have that, before its reply', () => {
     const [a, b] = pair();
     const told = (): readonly string[] =>
       a.effects

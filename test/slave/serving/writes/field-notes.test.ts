@@ -43,7 +43,7 @@ describe('a field whose time has come', () => {
     expect([recordsIn(dispatcher), dispatcher.bench.state.host.expiredFields]).to.eql([3, 3]);
   });
 
-  it('is left out of an answer that comes in parts', () => {
+  it('is left out of a reply that comes in parts', () => {
     const fill = `for\ti=1,6000\tdo\tredis.call('hsetex','h','px',i%2==0\tand\t100\tor\t1e6,'fields',1,'n'..i,i)end`;
     const dispatcher = afterExpiry(`EVAL ${fill} 0`);
     const names =

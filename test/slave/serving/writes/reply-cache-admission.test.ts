@@ -35,7 +35,7 @@ function fullDedupEntries(): DedupTable {
   return dedupTable;
 }
 
-describe('a long answer that has taken something away', () => {
+describe('a long reply that has taken something away', () => {
   const LARGEST = Buffer.alloc(16 << 20);
   const values = (count: number): Reply => Array<Buffer>(count).fill(LARGEST);
 
@@ -63,7 +63,7 @@ describe('a long answer that has taken something away', () => {
   });
 });
 
-describe('answers that are kept in several partitions', () => {
+describe('replies that are kept in several partitions', () => {
   it('have 48 MiB together: then gateways wait, and clients that number their writes do not', () => {
     const [bench] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
     const { replicas } = bench.state;

@@ -213,7 +213,7 @@ export class RespConnection implements Holder {
 
   /**
    * Sends a push message at once, ahead of the pending replies. The message must also follow the reply with the number
-   * `behind`, so if that answer is still pending, the message is sent again after the pending replies. A RESP2 client
+   * `behind`, so if that reply is still pending, the message is sent again after the pending replies. A RESP2 client
    * would mistake an early message for a reply, so it gets only the later copy.
    */
   pushFirst(bytes: Buffer, behind: number): void {

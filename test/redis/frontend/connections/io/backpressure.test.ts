@@ -47,7 +47,7 @@ function connection() {
 }
 
 describe('backpressure', () => {
-  it('ends the turn of a large transaction with its answer, although a command behind it blocks', () => {
+  it('ends the turn of a large transaction with its reply, although a command behind it blocks', () => {
     const { announce, queue, defer, note, admitsAnother } = connection();
     announce();
     note(false);

@@ -6,7 +6,7 @@ import { encodeCommand } from '../../../src/redis/resp/writer.ts';
 import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';
 
 for (const kind of SOCKETS)
-  describe(`unread answers on ${kind}`, () => {
+  describe(`unread replies on ${kind}`, () => {
     let server: RespServer;
     let echo: Echo;
     let lines: string[] = [];
