@@ -22,8 +22,8 @@
  *
  * The tally also tracks complaints: each heartbeat lists the peers that have not answered its sender for a window, and
  * replaces the sender's previous list. A complaint is believed at once if the accused peer's heartbeats have stopped
- * too. Otherwise the peer may only be slow, so the complaint must last for a window, and is ignored while the sender or
- * the peer is busy (B2).
+ * too. Otherwise the peer may only be slow, so the complaint must last for a window. While the sender or the peer is
+ * busy (B2), complaints stand for seconds and prove nothing, so they count only if the peer's control link has closed.
  *
  * Invariants
  *   1. No slave in the tally is dead: it leaves the tally in the step that declares it dead.
@@ -34,7 +34,7 @@
 import { extended } from '../../common/busy.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { invariant, unreachable } from '../../common/invariant.ts';
-import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
+import { after, type Instant, later, LONG_AGO, sooner } from '../../common/time.ts';
 import { type Lateness, slackOf } from '../../common/clocks/lateness.ts';
 import { type Beat, counts, hasSlept, isNew, type HeartbeatTiming, suspicionAt } from './failure-detector.ts';
 
@@ -143,11 +143,11 @@ export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, Rea
   const isBelieved = (by: Liveness, peer: SlaveId, since: Instant): boolean => {
     const accused = livenessBySlave.get(peer);
     if (accused === undefined) return false;
-    const { linkClosed, beatAt } = accused;
-    const isGone = linkClosed || now >= after(suspicionAt(beatAt, config), slackMs);
+    if (accused.linkClosed) return true;
+    const dueAt = sooner(suspicionAt(accused.beatAt, config), after(since, config.windowMs));
     // After either slave was busy, the two need time to hear each other, and to report that in a heartbeat.
-    const recoveredAt = after(later(by.busyAt, accused.busyAt), 2 * config.windowMs + slackMs);
-    return isGone || now >= extended(after(since, config.windowMs + slackMs), recoveredAt);
+    const recoveredAt = after(later(by.busyAt, accused.busyAt), 2 * config.windowMs);
+    return now >= after(extended(dueAt, recoveredAt), slackMs);
   };
   const all = new Map<SlaveId, ReadonlySet<SlaveId>>();
   for (const [slave, liveness] of livenessBySlave) {

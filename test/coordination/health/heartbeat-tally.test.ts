@@ -295,6 +295,15 @@ describe('the heartbeat tally', () => {
       expect(complaintsOf(scene, instant(700))).to.deep.equal({ s1: ['s2'] });
     });
 
+    for (const busy of [s1, s2])
+      it(`lets no late heartbeat confirm one while the ${busy === s1 ? 'sender' : 'peer'} is busy`, () => {
+        const scene = settled(s1, s2);
+        scene.beat(s2, 700, { isBusy: busy === s2 });
+        scene.beat(s1, 700, { unheard: [s2], isBusy: busy === s1 });
+        expect(complaintsOf(scene, instant(1_250))).to.deep.equal({});
+        expect(complaintsOf(scene, instant(1_900))).to.deep.equal({ s1: ['s2'] });
+      });
+
     it('leaves out the dead, the unknown, and the slave itself', () => {
       const scene = settled(s1, s2);
       scene.beat(s1, 1_100, { unheard: [s1, s2, s3] });
