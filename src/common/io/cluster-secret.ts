@@ -40,7 +40,9 @@ const TLS = {
   ciphers: SECRET_CIPHER,
   minVersion: 'TLSv1.2',
   maxVersion: 'TLSv1.2',
-} as const;
+  // Without a list, Node.js parses all its root certificates, which takes a tenth of a server's start.
+  ca: [],
+} satisfies TlsOptions;
 
 interface SharedKey {
   /** The PSK identity: a public name that reveals nothing about the key. */
