@@ -14,8 +14,8 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import { hasNoWrites, type KnownScripts } from '../scripting/read-only.ts';
 import { isScript } from '../scripting/script-args.ts';
-import { WaitQueue } from '../../resp/suspension/wait-queue.ts';
-import { closeIfHungUp, POLL_MS, type PolledClient } from '../../resp/suspension/hang-up.ts';
+import type { WaitQueue } from '../../resp/suspension/wait-queue.ts';
+import { type PolledClient, PolledWaitQueue } from '../../resp/suspension/hang-up.ts';
 
 interface ClientPauseDeps {
   /** A monotonic clock, in ms. */
@@ -40,14 +40,14 @@ export class ClientPause {
   onChange: (isOn: boolean) => void = () => undefined;
   readonly #deps: ClientPauseDeps;
   readonly #scripts: KnownScripts;
-  readonly #waiting = new WaitQueue<PolledClient>();
-  #isPolling = false;
+  readonly #waiting: PolledWaitQueue;
   #until = 0;
   #isForAll = false;
 
   constructor(deps: ClientPauseDeps, scripts: KnownScripts) {
     this.#deps = deps;
     this.#scripts = scripts;
+    this.#waiting = new PolledWaitQueue(deps);
   }
 
   get isOn(): boolean {
@@ -82,23 +82,7 @@ export class ClientPause {
     const mustWait = this.#isForAll ? !leadsToUnpause(spec, args) : this.concerns(commands);
     if (!mustWait) return false;
     this.#waiting.add(client);
-    this.#pollLater();
     return true;
-  }
-
-  #pollLater(): void {
-    if (this.#isPolling || this.#waiting.size === 0) return;
-    this.#isPolling = true;
-    this.#deps.after(POLL_MS, () => {
-      this.#isPolling = false;
-      this.#closeHungUp();
-      this.#pollLater();
-    });
-  }
-
-  /** As in Redis, the paused commands of a client that has hung up never run. */
-  #closeHungUp(): void {
-    for (const client of this.#waiting.clients) closeIfHungUp(client);
   }
 
   /** Whether a transaction of these commands may not run now. */
@@ -153,7 +137,6 @@ export class ClientPause {
     this.#until = 0;
     this.#isForAll = false;
     this.onChange(false);
-    this.#closeHungUp();
     this.#waiting.wakeAll();
     return OK;
   }

@@ -99,10 +99,6 @@ export class StepwiseSearch<C extends { readonly connection: BlockingClient; rea
   #send(running: Running<C>, progress: string): void {
     const { client, spec, args, token, ticket, suspended } = running;
     if (suspended.isClosed) return;
-    if (spec.kind === 'write' && this.#deps.isPaused()) {
-      running.workedAt = this.#deps.clock.now();
-      return this.#goOn(running, { kind: 'wait', progress });
-    }
     const answer = (reply: Reply): void => {
       const interim = interimIn(reply);
       if (interim === undefined) end(running, progress, reply);
@@ -117,20 +113,24 @@ export class StepwiseSearch<C extends { readonly connection: BlockingClient; rea
   }
 
   #goOn(running: Running<C>, { kind, progress }: Interim): void {
-    const { clock, indexWaiters } = this.#deps;
-    if (kind === 'work') running.workedAt = clock.now();
+    const { indexWaiters } = this.#deps;
     const retry: Retry = {
       client: running.client.connection,
       since: running.workedAt,
       // With a backoff, newer queries would take each free place in the job table.
       backoffMsMax: progress === QUEUED ? 0 : BACKOFF_MS_MAX,
+      isPaused: () => running.spec.kind === 'write' && this.#deps.isPaused(),
       // FT.DROPINDEX DD is not left half done.
+      outlastsPause: true,
       denial: () => (hasWritten(running.spec, progress) ? undefined : running.denial),
     };
-    const next = (error: Failure | undefined): void =>
-      error === undefined ? this.#send(running, progress) : end(running, progress, error);
+    const next = (error: Failure | undefined): void => {
+      running.workedAt = retry.since;
+      if (error === undefined) this.#send(running, progress);
+      else end(running, progress, error);
+    };
     if (kind === 'wait') indexWaiters.add(retry, next);
-    else clock.after(0, () => next(indexWaiters.errorOf(retry)));
+    else indexWaiters.addReady(retry, next);
   }
 }
 

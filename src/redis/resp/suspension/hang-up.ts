@@ -1,5 +1,6 @@
 /** Notices that a suspended client has hung up. Its socket is not read during a suspension, so that must be polled for. */
 import type { Suspendable } from './suspended-command.ts';
+import { WaitQueue } from './wait-queue.ts';
 
 export const POLL_MS = 20;
 
@@ -18,4 +19,39 @@ export function closeIfHungUp(client: PolledClient): boolean {
   const hasHungUp = client.hasHungUp?.() === true;
   if (hasHungUp) client.closeAfterReplies();
   return hasHungUp;
+}
+
+interface Timers {
+  after(ms: number, then: () => void): void;
+}
+
+/** A queue for waits that may be long. The commands of a client that hangs up meanwhile never run. */
+export class PolledWaitQueue extends WaitQueue<PolledClient> {
+  readonly #timers: Timers;
+  #isPolling = false;
+
+  constructor(timers: Timers) {
+    super();
+    this.#timers = timers;
+  }
+
+  override add(client: PolledClient): void {
+    super.add(client);
+    this.#pollLater();
+  }
+
+  override wake(client: PolledClient): void {
+    closeIfHungUp(client);
+    super.wake(client);
+  }
+
+  #pollLater(): void {
+    if (this.#isPolling || this.size === 0) return;
+    this.#isPolling = true;
+    this.#timers.after(POLL_MS, () => {
+      this.#isPolling = false;
+      for (const client of this.clients) closeIfHungUp(client);
+      this.#pollLater();
+    });
+  }
 }

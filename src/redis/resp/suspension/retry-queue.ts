@@ -17,13 +17,15 @@ const BACKOFF_SHARE = 0.1;
 export interface Retry {
   readonly client: PolledClient;
   /** When the command arrived, or last made progress. */
-  readonly since: number;
+  since: number;
   /** The pause that no notice shortens, for a command that is costly to send. */
   readonly pauseMsMin?: number;
   /** The longest further pause if no notice comes. */
   readonly backoffMsMax?: number;
   /** Whether CLIENT PAUSE holds the command. */
   isPaused?(): boolean;
+  /** Whether its wait begins anew after CLIENT PAUSE, so that no pause can leave it half done. */
+  readonly outlastsPause?: boolean;
   /** The error if the client may no longer run the command. */
   denial(): Failure | undefined;
 }
@@ -50,8 +52,10 @@ export class RetryQueue {
     const earliestAt = clock.now() + pauseMsMin;
     let dueAt = earliestAt + Math.min(backoffMsMax, BACKOFF_SHARE * (clock.now() - since));
     const check = (): void => {
-      const error = this.errorOf(retry) ?? (retry.client.isClosing ? this.#deadline.error : undefined);
-      if (error === undefined && (clock.now() < dueAt || retry.isPaused?.() === true)) {
+      const isPaused = retry.isPaused?.() === true;
+      if (isPaused && retry.outlastsPause === true) retry.since = clock.now();
+      const error = this.#errorOf(retry) ?? (retry.client.isClosing ? this.#deadline.error : undefined);
+      if (error === undefined && (clock.now() < dueAt || isPaused)) {
         cancel = clock.after(POLL_MS, check);
         return;
       }
@@ -67,13 +71,21 @@ export class RetryQueue {
     this.#wakers.add(wake);
   }
 
+  /** Like `add`, for a command that has made progress: it needs no notice, and is sent again in the next turn. */
+  addReady(retry: Retry, then: (error: Failure | undefined) => void): void {
+    retry.since = this.#clock.now();
+    this.#clock.after(0, () =>
+      retry.isPaused?.() === true ? this.add(retry, then) : then(this.#errorOf(retry)),
+    );
+  }
+
   wakeAll(): void {
     for (const wake of this.#wakers) wake();
     this.#wakers.clear();
   }
 
   /** The error if the command must not be sent again. */
-  errorOf(retry: Retry): Failure | undefined {
+  #errorOf(retry: Retry): Failure | undefined {
     const { client, since } = retry;
     const waitedMs = this.#clock.now() - since;
     const hasHungUp = waitedMs > HANG_UP_MS && closeIfHungUp(client);

@@ -33,6 +33,11 @@ describe('a command that its owner could not begin', () => {
     expect(retriesOf(100, (clock) => ({ isPaused: () => clock.now() < 500 }))).to.deep.equal([500]);
   });
 
+  it('may outlast a CLIENT PAUSE that ends after its deadline', () => {
+    const terms = (clock) => ({ outlastsPause: true, isPaused: () => clock.now() < 2_500 });
+    expect(retriesOf(100, terms)).to.deep.equal([2_500]);
+  });
+
   it('ends at its deadline, or when its client is killed or has disconnected', () => {
     expect(retriesOf(100, () => ({ client: { isClosing: true } }))).to.deep.equal(['late']);
     expect(retriesOf(100, () => ({ isPaused: () => true }))).to.deep.equal(['late']);
