@@ -41,10 +41,6 @@ export interface Ring {
 /** The number of points on the circle. */
 export const POINTS = 2 ** 32;
 
-// An empty text sorts before every id, so this marks the place just before the first virtual node at a token. It is used only
-// in comparisons and never becomes a virtual node.
-const BEFORE_ALL = '' as SlaveId;
-
 export function point(at: number): Point {
   invariant(Number.isInteger(at) && at >= 0 && at < POINTS, () => `a point lies on the circle: ${at}`);
   return at as Point;
@@ -87,18 +83,6 @@ export function leave(ring: Ring, slave: SlaveId): Ring {
 
 /** All slaves on the ring, ordered by id. */
 export const slavesOf = (ring: Ring): readonly SlaveId[] => [...ring.tokensOf.keys()].sort(compareIds);
-
-/** The first virtual node at or after this point, going round past zero if necessary; undefined on an empty ring. */
-export const successor = ({ vnodes }: Ring, at: Point): Vnode | undefined =>
-  vnodes.ge({ token: at, slave: BEFORE_ALL }).key ?? vnodes.begin.key;
-
-/** Lazily yields every virtual node once, beginning with the successor of `from`. */
-export function* walk({ vnodes }: Ring, from: Point): Generator<Vnode, void, undefined> {
-  const here = { token: from, slave: BEFORE_ALL };
-  for (const at = vnodes.ge(here); at.key !== undefined; at.next()) yield at.key;
-  for (const at = vnodes.begin; at.key !== undefined && compareVnodes(at.key, here) < 0; at.next())
-    yield at.key;
-}
 
 /** A slave's virtual nodes. If two of its tokens collide, they count once. */
 function vnodesOf(slave: SlaveId, tokens: number): readonly Vnode[] {

@@ -102,10 +102,6 @@ export class RemoteServer {
     return formatAddress(this.endpoint);
   }
 
-  get isOpen(): boolean {
-    return this.#end === undefined;
-  }
-
   /** An error reply is returned as a `Failure`. Rejects with a `ConnectionError` if the connection ends first. */
   ask(args: Args): Promise<Reply> {
     if (this.#end !== undefined) return Promise.reject(this.#end);

@@ -10,15 +10,8 @@ import {
   type PlacementSettings,
   pointOf,
 } from '../../../src/coordination/placement/placement.ts';
-import {
-  emptyRing,
-  join,
-  leave,
-  point,
-  ringOf,
-  successor,
-  walk,
-} from '../../../src/coordination/placement/ring.ts';
+import { emptyRing, join, leave, point, ringOf } from '../../../src/coordination/placement/ring.ts';
+import { successor, walk } from './ring-walk.ts';
 
 const settings = (partitions: number, replicas: number, tokens: number): PlacementSettings => ({
   partitions,

@@ -13,10 +13,9 @@ import {
   ringOf,
   type Vnode,
   slavesOf,
-  successor,
   tokenOf,
-  walk,
 } from '../../../src/coordination/placement/ring.ts';
+import { successor, walk } from './ring-walk.ts';
 
 const s1 = slaveId('s1');
 const s2 = slaveId('s2');

@@ -57,10 +57,6 @@ type Send = (command: Command, ticket: Ticket) => void;
 
 const unblocked = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
-/** Whether this is a blocking call. Also true if the blocking rule rejects the arguments. */
-export const mayBlock = ({ blocks }: CommandSpec, args: readonly Buffer[]): boolean =>
-  blocks?.timeout(args) !== undefined;
-
 /** Answers the command at once, or blocks the client. Returns false, and does nothing, if this call cannot block. */
 export function block<C extends { readonly connection: BlockingClient }>(
   client: C,
