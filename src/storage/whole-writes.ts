@@ -1,16 +1,13 @@
 /** Writes buffers to a file completely, continuing after short writes. */
 import { invariant } from '../common/invariant.ts';
-import { SLICE_BYTES, slicesOf } from '../common/util/slices.ts';
+import { SLICE_BYTES, slicesOf, totalLength } from '../common/util/slices.ts';
 import type { OpenFile } from './platform.ts';
 
 type Writable = Pick<OpenFile, 'write'>;
 
-export const bytesIn = (pieces: readonly Buffer[]): number =>
-  pieces.reduce((sum, { length }) => sum + length, 0);
-
 /** A write may stop early. Writing the rest then either succeeds or reports the reason, such as a full disk. */
 export function writeAll(file: Writable, pieces: readonly Buffer[], position: number): number {
-  const total = bytesIn(pieces);
+  const total = totalLength(pieces);
   if (total > SLICE_BYTES) return writeSlices(file, pieces, position);
   const written = file.write(pieces, position);
   if (written === total) return position + total;

@@ -22,9 +22,12 @@ export function putSlices(target: Buffer, from: number, bytes: Buffer): number {
   return at;
 }
 
+export const totalLength = (pieces: readonly { readonly length: number }[]): number =>
+  pieces.reduce((sum, { length }) => sum + length, 0);
+
 /** Like `Buffer.concat`, but copies in slices. */
 export function joined(pieces: readonly Buffer[]): Buffer {
-  const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+  const length = totalLength(pieces);
   if (length <= SLICE_BYTES) return Buffer.concat(pieces, length);
   const bytes = allocate(length);
   let at = 0;

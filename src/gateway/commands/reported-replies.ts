@@ -8,7 +8,7 @@
  *                └─ the gateway has caught up, and has no report ─► the client's cache is void ─► answered
  */
 import type { Mark } from '../../common/mark.ts';
-import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
+import { Failure, isNil, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { isError } from '../refusal.ts';
 import { isNull } from './pending-replies.ts';
@@ -81,5 +81,3 @@ export class ReportedReplies {
     if (open !== undefined && (open.due -= 1) === 0) open.release?.();
   }
 }
-
-const isNil = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;

@@ -10,11 +10,11 @@
  * Invariant: `#memory` holds the file's bytes from `#start` up to `#end`, as they will be after the next flush.
  */
 import { invariant } from '../../common/invariant.ts';
+import { totalLength } from '../../common/util/slices.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { DirectLimits } from '../limits.ts';
 import type { DirectFile, Files, OpenFile } from '../platform.ts';
 import type { Task } from '../task.ts';
-import { bytesIn } from '../whole-writes.ts';
 import { type LogWriter, writePieces } from './segment-files.ts';
 
 const PASSING: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM'];
@@ -60,7 +60,7 @@ export class DirectLog implements LogWriter {
   write(file: OpenFile, pieces: readonly Buffer[], position: number): number {
     invariant(!this.#isFlushing, 'a log that is written directly is flushed after each append');
     const { stagedBytesMax, blockBytes } = this.#limits;
-    const end = position + bytesIn(pieces);
+    const end = position + totalLength(pieces);
     const isNext = this.#target?.file === file && position === this.#end;
     const isShort = end - position <= stagedBytesMax - blockBytes;
     if (!isNext || !isShort || end - this.#start > stagedBytesMax) this.#spill();

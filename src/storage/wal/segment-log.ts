@@ -17,13 +17,14 @@
  *   3. A flush mark is written after its flush has ended, and before the flush is reported (`flush-mark.ts`).
  */
 import { invariant } from '../../common/invariant.ts';
+import { totalLength } from '../../common/util/slices.ts';
 import { encodeCommit, GENERATION_BYTES } from '../../common/store/commit-record.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import type { StorageLimits } from '../limits.ts';
 import type { OpenFile, Platform } from '../platform.ts';
 import type { Task } from '../task.ts';
-import { bytesIn, writeAll } from '../whole-writes.ts';
+import { writeAll } from '../whole-writes.ts';
 import { changeOfFlushMark, type FlushMark } from './flush-mark.ts';
 import { LogRecovery, type Tail } from './log-recovery.ts';
 import { MarkFile } from './mark-file.ts';
@@ -178,7 +179,7 @@ export class SegmentLog {
   #merge(chain: readonly Linked[]): void {
     let bytes = 0;
     for (const { ofLog, after, previous } of chain.toReversed()) {
-      bytes += bytesIn(ofLog.map(({ value }) => value));
+      bytes += totalLength(ofLog.map(({ value }) => value));
       if (bytes > this.#options.limits.mergedBytes) return;
       this.#young = [...ofLog.map((put) => ({ sequence: this.#sequence, put })), ...this.#young];
       this.#flushed = { sequence: after, number: previous };
@@ -224,7 +225,7 @@ export class SegmentLog {
   append(commits: readonly Commit[]): void {
     let pieces = this.#encode(commits);
     const limit = Math.max(this.#options.limits.segmentBytes, HEADS * this.#headBytes);
-    const isFull = this.#position > this.#headBytes && this.#position + bytesIn(pieces) > limit;
+    const isFull = this.#position > this.#headBytes && this.#position + totalLength(pieces) > limit;
     if (isFull || this.#ended === this.#last) {
       this.#beginSegment({ previous: this.#last.number, after: this.#sequence }, [], true);
       pieces = this.#encode(commits);

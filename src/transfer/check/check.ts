@@ -4,7 +4,7 @@
  * Hosted services forbid some commands. Whatever could not be checked is reported, but does not block the move.
  */
 import { isUnderWay } from '../../common/move.ts';
-import { isList, type Reply } from '../../common/reply.ts';
+import type { Reply } from '../../common/reply.ts';
 import { TYPE_MODULES } from '../../redis/datatypes/table.ts';
 import { UnsupportedData } from '../unsupported-data.ts';
 import type { Context } from '../context.ts';
@@ -20,6 +20,7 @@ import { sourceFindings } from './source-findings.ts';
 import { commandFindings } from './used-commands.ts';
 import { sampleKeys, type Sampling } from './key-sample.ts';
 import { isIndex } from '../indexes/differences.ts';
+import { listIn } from '../indexes/info-reader.ts';
 import { catalogOf } from '../indexes/loading.ts';
 import type { IndexRouting } from '../indexes/logged-commands.ts';
 import { indexFindings } from './index-findings.ts';
@@ -132,5 +133,4 @@ async function sourceFacts(server: CheckedSource): Promise<SourceFacts> {
   };
 }
 
-const listIn = (reply: Reply): readonly Reply[] => (isList(reply) ? reply : []);
 const textOf = (reply: Reply): string => (Buffer.isBuffer(reply) ? reply.toString() : '');

@@ -4,8 +4,9 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
-import { countWhile, PackedElements } from '../../keyspace/packed.ts';
+import { PackedElements } from '../../keyspace/packed.ts';
 import { asOnePage, type ItemAt, PagedItems, type Visited } from '../../keyspace/pages/items.ts';
+import { countBelow } from '../../keyspace/pages/path.ts';
 import type { StreamRow } from './layout.ts';
 
 /** A range of row positions; `to` is exclusive. */
@@ -23,9 +24,6 @@ export const firstOf = ({ from, to }: Range, count: number): Range => ({
 });
 
 const rowAt: ItemAt<StreamRow> = (page, place) => [page.textAt(place), page.valueAt(place)];
-
-const placeIn = (record: PackedElements, key: Buffer): number =>
-  countWhile(record.size, (place) => record.compareAt(place, key) < 0);
 
 const isAt = (record: PackedElements, place: number, key: Buffer): boolean =>
   place < record.size && record.isAt(place, key);
@@ -64,7 +62,7 @@ export class SortedRows {
   /** How many rows are before this key. */
   placeOf(key: Buffer): number {
     const { form } = this.#storage;
-    return form instanceof PackedElements ? placeIn(form, key) : form.elements.placeOf(key);
+    return form instanceof PackedElements ? countBelow(form, key) : form.elements.placeOf(key);
   }
 
   /** The number of rows up to and including this key. */
@@ -85,19 +83,19 @@ export class SortedRows {
   get(key: Buffer): Buffer | undefined {
     const { form } = this.#storage;
     if (!(form instanceof PackedElements)) return form.elements.get(key);
-    const place = placeIn(form, key);
+    const place = countBelow(form, key);
     return isAt(form, place, key) ? form.valueAt(place) : undefined;
   }
 
   has(key: Buffer): boolean {
     const { form } = this.#storage;
-    return form instanceof PackedElements ? isAt(form, placeIn(form, key), key) : form.elements.has(key);
+    return form instanceof PackedElements ? isAt(form, countBelow(form, key), key) : form.elements.has(key);
   }
 
   put(key: Buffer, value: Buffer): void {
     const form = this.#storage.use();
     if (form instanceof PackedElements) {
-      const place = placeIn(form, key);
+      const place = countBelow(form, key);
       form.put(place, isAt(form, place, key) ? place + 1 : place, [key, value]);
     } else form.elements.put([key, value]);
     this.#storage.noteChange(key.length + value.length);

@@ -9,6 +9,7 @@
  * themselves are never delayed.
  */
 import { isUncertain } from '../../../common/fault.ts';
+import { totalLength } from '../../../common/util/slices.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
@@ -19,7 +20,7 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import { PublishReceipt } from '../../mesh/receipt.ts';
 import { isScript } from '../scripting/script-args.ts';
 import type { CommandStats } from '../info/command-stats.ts';
-import { bytesIn, monitorLines, type Seen, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
+import { monitorLines, type Seen, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
 import type { Client } from '../session/role.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import type { Monitors } from './monitors.ts';
@@ -77,7 +78,7 @@ export class MonitorFeed {
     if ((transaction.isOpen && !NEVER_QUEUED.includes(spec.name)) || this.#awaited.has(args[0] ?? EMPTY))
       return;
     const queued = spec.name === 'exec' ? transaction.queued : [];
-    if (bytesIn(args) + (queued.length > 0 ? transaction.weight : 0) > SHOWN_BYTES_MAX)
+    if (totalLength(args) + (queued.length > 0 ? transaction.weight : 0) > SHOWN_BYTES_MAX)
       return this.#deps.monitors.skip();
     const seen = this.#seenOf([...queued, command], connection.database);
     const { remoteAddress } = connection;
@@ -153,10 +154,10 @@ export class MonitorFeed {
 
   #fill(reserved: Place, lines: readonly string[]): void {
     const place = reserved.isOverdue ? this.#reserve(false) : reserved;
-    const isTooMuch = this.#waitingBytes + bytesIn(lines) > SHOWN_BYTES_MAX;
+    const isTooMuch = this.#waitingBytes + totalLength(lines) > SHOWN_BYTES_MAX;
     if (isTooMuch) this.#deps.monitors.skip();
     place.lines = isTooMuch ? [] : lines;
-    this.#waitingBytes += bytesIn(place.lines);
+    this.#waitingBytes += totalLength(place.lines);
     this.#showKnown();
   }
 
@@ -165,7 +166,7 @@ export class MonitorFeed {
       if (place.lines === undefined && !place.isOverdue) return;
       const { lines = [], nowMs } = place;
       this.#places.shift();
-      this.#waitingBytes -= bytesIn(lines);
+      this.#waitingBytes -= totalLength(lines);
       // Release the lines, since the timer keeps `place` alive for a while.
       place.lines &&= [];
       this.#deps.monitors.show(lines, nowMs);

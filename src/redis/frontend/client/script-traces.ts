@@ -6,9 +6,10 @@
  * traces with the same key are fetched oldest first.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
+import { totalLength } from '../../../common/util/slices.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 import { functionIn, shaIn } from '../scripting/script-args.ts';
-import { bytesIn, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
+import { SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
 
 /**
  * How long a trace is kept. It is never fetched if the client's machine has died, or did not know of the monitor yet.
@@ -47,7 +48,7 @@ export class ScriptTraces {
   /** Returns false if there is no room for the trace. */
   keep(name: string, lines: readonly string[], nowMs: number): boolean {
     this.#dropOld(nowMs);
-    const trace = { name, lines, bytes: TRACE_BYTES + bytesIn(lines), untilMs: nowMs + KEPT_MS };
+    const trace = { name, lines, bytes: TRACE_BYTES + totalLength(lines), untilMs: nowMs + KEPT_MS };
     if (this.#bytes + trace.bytes > SHOWN_BYTES_MAX) return false;
     this.#all.add(trace);
     this.#byName.set(name, (this.#byName.get(name) ?? new Set()).add(trace));

@@ -20,9 +20,6 @@ export const FROM_SCRIPT = 'lua';
  */
 export const SHOWN_BYTES_MAX = 64 << 20;
 
-export const bytesIn = (args: readonly { readonly length: number }[]): number =>
-  args.reduce((sum, { length }) => sum + length, 0);
-
 /** The command's line without its timestamp. As in Redis, administrative commands and QUIT get no line. */
 export function monitorLines({ spec, args, database }: Seen, address: string): readonly string[] {
   if (specIn(spec, args).flags.includes('admin') || spec.name === 'quit') return [];

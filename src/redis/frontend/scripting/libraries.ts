@@ -7,6 +7,7 @@
  * A library's variables are not replicated. They live in each process for as long as the library's text stays the same.
  */
 import { isLimit } from '../../../common/fault.ts';
+import { totalLength } from '../../../common/util/slices.ts';
 import { hasRoom, MEASURED_BYTES, memoryFailure, orMemoryFailure } from '../../../common/memory/drawing.ts';
 import { Failure } from '../../../common/reply.ts';
 import { echoing } from '../../resp/errors.ts';
@@ -54,8 +55,6 @@ const notFound = new Failure('ERR Library not found');
 export const isLibraryNotFound = ({ code, message }: { code: string; message: string }): boolean =>
   `${code} ${message}` === notFound.text;
 
-const bytesOf = (texts: readonly string[]): number => texts.reduce((sum, { length }) => sum + length, 0);
-
 export class Libraries {
   readonly all: ReadonlyMap<string, Library>;
   /** The functions by lower-case name, since calls ignore case. */
@@ -95,7 +94,7 @@ export class Libraries {
     const joined = new Libraries([...this.all.values(), ...added]);
     if (joined.all.size > LIBRARIES_MAX) return tooManyLibraries;
     if (joined.functionCount > FUNCTIONS_MAX) return tooMany;
-    return bytesOf(joined.texts) > LIBRARIES_BYTES_MAX ? tooLong : joined;
+    return totalLength(joined.texts) > LIBRARIES_BYTES_MAX ? tooLong : joined;
   }
 }
 
@@ -137,7 +136,7 @@ function loaded(libraries: Libraries, text: string, isReplacing: boolean): Libra
   // Applications reload their libraries at every start. Identical code is not a change, and is not propagated.
   if (libraries.all.get(name)?.text === text) return libraries;
   // Every server keeps all libraries compiled, beside its other work. So they must fit here a second time.
-  const compiledBytes = COMPILED_BYTES_A_BYTE * bytesOf([text, ...libraries.without(name).texts]);
+  const compiledBytes = COMPILED_BYTES_A_BYTE * totalLength([text, ...libraries.without(name).texts]);
   if (compiledBytes >= MEASURED_BYTES && !hasRoom(0, compiledBytes)) return memoryFailure();
   const functions = orMemoryFailure(() => functionsIn(codeOf(text)));
   if (functions instanceof Failure) return functions;

@@ -5,6 +5,7 @@
  * process, and is not in a transaction.
  */
 import { isPassedOn } from '../scripting/outcomes.ts';
+import { totalLength } from '../../../common/util/slices.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -16,7 +17,7 @@ import { describe, describeUnknown } from '../client/client-line.ts';
 import type { Monitors } from '../client/monitors.ts';
 import type { Session, SessionDeps } from './session.ts';
 import { placeOf } from '../info/command-stats.ts';
-import { bytesIn, FROM_SCRIPT, monitorLines, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
+import { FROM_SCRIPT, monitorLines, SHOWN_BYTES_MAX } from '../info/monitor-line.ts';
 
 /** Timing every call would slow scripts down. So after a command's first 64 calls, only every 16th call is timed. */
 const TIMED_FIRST = 64;
@@ -157,7 +158,7 @@ class ObservedRun implements RunObserver {
   }
 
   #show(call: Call, lines: string[]): void {
-    this.#shownBytes += bytesIn(call.args) + LINE_BYTES;
+    this.#shownBytes += totalLength(call.args) + LINE_BYTES;
     if (this.#shownBytes <= SHOWN_BYTES_MAX) addAll(lines, monitorLines(call, FROM_SCRIPT));
   }
 

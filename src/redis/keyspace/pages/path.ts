@@ -60,5 +60,5 @@ export function placeAt({ place, above }: Step): number {
 const branchFor = (branches: PackedElements, key: Buffer): number =>
   countWhile(branches.size - 1, (place) => branches.compareAt(place + 1, key) <= 0);
 
-const countBelow = (elements: PackedElements, key: Buffer): number =>
+export const countBelow = (elements: PackedElements, key: Buffer): number =>
   countWhile(elements.size, (place) => elements.compareAt(place, key) < 0);

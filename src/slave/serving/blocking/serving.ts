@@ -13,7 +13,7 @@
 import { refusalToKeep, memoryOfArguments } from '../../../common/memory/drawing.ts';
 import { refusalIn } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
-import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
+import { Failure, isNil, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import { after, type Instant } from '../../../common/time.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
@@ -38,8 +38,6 @@ const HEARD_MS_MAX = 10;
  * their replies. Readers beyond the limit are dropped, and their gateways resend the commands.
  */
 const READ_BYTES_MAX = 64 << 20;
-
-const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;
 
 /**
  * Whether a client that had already blocked has stopped waiting while its command was being resent. False for a command
@@ -143,7 +141,7 @@ function serve(serving: Serving, waiter: Waiter): boolean {
   const writeSet = new WriteSet(pendingEntry.readView, command.database, command.user);
   writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command);
   const reply = duringMove(state, writeSet, evaluate(state, writeSet, command.run, command));
-  if (isNothing(reply)) {
+  if (isNil(reply)) {
     writeSet.lookups.isBlocked = true;
     batch.add(pendingEntry, writeSet, command.args);
     return false;
@@ -225,7 +223,7 @@ export function blockedBy(
   waiter: Waiter | undefined,
   { lookups }: WriteSet,
 ): Waiter | undefined {
-  if (waiter === undefined || !isNothing(found)) return undefined;
+  if (waiter === undefined || !isNil(found)) return undefined;
   if (lookups !== undefined) lookups.isBlocked = true;
   return waiter;
 }

@@ -14,6 +14,7 @@
  * provides the clocks, the event loop and the state machine.
  */
 import type { KeyChange } from '../../../common/key-change.ts';
+import { totalLength } from '../../../common/util/slices.ts';
 import { LargeKeys } from '../../../redis/frontend/connections/large-keys.ts';
 import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { keysOf, slotOfKeys } from '../../../redis/commands/check.ts';
@@ -307,7 +308,7 @@ export class DataCommands {
     at: Instant,
     finish?: Finish,
   ): void {
-    const bytes = bytesOf(args);
+    const bytes = totalLength(args);
     if (this.#inFlight.size >= REQUESTS_MAX || this.#inFlightBytes > scaledToMemory(REQUEST_BYTES_MAX)) {
       return this.#reply(client, partition, tooMany, finish);
     }
@@ -510,8 +511,6 @@ export class DataCommands {
     );
   }
 }
-
-const bytesOf = (args: readonly Buffer[]): number => args.reduce((sum, { length }) => sum + length, 0);
 
 /**
  * Whether a read may be evaluated again: only if no later command of its client, even an answered one, went to this

@@ -2,6 +2,7 @@
  * Writes a document into a dump as text. RedisJSON 2.0 and later and valkey-json read that encoding (`rdb-reader.ts`).
  */
 import { invariant } from '../../../../common/invariant.ts';
+import { totalLength } from '../../../../common/util/slices.ts';
 import { putBytes } from '../../../../common/util/short-copy.ts';
 import { decodeContents, TEXTS } from '../../../keyspace/record.ts';
 import { exactLengthOf, lengthOf, type RdbWriter } from '../../../rdb/plain.ts';
@@ -22,14 +23,15 @@ function piecesIn(record: Buffer, isFirst: boolean): readonly Buffer[] {
   return isFirst ? contents.texts.slice(1) : contents.texts;
 }
 
-const bytesIn = (pieces: readonly Buffer[]): number => pieces.reduce((sum, { length }) => sum + length, 0);
-
 export const documentWriter: RdbWriter = {
   numberOf: () => MODULE_VALUE,
   bytesMax: ({ length }) => FRAME_BYTES_MAX + length,
   put(bytes, from, record) {
     const pieces = piecesIn(record, true);
-    return [headOf(bytesIn(pieces)), ...pieces, TAIL].reduce((at, piece) => putBytes(bytes, at, piece), from);
+    return [headOf(totalLength(pieces)), ...pieces, TAIL].reduce(
+      (at, piece) => putBytes(bytes, at, piece),
+      from,
+    );
   },
   inParts() {
     let textBytes = 0;
@@ -38,7 +40,7 @@ export const documentWriter: RdbWriter = {
     return {
       measure(record) {
         measured += 1;
-        textBytes += bytesIn(piecesIn(record, measured === 1));
+        textBytes += totalLength(piecesIn(record, measured === 1));
       },
       head: () => ({ number: MODULE_VALUE, bytes: headOf(textBytes) }),
       elementsOf(record) {
