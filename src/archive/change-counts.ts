@@ -12,7 +12,7 @@ import type { ArchiveSegment, SegmentTree } from './segment-tree.ts';
 const SECOND_MS = 1_000;
 
 /** The changes within one second. A dump as of `at` contains none of them. */
-export interface Row {
+export interface SecondCounts {
   readonly at: number;
   written: number;
   /** Includes expired and evicted keys. */
@@ -50,18 +50,18 @@ export function segmentsWithin(tree: SegmentTree, { from, to }: Interval): reado
   return found.reverse();
 }
 
-const emptyRow = (at: number): Row => ({ at, written: 0, deleted: 0, flushed: 0, swaps: 0 });
+const emptyRow = (at: number): SecondCounts => ({ at, written: 0, deleted: 0, flushed: 0, swaps: 0 });
 
 export class ChangeCounts {
-  readonly #rows = new Map<number, Row>();
+  readonly #rows = new Map<number, SecondCounts>();
   /**
    * The latest mapping of database numbers in the log, as changed by SWAPDB and FLUSHDB. Only a cluster with a single
    * partition has one.
    */
   #map = UNSWAPPED;
 
-  get rows(): readonly Row[] {
-    const isAny = (row: Row): boolean => row.written + row.deleted + row.flushed + row.swaps > 0;
+  get rows(): readonly SecondCounts[] {
+    const isAny = (row: SecondCounts): boolean => row.written + row.deleted + row.flushed + row.swaps > 0;
     return [...this.#rows.values()].filter(isAny).sort((a, b) => a.at - b.at);
   }
 
@@ -76,14 +76,14 @@ export class ChangeCounts {
     }
   }
 
-  #rowOf(time: number): Row {
+  #rowOf(time: number): SecondCounts {
     const at = Math.floor((time - 1) / SECOND_MS) * SECOND_MS;
     const row = this.#rows.get(at) ?? emptyRow(at);
     this.#rows.set(at, row);
     return row;
   }
 
-  #count(row: Row, entry: Entry): void {
+  #count(row: SecondCounts, entry: Entry): void {
     const hasFlushed = isFlush(entry);
     if (hasFlushed) row.flushed += 1;
     for (const effect = new EffectReader(entry); effect.next();) {
@@ -98,7 +98,7 @@ export class ChangeCounts {
    * Counts a change of the database map as a FLUSHDB or a SWAPDB. The map changes again when the keys of a flushed
    * database have been deleted in the background; that change is not counted.
    */
-  #countMap(row: Row, { isDeleted, buffer, from, to }: EffectReader): void {
+  #countMap(row: SecondCounts, { isDeleted, buffer, from, to }: EffectReader): void {
     const before = this.#map;
     this.#map = isDeleted ? UNSWAPPED : new DatabaseMap(Buffer.from(buffer.subarray(from, to)));
     const { discarded } = this.#map;

@@ -8,7 +8,7 @@
 const HEARD_MS = 10_000;
 
 /** This machine's clocks, in milliseconds. */
-export interface Reading {
+export interface ClockSample {
   readonly monotonic: number;
   readonly wall: number;
 }
@@ -29,11 +29,11 @@ export class ArchiveClock {
   #last: { readonly time: number; readonly monotonic: number } | undefined;
 
   /** Call once the slaves' clocks have been read. From then on the time never goes back, and is never before `time`. */
-  begin(time: number, { monotonic }: Reading): void {
+  begin(time: number, { monotonic }: ClockSample): void {
     this.#last = { time, monotonic };
   }
 
-  timeAt(reading: Reading): number {
+  timeAt(reading: ClockSample): number {
     const last = this.#last;
     const { monotonic } = reading;
     if (last === undefined) return this.#medianAt(reading);
@@ -43,12 +43,12 @@ export class ArchiveClock {
     return Math.floor(time);
   }
 
-  aheadMsAt(reading: Reading): number {
+  aheadMsAt(reading: ClockSample): number {
     return this.timeAt(reading) - this.#medianAt(reading);
   }
 
   /** Records a slave's wall clock, which the slave read between our request (`asked`) and its reply (`heard`). */
-  hear(slave: string, wall: number, asked: Reading, heard: Reading): void {
+  hear(slave: string, wall: number, asked: ClockSample, heard: ClockSample): void {
     const at = heard.monotonic;
     this.#slaves.set(slave, { min: wall - at, max: wall - asked.monotonic, at });
     for (const [name, bounds] of this.#slaves) if (at - bounds.at > HEARD_MS) this.#slaves.delete(name);
@@ -61,7 +61,7 @@ export class ArchiveClock {
     this.#offset = votes.sort((a, b) => a - b)[votes.length >> 1];
   }
 
-  #medianAt({ monotonic, wall }: Reading): number {
+  #medianAt({ monotonic, wall }: ClockSample): number {
     return Math.floor(this.#offset === undefined ? wall : monotonic + this.#offset);
   }
 }

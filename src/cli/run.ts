@@ -11,7 +11,7 @@ import { unknownVariables } from '../common/config/resolve.ts';
 import { PiazzaError } from '../client/errors.ts';
 import { commandNames, commands } from './commands/index.ts';
 import { COMPLETIONS_OPTION } from './commands/completion.ts';
-import type { Run } from './commands/command.ts';
+import type { CommandExecutor } from './commands/command.ts';
 import { withServer } from './default-server.ts';
 import { groupedByTask } from './help.ts';
 import { clusterOf } from './log-in.ts';
@@ -63,7 +63,7 @@ export async function runCommand(
 ): Promise<ExitStatus> {
   let status: ExitStatus = exit.done;
   let printed = '';
-  const perform: Run = async (global, body) => {
+  const perform: CommandExecutor = async (global, body) => {
     status = await inContext(global, world, body);
   };
   try {
@@ -106,7 +106,7 @@ const withoutArgs = (help: string): string => help.replace(/Positionals:\n {2}wo
  * Builds the parser. `argv` is needed only for completion, where yargs parses the arguments again to find a command's
  * options.
  */
-function parserOf(perform: Run, world: World, argv: readonly string[] = []): Argv<Global> {
+function parserOf(perform: CommandExecutor, world: World, argv: readonly string[] = []): Argv<Global> {
   const parser = yargs(argv)
     .scriptName('piazza-client')
     .usage(
@@ -154,9 +154,9 @@ function unknownCommand(args: readonly string[]): Misuse {
 }
 
 async function inContext(
-  global: Parameters<Run>[0],
+  global: Parameters<CommandExecutor>[0],
   world: World,
-  body: Parameters<Run>[1],
+  body: Parameters<CommandExecutor>[1],
 ): Promise<ExitStatus> {
   const given = await settingsOf(global, world);
   const settings = global.isOffline === true ? given : await withServer(given, world);

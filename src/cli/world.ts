@@ -4,7 +4,7 @@
  * Commands use only `World` and a `Cluster`, never the process, console, clock or file system directly. `real-world.ts`
  * has the real implementation.
  */
-import type { KeptSource, Source, World as TransferWorld } from '../transfer/context.ts';
+import type { KeptSource, ByteSource, World as TransferWorld } from '../transfer/context.ts';
 import type { ConnectOptions, PiazzaClient } from '../client/client.ts';
 import type { Probe, Reach } from '../status/diagnosis/observations.ts';
 
@@ -87,7 +87,7 @@ export interface World extends TransferWorld {
   /** Whether there is a file or a directory of exactly this name. */
   exists?(path: string): boolean;
   /** Opens an input file, or standard input for '-'. Rejects with a `UsageError` on failure. */
-  openSource(path: string): Promise<Source>;
+  openSource(path: string): Promise<ByteSource>;
   /**
    * Like `openSource`, for input that is read more than once. Standard input and pipes are buffered in a temporary
    * file.

@@ -24,7 +24,7 @@ import { answer, enter, giveUp, reenter } from './lane.ts';
 import { refusalOf } from './refusal.ts';
 import { textsFor } from './sent-scripts.ts';
 import {
-  type Asked,
+  type FollowerRead,
   AT_OWNERS,
   earlier,
   type Forward,
@@ -126,7 +126,7 @@ function ask(state: State, link: ReadLink, { reader, forward }: Question, now: I
   state.deadlineAt = earlier(state.deadlineAt, until);
 }
 
-function put(link: ReadLink, bytes: Buffer, asked: Asked): void {
+function put(link: ReadLink, bytes: Buffer, asked: FollowerRead): void {
   link.outgoing.push(bytes);
   link.outgoingCommands += 1;
   link.inflight.push(asked);
@@ -140,7 +140,7 @@ function moveToOwner(state: State, reader: Reader, now: Instant): void {
 }
 
 /** Reroutes a read that was sent to a follower to the owner. The follower's reply will be ignored. */
-function takeBack(state: State, asked: Asked, now: Instant): void {
+function takeBack(state: State, asked: FollowerRead, now: Instant): void {
   const { reader, forward } = asked;
   if (forward === undefined) return;
   asked.forward = undefined;
@@ -154,7 +154,7 @@ function takeBack(state: State, asked: Asked, now: Instant): void {
 
 export function onReadLinkOpened(state: State, slave: SlaveId): void {
   invariant(!state.readLinks.has(slave), () => `the read link to ${slave} is opened twice`);
-  state.readLinks.set(slave, { ...newLink<Asked, SlaveId>(slave), open: true });
+  state.readLinks.set(slave, { ...newLink<FollowerRead, SlaveId>(slave), open: true });
 }
 
 /** Passes all reads in flight on a slave's read link to the owners. */

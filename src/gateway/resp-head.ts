@@ -4,7 +4,7 @@
  * The functions return undefined for anything that does not have exactly the expected form. Each parses one complete
  * reply; `redis/resp/scanner.ts` splits the stream into replies.
  */
-export interface Head {
+export interface RespHeader {
   /** The announced length: bytes of a string or elements of an array; -1 for null. */
   readonly length: number;
   /** Where the content begins. */
@@ -15,7 +15,7 @@ export interface Head {
 const HEAD_BYTES_MAX = 12;
 
 /** Reads `$12\r\n`, `*3\r\n` or `$-1\r\n` at `start`. */
-export function headOf(raw: Buffer, start: number, mark: '$' | '*'): Head | undefined {
+export function headOf(raw: Buffer, start: number, mark: '$' | '*'): RespHeader | undefined {
   const found = /^(.)(-1|\d{1,9})\r\n/.exec(raw.toString('latin1', start, start + HEAD_BYTES_MAX));
   if (found?.[1] !== mark) return undefined;
   return { length: Number(found[2]), end: start + found[0].length };

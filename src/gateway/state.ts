@@ -224,7 +224,7 @@ export interface Reader {
 }
 
 /** A read that was sent to a follower. */
-export interface Asked {
+export interface FollowerRead {
   readonly reader: Reader;
   /** The read. Undefined once it has been rerouted to the owner; the follower's reply is then ignored. */
   forward: Forward | undefined;
@@ -255,7 +255,7 @@ export interface Link<Sent = Forward, Name = LinkName> {
 }
 
 /** A link for reads only, on which the slave also serves the partitions that it follows. */
-export type ReadLink = Link<Asked, SlaveId>;
+export type ReadLink = Link<FollowerRead, SlaveId>;
 
 export type Effect =
   /** The reply to a client's request. Each request gets exactly one. */

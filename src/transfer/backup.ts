@@ -22,7 +22,7 @@ import { ExactSnapshots } from './snapshot/exact-snapshots.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
 import { TornSnapshot } from './snapshot/snapshot-pages.ts';
 import { reportDone, SnapshotCommands } from './snapshot/snapshot-commands.ts';
-import { type Plan, ClusterSnapshots } from './snapshot/snapshots.ts';
+import { type SnapshotPlan, ClusterSnapshots } from './snapshot/snapshots.ts';
 
 /** The version of Redis whose commands Piazza has. */
 const REDIS_VERSION = '7.0.0';
@@ -84,7 +84,7 @@ async function make(
   context: Context,
   path: string,
   lost: LostPartitions,
-  options: BackupOptions & Pick<Plan, 'salvaged'>,
+  options: BackupOptions & Pick<SnapshotPlan, 'salvaged'>,
 ): Promise<Made> {
   // Query the cluster before opening the file, so that a refusal leaves no file behind.
   const total = await totalOf(context);

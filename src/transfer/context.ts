@@ -6,7 +6,7 @@ import type { Connector, ConnectionTarget } from '../client/io/own-connection.ts
 
 export type Cluster = Pick<PiazzaClient, 'status' | 'keyRanges' | 'ring' | 'scan' | 'command' | 'close'>;
 
-export interface Source {
+export interface ByteSource {
   readonly chunks: AsyncIterable<Buffer>;
   /** Undefined if the length is not known in advance. */
   readonly bytes: number | undefined;

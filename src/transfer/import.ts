@@ -8,7 +8,7 @@ import { PiazzaError, RefusedError } from '../client/errors.ts';
 import type { Key } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
 import { isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
-import type { Context, Report, Source } from './context.ts';
+import type { Context, Report, ByteSource } from './context.ts';
 import { linesOf, LineTooLong } from './files/lines.ts';
 import { isWithoutRecord, parseRecord } from './files/ndjson.ts';
 import { loadCatalog } from './indexes/loading.ts';
@@ -26,7 +26,7 @@ import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
 const SEARCH_LINES_MAX = 256;
 
 /** Resolves with whether everything was stored, and prints the reason if not. Throws the error of a failed write. */
-export async function importKeys(context: Context, source: Source, report: Report): Promise<boolean> {
+export async function importKeys(context: Context, source: ByteSource, report: Report): Promise<boolean> {
   const load = new Importer(context, source);
   await load.run();
   return load.report(report);
@@ -34,7 +34,7 @@ export async function importKeys(context: Context, source: Source, report: Repor
 
 class Importer {
   readonly #context: Context;
-  readonly #source: Source;
+  readonly #source: ByteSource;
   readonly #loader: Loader;
   /** The `search` lines that have been read, but not loaded yet. */
   readonly #catalog: CatalogItem[] = [];
@@ -57,7 +57,7 @@ class Importer {
    */
   readonly #unfinished = new Map<Key, number>();
 
-  constructor(context: Context, source: Source) {
+  constructor(context: Context, source: ByteSource) {
     this.#context = context;
     this.#source = source;
     this.#loader = new Loader(context, false);

@@ -8,7 +8,7 @@ import type { World } from './context.ts';
 const REDRAW_MS = 100;
 const BAR_WIDTH = 30;
 
-export interface Step {
+export interface ProgressUpdate {
   readonly keys: number;
   /** Between 0 and 1; undefined if the total is not known. */
   readonly share: number | undefined;
@@ -26,7 +26,7 @@ export class ProgressBar {
     this.#startMs = world.monotonicMs();
   }
 
-  show(step: Step): void {
+  show(step: ProgressUpdate): void {
     this.draw((elapsedMs) => progressText(this.#name, step, elapsedMs));
   }
 
@@ -46,7 +46,7 @@ export class ProgressBar {
   }
 }
 
-export function progressText(name: string, { keys, share }: Step, elapsedMs: number): string {
+export function progressText(name: string, { keys, share }: ProgressUpdate, elapsedMs: number): string {
   const rate = elapsedMs < 1 ? 0 : Math.round((keys * 1_000) / elapsedMs);
   const bar = share === undefined ? '' : `${barText(share)}  `;
   return `${name}  ${bar}${keys} keys  ${rate}/s`;

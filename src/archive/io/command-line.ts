@@ -14,7 +14,7 @@ import { dump, type DumpOptions } from './dump.ts';
 import { extract } from './extract.ts';
 import { changes, list, verify } from './inspecting.ts';
 import { archiveAt, BUCKET_OPTIONS, type BucketArgs, CONNECTION_OPTIONS, PLACE, SCRATCH } from './options.ts';
-import type { Reader } from './restoring.ts';
+import type { RestoreContext } from './restoring.ts';
 import { forget, run } from './running.ts';
 import { timeIn, timeText } from './times.ts';
 
@@ -116,7 +116,9 @@ const parserOf = (world: World): Argv =>
     });
 
 function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
-  const readerOf = (args: BucketArgs & { readonly from: string; readonly json: boolean }): Reader => ({
+  const readerOf = (
+    args: BucketArgs & { readonly from: string; readonly json: boolean },
+  ): RestoreContext => ({
     archive: archiveAt(args.from, args, world),
     world,
     signal: world.signal,
@@ -183,7 +185,7 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
     );
 }
 
-async function dumpAndReport(reader: Reader, options: DumpOptions): Promise<readonly string[]> {
+async function dumpAndReport(reader: RestoreContext, options: DumpOptions): Promise<readonly string[]> {
   const { keys, bytes, at, doubts } = await dump(reader, options);
   const { world, json } = reader;
   // With `-`, standard output carries only the data.

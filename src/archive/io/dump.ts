@@ -8,7 +8,14 @@ import type { Made } from '../../transfer/files/backup-output.ts';
 import { ArchiveError } from '../error.ts';
 import type { Replay, Scratch } from '../replay.ts';
 import { baseName } from './names.ts';
-import { basesFor, catalogOf, differencesOf, missingIn, type Reader, replayInto } from './restoring.ts';
+import {
+  basesFor,
+  catalogOf,
+  differencesOf,
+  missingIn,
+  type RestoreContext,
+  replayInto,
+} from './restoring.ts';
 import { withScratch } from './scratch.ts';
 import { writeTables } from './tables-dump.ts';
 import { timeText } from './times.ts';
@@ -34,7 +41,7 @@ interface Replayed {
   readonly at: number;
 }
 
-export async function dump(reader: Reader, options: DumpOptions): Promise<Dump> {
+export async function dump(reader: RestoreContext, options: DumpOptions): Promise<Dump> {
   const catalog = await catalogOf(reader);
   const { at, bases } = basesFor(catalog, options.at);
   // Open the output before the long replay, so that a wrong path is reported at once.
@@ -78,7 +85,7 @@ function doubtsOf(replay: Replay, { at }: DumpOptions): readonly string[] {
 }
 
 function write(
-  reader: Reader,
+  reader: RestoreContext,
   sink: Sink,
   { store, replay, at }: Replayed,
   family: Family | undefined,

@@ -14,7 +14,7 @@ import {
 } from '../../common/message/archive.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Cluster, Context } from '../../transfer/context.ts';
-import { ArchiveClock, type Reading } from '../clock.ts';
+import { ArchiveClock, type ClockSample } from '../clock.ts';
 import { ArchiveError } from '../error.ts';
 import type { Exchange } from '../log-tailer.ts';
 
@@ -158,7 +158,7 @@ export class Gateways {
     }
   }
 
-  #reading(): Reading {
+  #reading(): ClockSample {
     const { world } = this.#reach;
     return { monotonic: world.monotonicMs(), wall: world.wallMs() };
   }

@@ -1,7 +1,7 @@
 /** `piazza-archive list`, `changes` and `verify`. Each resolves with the lines that say what is wrong. */
 import { counted, durationText } from '../../common/text/amounts.ts';
 import type { Catalog, Interval, Usable } from '../catalog.ts';
-import { ChangeCounts, type Row, segmentsWithin } from '../change-counts.ts';
+import { ChangeCounts, type SecondCounts, segmentsWithin } from '../change-counts.ts';
 import { ArchiveError } from '../error.ts';
 import { segmentShape } from '../objects.ts';
 import { comparisonText, verdictText } from '../verify-text.ts';
@@ -11,9 +11,9 @@ import {
   catalogOf,
   differencesOf,
   missingIn,
-  type Plan,
+  type RestorePlan,
   readEach,
-  type Reader,
+  type RestoreContext,
   replayInto,
 } from './restoring.ts';
 import { withScratch } from './scratch.ts';
@@ -25,12 +25,12 @@ import { intervalText, timeText } from './times.ts';
  */
 const CHANGES_MS = 600_000;
 
-const print = ({ world, json }: Reader, figures: object, lines: readonly string[]): Promise<void> =>
+const print = ({ world, json }: RestoreContext, figures: object, lines: readonly string[]): Promise<void> =>
   world.out((json ? [JSON.stringify(figures)] : lines).map((line) => `${line}\n`).join(''));
 
 const told = ({ from, to }: Interval): object => ({ from: timeText(from), to: timeText(to) });
 
-export async function list(reader: Reader): Promise<readonly string[]> {
+export async function list(reader: RestoreContext): Promise<readonly string[]> {
   const catalog = await catalogOf(reader);
   const intervals = catalog.intervals();
   const lines = intervals.flatMap((interval, index) => {
@@ -54,7 +54,7 @@ function lacksOf(catalog: Catalog): readonly string[] {
 }
 
 export async function changes(
-  reader: Reader,
+  reader: RestoreContext,
   since: number | undefined,
   until = Infinity,
 ): Promise<readonly string[]> {
@@ -81,7 +81,7 @@ export async function changes(
   return missingIn(catalog);
 }
 
-function rowText({ at, written, deleted, flushed, swaps }: Row): string {
+function rowText({ at, written, deleted, flushed, swaps }: SecondCounts): string {
   const counts = `${String(written).padStart(9)} written ${String(deleted).padStart(9)} deleted`;
   const more = [
     ...(flushed > 0 ? [`${counted(flushed, 'partition', 'partitions')} flushed`] : []),
@@ -94,7 +94,7 @@ function rowText({ at, written, deleted, flushed, swaps }: Row): string {
  * Verifies a restore to the time `wanted`. If no time is given, replays every base backup up to the start of the next.
  */
 export async function verify(
-  reader: Reader,
+  reader: RestoreContext,
   dir: string,
   wanted: number | undefined,
 ): Promise<readonly string[]> {
@@ -115,7 +115,7 @@ export async function verify(
   return wrong;
 }
 
-async function verifyOne(reader: Reader, dir: string, plan: Plan): Promise<readonly string[]> {
+async function verifyOne(reader: RestoreContext, dir: string, plan: RestorePlan): Promise<readonly string[]> {
   const interval = { from: plan.usable.from, to: plan.at };
   try {
     const replay = await withScratch(dir, (store) => replayInto(store, reader, plan));

@@ -20,7 +20,7 @@ import { intervalText, timeText } from './times.ts';
 /** How often progress is printed when there is no terminal. */
 const LINE_MS = 30_000;
 
-export interface Reader {
+export interface RestoreContext {
   readonly archive: Archive;
   readonly world: World;
   readonly signal: AbortSignal;
@@ -28,9 +28,9 @@ export interface Reader {
 }
 
 /** What is needed to show progress, and to be interrupted. */
-export type Onlooker = Pick<Reader, 'world' | 'signal'>;
+export type Onlooker = Pick<RestoreContext, 'world' | 'signal'>;
 
-export async function catalogOf({ archive, world }: Reader): Promise<Catalog> {
+export async function catalogOf({ archive, world }: RestoreContext): Promise<Catalog> {
   const about = await archive.about();
   const catalog = await archive.catalog();
   if (about === undefined && catalog.isEmpty)
@@ -122,7 +122,7 @@ export class ProgressMeter {
 
 /** Reads these objects in order. An error about an object's contents is prefixed with its name. */
 export async function readEach<Its extends Head>(
-  reader: Reader,
+  reader: RestoreContext,
   {
     title,
     names,
@@ -146,7 +146,7 @@ export async function readEach<Its extends Head>(
   }
 }
 
-export interface Plan {
+export interface RestorePlan {
   readonly catalog: Catalog;
   readonly usable: Usable;
   readonly at: number;
@@ -154,8 +154,8 @@ export interface Plan {
 
 export async function replayInto(
   scratch: DiskScratch,
-  reader: Reader,
-  { catalog, usable, at }: Plan,
+  reader: RestoreContext,
+  { catalog, usable, at }: RestorePlan,
 ): Promise<Replay> {
   const { head: manifest } = await reader.archive.read(baseName(usable.base), manifestShape);
   const replay = new Replay(scratch, manifest, at);

@@ -20,12 +20,12 @@ export interface Context extends TransferContext {
  * Runs a command's body with a cluster client, and turns its errors into an exit status. `isOffline` marks a command
  * that needs no server.
  */
-export type Run = (
+export type CommandExecutor = (
   global: Global & { readonly isOffline?: boolean },
   body: (context: Context) => Promise<ExitStatus>,
 ) => Promise<void>;
 
-export type Command = (parser: Argv<Global>, run: Run) => Argv<Global>;
+export type Command = (parser: Argv<Global>, run: CommandExecutor) => Argv<Global>;
 
 /** Rejects `-n` for a command that works on all databases, since the user would expect it to be limited to one. */
 export function ofAllDatabases(global: Global): Global {

@@ -24,7 +24,7 @@ export interface Hello {
   readonly proof: Buffer;
 }
 
-export type Heard =
+export type DecodedHello =
   | { readonly kind: 'hello'; readonly hello: Hello }
   | { readonly kind: 'other-protocol'; readonly protocol: number }
   | { readonly kind: 'other-cluster'; readonly hello: Hello };
@@ -52,7 +52,7 @@ export function encodeHello({ clusterId, slave, store, nonce, isUrgent, proof }:
 }
 
 /** Decodes a hello for a slave of `clusterId`. Undefined if the frame is not a hello, which is a protocol error. */
-export function decodeHello(frame: Buffer, clusterId: string): Heard | undefined {
+export function decodeHello(frame: Buffer, clusterId: string): DecodedHello | undefined {
   const reader = new FieldReader(frame);
   if (reader.u8() !== HELLO_TYPE || reader.u32() !== MAGIC || reader.left < 2) return undefined;
   const protocol = reader.u16();

@@ -29,11 +29,11 @@ export interface Death {
   readonly status: number | undefined;
 }
 
-export type Verdict =
+export type RestartDecision =
   | { readonly kind: 'restart'; readonly afterMs: number; readonly history: History }
   | { readonly kind: 'give up' };
 
-export function afterDeath(before: History, { livedMs, status }: Death): Verdict {
+export function afterDeath(before: History, { livedMs, status }: Death): RestartDecision {
   const { restarts, hopeless } = livedMs >= YOUNG_MS ? newborn : before;
   const isHopeless = status !== undefined && HOPELESS_STATUSES.includes(status) && livedMs < YOUNG_MS;
   const count = isHopeless ? hopeless + 1 : 0;

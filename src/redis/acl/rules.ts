@@ -34,7 +34,7 @@ export class RuleProblem {
 export type Hash = (password: string) => string;
 
 /** The options for parsing rules. */
-export interface Reading {
+export interface RuleOptions {
   readonly hash: Hash;
   /** `acl-pubsub-default allchannels`: new users and selectors have every channel. */
   readonly hasAllChannels?: boolean | undefined;
@@ -86,7 +86,7 @@ const USER_SWITCHES = new Map<string, Switch<RulesDraft>>([
 
 /** The handlers of rules, by first character. A handler that returns a mistake has changed nothing. */
 const SELECTOR_CHANGES: Readonly<
-  Record<string, (draft: SelectorDraft, rest: string, reading?: Reading) => RuleProblem | undefined>
+  Record<string, (draft: SelectorDraft, rest: string, reading?: RuleOptions) => RuleProblem | undefined>
 > = {
   '~': (draft, glob) => addKeys(draft, { glob, mayRead: true, mayWrite: true }),
   '%': (draft, rest) => addKeys(draft, patternIn(rest)),
@@ -96,7 +96,7 @@ const SELECTOR_CHANGES: Readonly<
 };
 
 const USER_CHANGES: Readonly<
-  Record<string, (draft: RulesDraft, rest: string, reading: Reading) => RuleProblem | undefined>
+  Record<string, (draft: RulesDraft, rest: string, reading: RuleOptions) => RuleProblem | undefined>
 > = {
   '>': (draft, password, { hash }) => draft.addPassword(hash(password)),
   '#': (draft, hash) => (isHash(hash) ? draft.addPassword(hash) : badHash),
@@ -106,7 +106,7 @@ const USER_CHANGES: Readonly<
 };
 
 /** The rules of a new user. */
-export const firstRulesOf = ({ hasAllChannels }: Reading): Rules =>
+export const firstRulesOf = ({ hasAllChannels }: RuleOptions): Rules =>
   hasAllChannels === true ? { ...NO_RULES, channels: EVERY_CHANNEL } : NO_RULES;
 
 /** A parse error, with the rule that caused it. */
@@ -127,7 +127,11 @@ export const tooMany = new RuleProblem(`A user can have at most ${RULES_MAX} rul
 export const unmatched = new RuleProblem('Unmatched parenthesis in acl selector');
 
 /** Applies all rules in order. A selector may span several arguments. */
-export function changedByAll(before: Rules, args: readonly string[], reading: Reading): Rules | InvalidRule {
+export function changedByAll(
+  before: Rules,
+  args: readonly string[],
+  reading: RuleOptions,
+): Rules | InvalidRule {
   const joined = withSelectorsJoined(args);
   if (joined instanceof InvalidRule) return joined;
   const excess = placeOfTooManyDatabases(joined);
@@ -157,7 +161,7 @@ function withSelectorsJoined(args: readonly string[]): readonly string[] | Inval
 }
 
 /** Applies one rule. Passwords are latin1 strings. */
-export function applyToUser(draft: RulesDraft, arg: string, reading: Reading): RuleProblem | undefined {
+export function applyToUser(draft: RulesDraft, arg: string, reading: RuleOptions): RuleProblem | undefined {
   noteProgress();
   if (arg === '') return undefined;
   if (arg.toLowerCase() === 'reset') return draft.reset(firstRulesOf(reading));
@@ -172,7 +176,7 @@ export function applyToUser(draft: RulesDraft, arg: string, reading: Reading): R
 export function applyToSelector(
   draft: SelectorDraft,
   arg: string,
-  reading?: Reading,
+  reading?: RuleOptions,
 ): RuleProblem | undefined {
   noteProgress();
   const flip = SELECTOR_SWITCHES.get(arg.toLowerCase());
@@ -186,7 +190,7 @@ export function applyToSelector(
 export const argsInSelector = (text: string): readonly string[] =>
   text.slice(1, -1).match(/[^ \t-\r]+/g) ?? [];
 
-function addSelector({ selectors }: RulesDraft, text: string, reading: Reading): RuleProblem | undefined {
+function addSelector({ selectors }: RulesDraft, text: string, reading: RuleOptions): RuleProblem | undefined {
   if (!text.endsWith(')')) return syntax;
   const draft = new SelectorDraft(firstRulesOf(reading));
   for (const arg of argsInSelector(text)) {
@@ -197,7 +201,11 @@ function addSelector({ selectors }: RulesDraft, text: string, reading: Reading):
   return undefined;
 }
 
-function addCommands({ commands }: SelectorDraft, rule: string, reading?: Reading): RuleProblem | undefined {
+function addCommands(
+  { commands }: SelectorDraft,
+  rule: string,
+  reading?: RuleOptions,
+): RuleProblem | undefined {
   const trouble = hasSpace(rule) ? 'syntax' : commands.add(rule, reading?.dropsIdleRules);
   return trouble && TROUBLES[trouble];
 }

@@ -16,7 +16,7 @@ import {
   firstRulesOf,
   hasSpace,
   RuleProblem,
-  type Reading,
+  type RuleOptions,
   tooMany,
   unmatched,
   argsInSelector,
@@ -33,7 +33,7 @@ export type Users = ReadonlyMap<string, User>;
 export const openUsers: Users = new Map([[DEFAULT_USER, userWith(DEFAULT_USER, OPEN_RULES)]]);
 
 /** The parsing options for rules whose passwords are already hashed. */
-export const HASHED: Reading = { hash: (hash) => hash };
+export const HASHED: RuleOptions = { hash: (hash) => hash };
 
 const badName = new RuleProblem("Usernames can't contain spaces or null characters");
 
@@ -49,7 +49,7 @@ export function withUser(
   users: Users,
   name: string,
   args: readonly string[],
-  reading: Reading,
+  reading: RuleOptions,
 ): Users | RuleProblem {
   if (hasSpace(name)) return badName;
   if (hasTooManyRules(args)) return tooMany;
@@ -71,7 +71,7 @@ export function withoutUsers(users: Users, names: readonly string[]): Users | Ru
 }
 
 /** Reads a users file. If anything in it is wrong, all mistakes are named, each with its line. */
-export function usersIn(text: string, file: string, reading: Reading): Users | RuleProblem {
+export function usersIn(text: string, file: string, reading: RuleOptions): Users | RuleProblem {
   const found = new Map<string, User>();
   const mistakes: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
@@ -93,7 +93,7 @@ function limited(users: Users): Users | RuleProblem {
   return bytes <= USERS_BYTES_MAX ? users : new RuleProblem('All users together have too many rules');
 }
 
-function userIn([start, name, ...args]: readonly string[], reading: Reading): User | RuleProblem {
+function userIn([start, name, ...args]: readonly string[], reading: RuleOptions): User | RuleProblem {
   if (start !== 'user' || name === undefined)
     return new RuleProblem('a line should start with "user" and the name of the user');
   if (hasSpace(name)) return badName;

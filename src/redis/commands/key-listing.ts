@@ -18,7 +18,7 @@ import {
   PAGE_KEYS,
   type ScatterGather,
   startsOf,
-  type Step,
+  type CursorPage,
   TOGETHER,
 } from './scatter-gather.ts';
 
@@ -83,7 +83,7 @@ function* scan({ cursor: first, count, match, type }: ScanOptions, deps: Scatter
   let questionsLeft = Math.max(QUESTIONS_MIN, count) + (count > QUESTIONS_MIN ? deps.partitions : 0);
   for (; cursor !== undefined && left > 0 && room > 0 && questionsLeft > 0; questionsLeft -= 1) {
     const query = { count: Math.min(left, PAGE_COUNT_MAX), match, type, ...deps };
-    const step: Step | Failure = yield* deps.asksOwners
+    const step: CursorPage | Failure = yield* deps.asksOwners
       ? lookFrom(cursor, query)
       : lookByCursorTable(cursor, query);
     if (step instanceof Failure) return step;
@@ -104,7 +104,7 @@ function* scanOfStrings(options: ScanOptions, deps: ScatterGatherDeps): ScatterG
 function* lookByCursorTable(
   cursor: number,
   query: KeysQuery & Pick<ScatterGatherDeps, 'cursorTable'>,
-): Asking<Step> {
+): Asking<CursorPage> {
   const { cursorTable } = query;
   const round = yield* look([cursorTable.recall(cursor)], query);
   if (round instanceof Failure) return round;

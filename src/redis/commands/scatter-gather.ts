@@ -127,7 +127,7 @@ interface Round {
   readonly seen: number;
   /** Where to go on in the partitions that are not finished. */
   readonly left: readonly ScanPosition[];
-  readonly swaps: Page['swaps'];
+  readonly swaps: ListedKeys['swaps'];
 }
 
 /** Asks each of these partitions for one page. */
@@ -164,7 +164,7 @@ export function* look(
 }
 
 /** A page of SCAN. */
-export interface Step {
+export interface CursorPage {
   readonly keys: readonly Buffer[];
   readonly seen: number;
   /** The cursor of the next page; undefined after the partition's last page. */
@@ -175,7 +175,7 @@ export interface Step {
 export function* lookFrom(
   cursor: number,
   { partitions, database, count, match, type, isVisible = () => true }: KeysQuery,
-): Asking<Step> {
+): Asking<CursorPage> {
   const partition = partitionOf(slotOfCursor(cursor), partitions);
   const [reply] = yield [{ kind: 'cursor', partition, database, cursor, count, match, type }];
   if (reply instanceof Failure) return reply;
@@ -189,8 +189,8 @@ export interface FlushQuestion {
   readonly partition: Partition;
   readonly database: number | undefined;
   /**
-   * Detects a SWAPDB during a flush that lists and deletes keys page by page. This is `Page.swaps` from that listing,
-   * or `NO_SWAPS`. If databases have been swapped since, the reply is `WAS_SWAPPED`.
+   * Detects a SWAPDB during a flush that lists and deletes keys page by page. This is `ListedKeys.swaps` from that
+   * listing, or `NO_SWAPS`. If databases have been swapped since, the reply is `WAS_SWAPPED`.
    */
   readonly swaps?: number | undefined;
 }
@@ -199,7 +199,7 @@ export const NO_SWAPS = -1;
 export const WAS_SWAPPED = 2;
 
 /** A page of keys: the key after which to continue, the number of keys examined, and the matching keys. */
-export interface Page {
+export interface ListedKeys {
   /** Undefined after the partition's last page. */
   readonly next: Key | undefined;
   /** The next cursor. Set instead of `next` in the reply to a `CursorQuestion`. */
@@ -213,7 +213,7 @@ export interface Page {
   readonly swaps: number | undefined;
 }
 
-function pageOf(reply: Reply): Page | undefined {
+function pageOf(reply: Reply): ListedKeys | undefined {
   const [next, seen, keys, sum] = Array.isArray(reply) ? (reply as readonly Reply[]) : [];
   if (typeof seen !== 'number' || !Array.isArray(keys) || !keys.every((name) => Buffer.isBuffer(name)))
     return undefined;

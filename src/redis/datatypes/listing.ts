@@ -15,14 +15,14 @@ import {
   Rows,
 } from '../../common/reply.ts';
 import type { PackedElements } from '../keyspace/packed.ts';
-import { type Items, PagedItems, type Run } from '../keyspace/pages/items.ts';
+import { type Items, PagedItems, type PageRun } from '../keyspace/pages/items.ts';
 import type { Protocol } from '../resp/writer.ts';
 import { type ReplyPart, type Listable, listed, type Places } from '../keyspace/reply-part.ts';
 
 type Listed = Pairs | Members | Rows | readonly Reply[];
 
 /** Where an element is written to, and how it is stored on its page. */
-export interface Target {
+export interface ElementOutput {
   readonly writer: ListingWriter;
   readonly protocol: Protocol;
   /** The length of the checksum or score that a page stores before each field or member. 0 if there is none. */
@@ -32,8 +32,8 @@ export interface Target {
 /** Two ways to produce the same reply: as a `Reply` value, or written directly as RESP. */
 export interface Shape<Item> {
   replyOf(items: readonly Item[]): Listed;
-  writeHeader(to: Target, count: number): void;
-  writeElement(to: Target, page: PackedElements, place: number): void;
+  writeHeader(to: ElementOutput, count: number): void;
+  writeElement(to: ElementOutput, page: PackedElements, place: number): void;
   /** The number of RESP strings and headers that are written for this element. The default is 2. */
   framesAt?(page: PackedElements, place: number): number;
 }
@@ -41,13 +41,14 @@ export interface Shape<Item> {
 /** An upper bound for the RESP framing of a string. It is also enough for a score including its framing. */
 const FRAME_BYTES = 32;
 
-export const writeArrayHeader = ({ writer }: Target, count: number): void => writer.writeHeader('*', count);
+export const writeArrayHeader = ({ writer }: ElementOutput, count: number): void =>
+  writer.writeHeader('*', count);
 
-export function writeName({ writer, prefixBytes }: Target, page: PackedElements, place: number): void {
+export function writeName({ writer, prefixBytes }: ElementOutput, page: PackedElements, place: number): void {
   writer.writePart(page.bytes, page.textStartAt(place) + prefixBytes, page.textEndAt(place));
 }
 
-export function writeValue({ writer }: Target, page: PackedElements, place: number): void {
+export function writeValue({ writer }: ElementOutput, page: PackedElements, place: number): void {
   writer.writePart(page.bytes, page.valueStartAt(place), page.startOf(place + 1));
 }
 
@@ -98,7 +99,7 @@ function wholeOf<Item>(
           shape.writeElement(target, run.page, placeIn(run, done, isReversed));
     },
     elements() {
-      const itemsOf = (run: Run): readonly Item[] =>
+      const itemsOf = (run: PageRun): readonly Item[] =>
         Array.from({ length: run.to - run.from }, (_, done) =>
           items.itemAt(run.page, placeIn(run, done, isReversed)),
         );
@@ -107,14 +108,14 @@ function wholeOf<Item>(
   });
 }
 
-function framesIn<Item>(runs: readonly Run[], shape: Shape<Item>): number {
+function framesIn<Item>(runs: readonly PageRun[], shape: Shape<Item>): number {
   let frames = 0;
   for (const { page, from, to } of runs)
     for (let place = from; place < to; place += 1) frames += shape.framesAt?.(page, place) ?? 2;
   return frames;
 }
 
-const placeIn = ({ from, to }: Run, done: number, isReversed: boolean): number =>
+const placeIn = ({ from, to }: PageRun, done: number, isReversed: boolean): number =>
   isReversed ? to - 1 - done : from + done;
 
 function flatElementsOf(reply: Listed): readonly Reply[] {

@@ -11,7 +11,7 @@ import { DumpError } from '../rdb/dump-error.ts';
 import { type Family, type Format, formatOf, isLater, VERSIONS } from '../rdb/header.ts';
 import { lengthOf } from '../rdb/plain.ts';
 import { PACKED } from '../rdb/strings.ts';
-import { formatFor, putValue, typeNumberOf, type Value, valueBytesMax } from './value-writer.ts';
+import { formatFor, putValue, typeNumberOf, type ValueToDump, valueBytesMax } from './value-writer.ts';
 import { KEY_METADATA, skipKeyMetadata } from '../rdb/values/module.ts';
 import { type DumpValue, isType, type Limits, readValue } from './value-reader.ts';
 
@@ -21,7 +21,7 @@ const VERSION_BYTES = 2;
 const CHECKSUM_BYTES = 8;
 const FOOTER_BYTES = VERSION_BYTES + CHECKSUM_BYTES;
 
-export function payloadOf(value: Value, family?: Family): Buffer {
+export function payloadOf(value: ValueToDump, family?: Family): Buffer {
   const bytes = roomFor(1 + valueBytesMax(value, family) + FOOTER_BYTES);
   return sealed(
     bytes,

@@ -49,7 +49,7 @@ export interface Participant {
   lost(machine: string): void;
 }
 
-export interface Question {
+export interface MeshRequest {
   readonly args: readonly Buffer[];
   readonly waitMs: number;
   /** Whether this reply settles the request, so that the remaining replies need not be awaited. */
@@ -60,17 +60,17 @@ export interface Question {
   readonly onReply?: (reply: Reply, machine: string) => void;
 }
 
-export interface Outcome {
+export interface MeshReplies {
   readonly replies: readonly Reply[];
   /** The display names of the machines that may be alive and have not answered. */
   readonly silent: readonly string[];
 }
 
 interface Open {
-  readonly question: Question;
+  readonly question: MeshRequest;
   readonly awaited: Set<string>;
   readonly replies: Reply[];
-  readonly then: (outcome: Outcome) => void;
+  readonly then: (outcome: MeshReplies) => void;
   readonly cancel: () => void;
 }
 
@@ -102,7 +102,7 @@ export class Machines {
   }
 
   /** Sends a request to all other servers. `then` is called once with the outcome, possibly synchronously. */
-  ask(question: Question, then: (outcome: Outcome) => void): void {
+  ask(question: MeshRequest, then: (outcome: MeshReplies) => void): void {
     if (!this.#mesh.hasList) return then({ replies: [], silent: [UNKNOWN] });
     const asked = this.#candidates.filter((name) => question.skipsLate !== true || !this.#late.has(name));
     if (asked.length === 0) return then({ replies: [], silent: [] });

@@ -10,7 +10,7 @@ import { serverSettings } from '../../common/config/server-settings.ts';
 import type { TlsRules } from '../../common/config/tls-settings.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { Renames } from '../../redis/commands/command-names.ts';
-import type { Hash, Reading } from '../../redis/acl/rules.ts';
+import type { Hash, RuleOptions } from '../../redis/acl/rules.ts';
 import { announcedOf, announcingWarnings } from './announcing.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { withEquivalents } from './equivalents.ts';
@@ -119,7 +119,7 @@ function redisSettingsOf(classified: Classified, absolute: (path: string) => str
 function usersOf(
   classified: Classified,
   config: ServerConfig,
-  reading: Reading,
+  reading: RuleOptions,
 ): DeclaredUsers | Complaint | undefined {
   const lineOf = (name: RedisName): Directive | undefined => {
     const found = classified.redis.get(name);

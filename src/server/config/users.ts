@@ -4,7 +4,13 @@
  */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { declaredLinesOf } from '../../redis/acl/declared-lines.ts';
-import { changedByAll, firstRulesOf, hasSpace, type Reading, InvalidRule } from '../../redis/acl/rules.ts';
+import {
+  changedByAll,
+  firstRulesOf,
+  hasSpace,
+  type RuleOptions,
+  InvalidRule,
+} from '../../redis/acl/rules.ts';
 import { DEFAULT_USER, OPEN_RULES, userWith } from '../../redis/acl/user.ts';
 import type { User } from '../../redis/keyspace/rights.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
@@ -13,7 +19,7 @@ import { type Complaint, complaintAbout, type Directive } from './directives.ts'
 export function usersChangeOf(
   password: string | undefined,
   lines: readonly Directive[],
-  reading: Reading,
+  reading: RuleOptions,
 ): DeclaredUsers | Complaint | undefined {
   const passwords = password === undefined || password === '' ? [] : [reading.hash(password)];
   if (lines.length === 0) {
@@ -33,7 +39,7 @@ export function usersChangeOf(
 function userLinesOf(
   lines: readonly Directive[],
   passwords: readonly string[],
-  reading: Reading,
+  reading: RuleOptions,
 ): string[] | Complaint {
   const users = new Map<string, User>();
   for (const line of lines) {
@@ -57,7 +63,7 @@ const letsEverybodyIn = ({ name, isOn, isOpen }: User): boolean => name === DEFA
 /**
  * Parses a `user` line. An error names only a bad rule's position, since the rule may be a password without its `>`.
  */
-function userOf({ args }: Directive, reading: Reading): User | string {
+function userOf({ args }: Directive, reading: RuleOptions): User | string {
   const [name, ...texts] = args.map((arg) => arg.toString('latin1'));
   if (name === undefined || name === '' || hasSpace(name)) return 'needs a name without blanks';
   const rules = changedByAll(firstRulesOf(reading), texts, reading);

@@ -18,7 +18,7 @@ import { runOf } from '../../redis/commands/registry.ts';
 import { isFlush } from '../../redis/commands/generic/flush.ts';
 import { isOnIndex, translated } from '../../transfer/indexes/logged-commands.ts';
 
-export type Step =
+export type ReplayStep =
   | { readonly kind: 'write'; readonly partition: number; readonly command: Part }
   /** A flush goes to every partition. */
   | { readonly kind: 'flush'; readonly command: Part }
@@ -62,14 +62,14 @@ export class AofReplay {
   }
 
   /** @throws ApplyError if Piazza cannot execute the command. */
-  stepsOf(logged: readonly Buffer[]): readonly Step[] {
+  stepsOf(logged: readonly Buffer[]): readonly ReplayStep[] {
     const written = nameIn(logged[0]);
     const name = OTHER_NAMES.get(written) ?? this.#options.realNameOf(written);
     const args = name === written ? logged : [Buffer.from(name), ...logged.slice(1)];
     return isOnIndex(name) ? this.#onIndex(name, args) : this.#onCommand(name, args);
   }
 
-  #onCommand(name: string, args: readonly Buffer[]): readonly Step[] {
+  #onCommand(name: string, args: readonly Buffer[]): readonly ReplayStep[] {
     const [, first = EMPTY] = args;
     if (name === 'select') return this.#select(first);
     if (name === 'function') return [{ kind: 'function', args }];
@@ -80,7 +80,7 @@ export class AofReplay {
     return PASSED_OVER.has(name) ? [] : this.#write(decided(name, args));
   }
 
-  #onIndex(name: string, logged: readonly Buffer[]): readonly Step[] {
+  #onIndex(name: string, logged: readonly Buffer[]): readonly ReplayStep[] {
     const { partitions } = this.#options;
     const command = translated(
       name,
@@ -94,7 +94,7 @@ export class AofReplay {
     return command === undefined ? [] : [{ kind: 'write', partition: 0, command }];
   }
 
-  #select(arg: Buffer): readonly Step[] {
+  #select(arg: Buffer): readonly ReplayStep[] {
     const { databases } = this.#options;
     const database = databaseFrom(arg, databases);
     if (database instanceof Failure)
@@ -103,7 +103,7 @@ export class AofReplay {
     return [];
   }
 
-  #write(args: readonly Buffer[]): readonly Step[] {
+  #write(args: readonly Buffer[]): readonly ReplayStep[] {
     const checked = checkCommand(args);
     // Strip the arguments that the error about an unknown command lists.
     if (checked instanceof Failure) throw new ApplyError(checked.text.replace(/^ERR |, with args.*/gs, ''));

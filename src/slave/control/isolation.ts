@@ -4,7 +4,7 @@
  *
  *     heartbeats answered ──► connected
  *     no reply for a window ──► the peers are asked, at each look ──► one of them answers ──► connected
- *                                                                  └─► none for half a window ──► alone
+ *                                                                 └─► none for half a window ──► alone
  *
  * An open link does not prove contact: when packets are lost, it seems open for seconds. Expired leases do not prove
  * isolation, since idle slaves may hold none. If this process has stalled since the last check, replies may be waiting

@@ -29,7 +29,7 @@ export interface Usage {
 }
 
 /** What heartbeats report about the main loop. */
-export interface Verdict {
+export interface LoopHealth {
   /** The number of checks that found the loop working. Heartbeats add this to the loop counter. */
   readonly steps: number;
   readonly isBusy: boolean;
@@ -68,7 +68,7 @@ interface Stall {
 }
 
 export class Watchdog {
-  verdict: Verdict = { steps: 0, isBusy: false, suspect: NO_WORK };
+  verdict: LoopHealth = { steps: 0, isBusy: false, suspect: NO_WORK };
   /** The processor time after which a turn counts as endless, even if it notes progress. */
   turnMsMax = Infinity;
   #last: Sample | undefined;

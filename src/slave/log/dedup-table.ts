@@ -161,10 +161,11 @@ const NO_LIST_BYTES = encodeReply(NO_LIST, 2);
 export const LOST = uncertain('answer-lost');
 
 /** How to treat a numbered write: run it (`new`), refuse it, or repeat its earlier `reply` (`done`). */
-export type Verdict = { readonly kind: 'new' | 'refused' } | { readonly kind: 'done'; readonly reply: Reply };
+export type DedupDecision =
+  { readonly kind: 'new' | 'refused' } | { readonly kind: 'done'; readonly reply: Reply };
 
-export const NEW: Verdict = { kind: 'new' };
-const REFUSED: Verdict = { kind: 'refused' };
+export const NEW: DedupDecision = { kind: 'new' };
+const REFUSED: DedupDecision = { kind: 'refused' };
 
 const NO_CHANGES = new DedupChanges([]);
 
@@ -184,7 +185,7 @@ export class DedupTable {
    * Classifies a write. It is new only if its predecessor on the link was done. If the predecessor was refused, this
    * write must be refused too, or the predecessor's retry could never run (E1).
    */
-  judge({ writer, start, number, after }: Once): Verdict {
+  judge({ writer, start, number, after }: Once): DedupDecision {
     const dedupEntry = this.#find(writer);
     if (dedupEntry !== undefined && start < dedupEntry.start) return REFUSED;
     const done = dedupEntry?.start === start ? dedupEntry.done : 0;

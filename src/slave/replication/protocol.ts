@@ -112,7 +112,7 @@ export interface StrongReads<Replica, Host> {
    */
   isCurrent(replica: Replica, keys: readonly Key[], host: Host): boolean;
   /** Queues a read for which `isCurrent` is false, and answers it once the commit position is known. */
-  ask(replica: Replica, asked: Asked<Host>, host: Host): void;
+  ask(replica: Replica, asked: PendingRead<Host>, host: Host): void;
   /** Another member asks how far the log is committed. */
   onQuery(replica: Replica, query: Sent, item: EpochItem, host: Host): void;
   /** Handles the reply to a commit query that was sent at `askedAt`, by our clock. */
@@ -120,7 +120,7 @@ export interface StrongReads<Replica, Host> {
 }
 
 /** A read that is waiting to learn the commit position. */
-export interface Asked<Host> {
+export interface PendingRead<Host> {
   readonly ticket: number;
   /** The read can be answered at the latest once the log is committed up to this sequence number. */
   readonly seq: number;

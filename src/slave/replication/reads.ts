@@ -19,7 +19,7 @@ import type { Configuration } from '../../common/view.ts';
 import { effectsOf } from '../log/entry.ts';
 import { advance } from './history.ts';
 import type { CommitItem, EpochItem } from '../peers/messages.ts';
-import type { Asked, Sent, StrongReads } from './protocol.ts';
+import type { PendingRead, Sent, StrongReads } from './protocol.ts';
 import { type Host, isConfirmed, isFenced, isInSync, isCaughtUp, type Replica } from './replica.ts';
 
 /** The retry interval of a commit query. A frame may have been lost, or the member to ask may have changed. */
@@ -40,7 +40,7 @@ export class CraqReads implements StrongReads<Replica, Host> {
     return this.#knowsFirst(replica, host) || !isDirty(replica, keys);
   }
 
-  ask(replica: Replica, read: Asked<Host>, host: Host): void {
+  ask(replica: Replica, read: PendingRead<Host>, host: Host): void {
     replica.reads.waiting.push(read);
     answerReads(replica, host);
     if (replica.reads.waiting.length > 0) this.#query(replica, host);

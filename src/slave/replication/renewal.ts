@@ -14,7 +14,7 @@ import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';
 import { type Instant, instant, NEVER, stamp } from '../../common/time.ts';
 import type { EpochItem, PeerMessage, RenewItem } from '../peers/messages.ts';
 import { giveAgain, hold, needsLeases, noteAsked } from './leases.ts';
-import type { Heard, Rolls, WantedLeases } from './rolls.ts';
+import type { RequestedLeases, Rolls, WantedLeases } from './rolls.ts';
 import { hearStamp, type Host, isOpen, type Replica, stampNow } from './replica.ts';
 
 const NONE = epoch(0);
@@ -126,7 +126,11 @@ export function onRenew(find: Find, from: SlaveId, renew: Renew, host: Host): vo
  * Updates and returns the peer's roll. Returns undefined if the renewal is outdated, or builds on one that never
  * arrived.
  */
-function hear(theirs: Rolls['theirs'], from: SlaveId, { sentAt, after, items }: Renew): Heard | undefined {
+function hear(
+  theirs: Rolls['theirs'],
+  from: SlaveId,
+  { sentAt, after, items }: Renew,
+): RequestedLeases | undefined {
   const before = theirs.get(from);
   if (before === undefined ? after > NEVER : sentAt <= before.sentAt) return undefined;
   const heard = before === undefined || after === NEVER ? { sentAt, byPartition: [] } : before;

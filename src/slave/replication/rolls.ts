@@ -25,7 +25,7 @@ export interface WantedLeases {
 }
 
 /** The leases that a peer requests from this slave. */
-export interface Heard {
+export interface RequestedLeases {
   /** When the last renewal was sent, by the peer's clock. */
   sentAt: number;
   readonly byPartition: (RenewItem | undefined)[];
@@ -34,7 +34,7 @@ export interface Heard {
 /** The rolls of all links. */
 export interface Rolls {
   readonly ours: Map<SlaveId, WantedLeases>;
-  readonly theirs: Map<SlaveId, Heard>;
+  readonly theirs: Map<SlaveId, RequestedLeases>;
 }
 
 export const newRolls = (): Rolls => ({ ours: new Map(), theirs: new Map() });

@@ -20,7 +20,7 @@ import { type Limits, LIMITS } from '../limits.ts';
 import { asStored, mayBelongTo } from '../log/store-layout.ts';
 import { storeLongDedupEntries } from './long-dedup-entries.ts';
 import { type Memtable, NO_ROW } from './memtable.ts';
-import { buffersOf, BYTES_A_KEY, type Difference, memoryOf, Merge, type Plan } from './merge.ts';
+import { buffersOf, BYTES_A_KEY, type Difference, memoryOf, Merge, type MergePlan } from './merge.ts';
 import { pack, packedBytesOf } from './packed-rows.ts';
 import type { TableScrub } from './table-scrub.ts';
 import { sumsOf, type Table } from './tables.ts';
@@ -56,7 +56,7 @@ export class Checkpoint {
    */
   readonly #scrub: TableScrub | undefined;
   readonly #frozen: Memtable;
-  readonly #plan: Plan;
+  readonly #plan: MergePlan;
   readonly #packs: Buffer[] = [];
   /** The long keys packed so far, in their truncated and hashed form (`asStored`). */
   readonly #longKeys = new Set<Key>();

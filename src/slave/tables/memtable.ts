@@ -58,12 +58,12 @@ export function seedMemtables(random: number): void {
 }
 
 /** Where the name and the value of a row are. */
-export type Row = Omit<Written, 'key'>;
+export type RowRef = Omit<Written, 'key'>;
 
 /** A snapshot of a memtable: its row count at the time, and the old versions of the rows replaced since. */
 export interface Pin {
   readonly size: number;
-  readonly replaced: Map<number, Row>;
+  readonly replaced: Map<number, RowRef>;
 }
 
 /** Undefined if the key is deleted. @throws BrokenStore if its value is lost. */
@@ -74,7 +74,7 @@ export function storedIn({
   to,
   isCollection,
   expiresAt,
-}: Row): StoredValue | undefined {
+}: RowRef): StoredValue | undefined {
   return isDeleted ? undefined : { value: unlessLost(buffer).subarray(from, to), isCollection, expiresAt };
 }
 
@@ -103,7 +103,7 @@ export class Memtable {
   #pins: readonly Pin[] = [];
 
   pin(): Pin {
-    const pin = { size: this.size, replaced: new Map<number, Row>() };
+    const pin = { size: this.size, replaced: new Map<number, RowRef>() };
     this.#pins = [...this.#pins, pin];
     return pin;
   }
@@ -113,7 +113,7 @@ export class Memtable {
   }
 
   /** Stores a write, and returns what the memtable held for its key before. */
-  put(written: Row): 'nothing' | 'collection' | 'other' {
+  put(written: RowRef): 'nothing' | 'collection' | 'other' {
     const { database, nameBuffer, keyFrom, keyTo, isDeleted } = written;
     if (this.size === this.#expiries.length) this.#grow();
     const hash = hashOfBytes(database, nameBuffer, keyFrom, keyTo);
@@ -145,7 +145,7 @@ export class Memtable {
     return this.size > 0 && this.#index[this.#placeOf(other.#word(row, HASH), other.at(row)) + 1] !== 0;
   }
 
-  at(row: number): Row {
+  at(row: number): RowRef {
     const kind = this.#word(row, ABOUT) & KIND_BITS;
     return {
       database: this.databaseAt(row),
@@ -213,7 +213,7 @@ export class Memtable {
     this.addedElsewhere.note(database, more, 0);
   }
 
-  #addRow(place: number, hash: number, { database, nameBuffer, keyFrom, keyTo }: Row): number {
+  #addRow(place: number, hash: number, { database, nameBuffer, keyFrom, keyTo }: RowRef): number {
     const row = this.size;
     const at = row * ROW_WORDS;
     this.#index[place] = this.#rows[at + HASH] = hash;
@@ -226,7 +226,7 @@ export class Memtable {
     return row;
   }
 
-  #setValue(row: number, { database, buffer, from, to, isDeleted, isCollection, expiresAt }: Row): void {
+  #setValue(row: number, { database, buffer, from, to, isDeleted, isCollection, expiresAt }: RowRef): void {
     const rows = this.#rows;
     const at = row * ROW_WORDS;
     this.bytes += to - from - (this.#word(row, VALUE_TO) - this.#word(row, VALUE_FROM));
@@ -260,7 +260,7 @@ export class Memtable {
   }
 
   /** Where the key is in the index, or where it belongs. */
-  #placeOf(hash: number, written: Row): number {
+  #placeOf(hash: number, written: RowRef): number {
     const index = this.#index;
     const mask = index.length - 1;
     for (let place = (hash << 1) & mask; ; place = (place + 2) & mask) {
@@ -269,7 +269,7 @@ export class Memtable {
     }
   }
 
-  #hasSameKey(row: number, { database, nameBuffer, keyFrom, keyTo }: Row): boolean {
+  #hasSameKey(row: number, { database, nameBuffer, keyFrom, keyTo }: RowRef): boolean {
     const shift = this.#word(row, NAME_FROM) - keyFrom;
     if (this.databaseAt(row) !== database || this.#word(row, NAME_TO) - keyTo !== shift) return false;
     const own = this.#buffer(row, NAME_BUFFER);

@@ -27,7 +27,7 @@ import { encodeTotals, type Totals } from './table-totals.ts';
 import type { ReadableTree, Work, WritableTree } from '../../storage/table-store.ts';
 
 /** The input of a merge. It is plain data, so that it can be sent to another thread. */
-export interface Plan {
+export interface MergePlan {
   readonly id: TableId;
   /** The new sum, but still with the count and digest from before the merge. */
   readonly sum: TableSum;
@@ -47,12 +47,12 @@ export interface Plan {
 }
 
 /** The buffers that are transferred to the other thread and back, not copied. Each has its own `ArrayBuffer`. */
-export const buffersOf = ({ packs, others }: Plan): readonly Uint8Array[] => [
+export const buffersOf = ({ packs, others }: MergePlan): readonly Uint8Array[] => [
   ...packs,
   ...others.flatMap(({ value }) => value ?? []),
 ];
 
-export const memoryOf = (plan: Plan): readonly ArrayBuffer[] =>
+export const memoryOf = (plan: MergePlan): readonly ArrayBuffer[] =>
   buffersOf(plan).map(({ buffer }) => buffer as ArrayBuffer);
 
 /** The net change that a merge makes to a table's totals. */
@@ -93,7 +93,7 @@ export class Merge implements Work {
     nextExpiry: Infinity,
     scrub: noCorrection(),
   };
-  readonly #plan: Plan;
+  readonly #plan: MergePlan;
   readonly #scrubbedTo: Buffer | undefined;
   /** For each row: its key, and where it is packed. */
   readonly #keys: Key[] = [];
@@ -109,7 +109,7 @@ export class Merge implements Work {
   readonly #long = new Map<number, Buffer>();
   #read = 0;
 
-  constructor(plan: Plan) {
+  constructor(plan: MergePlan) {
     this.#plan = plan;
     this.#scrubbedTo = plan.scrubbedTo && bufferOf(plan.scrubbedTo);
     for (const packed of plan.packs.map(bufferOf))

@@ -10,15 +10,16 @@ import { type Key, keyElsewhere } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { allocate } from '../../common/util/large-buffers.ts';
 import { putPart } from '../../common/util/short-copy.ts';
-import type { Memtable, Row } from './memtable.ts';
+import type { Memtable, RowRef } from './memtable.ts';
 import { putRecordHead, RECORD_HEAD_BYTES } from './record.ts';
 
 const HEAD_BYTES = 10;
 
-const recordBytesOf = ({ isDeleted, from, to }: Row): number =>
+const recordBytesOf = ({ isDeleted, from, to }: RowRef): number =>
   isDeleted ? 0 : RECORD_HEAD_BYTES + to - from;
 
-export const packedBytesOf = (row: Row): number => HEAD_BYTES + row.keyTo - row.keyFrom + recordBytesOf(row);
+export const packedBytesOf = (row: RowRef): number =>
+  HEAD_BYTES + row.keyTo - row.keyFrom + recordBytesOf(row);
 
 /** Packs the rows from `first` up to `end`. `bytes` is the sum of their `packedBytesOf`. */
 export function pack(memtable: Memtable, first: number, end: number, bytes: number): Buffer {

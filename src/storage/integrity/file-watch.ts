@@ -8,7 +8,7 @@
  */
 import type { EventLoop } from '../platform.ts';
 import { runTask, type Task } from '../task.ts';
-import { type Part, SegmentCheck } from '../wal/segment-check.ts';
+import { type SegmentPart, SegmentCheck } from '../wal/segment-check.ts';
 import type { SegmentLog } from '../wal/segment-log.ts';
 
 export interface Watched {
@@ -43,7 +43,7 @@ export class FileWatch {
   #cancelNameCheck: (() => void) | undefined;
   #isStopped = false;
   /** Damaged segments whose records are to be deleted before the next check. */
-  readonly #damaged: { readonly part: Part; readonly why: string }[] = [];
+  readonly #damaged: { readonly part: SegmentPart; readonly why: string }[] = [];
   #hasGivenUp = false;
 
   constructor(store: Watched, loop: EventLoop, everyMs: number | undefined) {
@@ -91,7 +91,7 @@ export class FileWatch {
     this.#cancelNameCheck = this.#loop.after(NAME_EVERY_MS, run, 'background');
   }
 
-  *#mend(part: Part, what: string): Task {
+  *#mend(part: SegmentPart, what: string): Task {
     if (!part.isNeeded()) return;
     this.#store.log.endSegment();
     yield* this.#store.flush();

@@ -8,7 +8,7 @@ import type { Task } from '../task.ts';
 const PIECE_BYTES = 131_072;
 const PAUSE_MS = 15;
 
-export interface Part {
+export interface SegmentPart {
   readonly file: OpenFile;
   /** How many bytes of the segment are on disk. */
   readonly length: number;
@@ -29,7 +29,7 @@ export class SegmentCheck {
     while (this.#reads > 0) yield* pause(this.#loop, 1);
   }
 
-  *isDamaged(part: Part): Task<boolean> {
+  *isDamaged(part: SegmentPart): Task<boolean> {
     const records = new RecordCheck();
     for (let at = 0; at < part.length && part.isNeeded();) {
       const piece = yield* this.#read(part.file, at, Math.min(PIECE_BYTES, part.length - at));

@@ -29,9 +29,9 @@ import { changeOfFlushMark, type FlushMark } from './flush-mark.ts';
 import { LogRecovery, type Tail } from './log-recovery.ts';
 import { MarkFile } from './mark-file.ts';
 import { nameOf, type Put, ResidentRecords } from './records.ts';
-import type { Part } from './segment-check.ts';
+import type { SegmentPart } from './segment-check.ts';
 import { bufferedWriter, type LogWriter, SegmentFiles } from './segment-files.ts';
-import { encodeHead, endOf, type Head, type Linked, type RecoveredStore } from './segments.ts';
+import { encodeHead, endOf, type WalHeader, type Linked, type RecoveredStore } from './segments.ts';
 
 export interface SegmentLogOptions {
   readonly platform: Platform;
@@ -289,7 +289,7 @@ export class SegmentLog {
   }
 
   /** The segments that the next start would read. */
-  get parts(): readonly (Part & { readonly isLost: boolean })[] {
+  get parts(): readonly (SegmentPart & { readonly isLost: boolean })[] {
     return this.#live.map((live) => ({
       file: live.file,
       length: live.flushedLength,
@@ -331,12 +331,16 @@ export class SegmentLog {
     this.#beginSegment({ previous, after }, this.#young, false);
   }
 
-  #beginSegment(place: Pick<Head, 'previous' | 'after'>, young: readonly Young[], isOnward: boolean): void {
+  #beginSegment(
+    place: Pick<WalHeader, 'previous' | 'after'>,
+    young: readonly Young[],
+    isOnward: boolean,
+  ): void {
     const [logStart, logEnd] = this.#records.log;
     const puts = young.map(({ put }) => put).filter(({ key }) => nameOf(key) >= logStart);
     const [first] = puts;
     const youngStart = first === undefined ? logEnd : nameOf(first.key);
-    const head: Head = {
+    const head: WalHeader = {
       ...place,
       number: (this.#number += 1),
       isBehindFlush: place.after === this.#flushed.sequence,

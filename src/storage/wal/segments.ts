@@ -20,7 +20,7 @@ import {
 import { type Change, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Put, ResidentRecords } from './records.ts';
 
-export interface Head {
+export interface WalHeader {
   /** The segment's number, which increases with each new segment. */
   readonly number: number;
   /** The number of the previous segment, and the sequence of its last valid commit. */
@@ -32,7 +32,7 @@ export interface Head {
   readonly log: readonly [string, string];
 }
 
-export interface WalSegment extends Head {
+export interface WalSegment extends WalHeader {
   /** The last commit whose changes are in the head. */
   readonly sequence: number;
   readonly records: readonly Change[];
@@ -45,7 +45,7 @@ const HEAD_KEY = Buffer.from('head');
 
 /** `records` are all small records, plus the log records that are not known to be durable in an earlier segment. */
 export const encodeHead = (
-  head: Head,
+  head: WalHeader,
   records: readonly Put[],
   { sequence, generation }: { readonly sequence: number; readonly generation: Buffer },
 ): readonly Buffer[] =>
@@ -63,7 +63,7 @@ export function decodeSegment(bytes: Buffer): WalSegment | undefined {
   if (first === undefined || head?.kind !== 'put' || !head.key.equals(HEAD_KEY)) return undefined;
   const { sequence } = first;
   // The head's checksum is right, so it is what `encodeHead` has written.
-  return { ...(JSON.parse(head.value.toString()) as Head), sequence, records, commits, length };
+  return { ...(JSON.parse(head.value.toString()) as WalHeader), sequence, records, commits, length };
 }
 
 export const endOf = ({ commits, sequence }: WalSegment): number => commits.at(-1)?.sequence ?? sequence;

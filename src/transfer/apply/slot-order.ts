@@ -28,7 +28,7 @@ export const sweepBytesFor = (partitions: number, sources: number): number =>
 const COMMAND_BYTES = 80;
 
 /** Commands of one slot. */
-export interface Run {
+export interface SlotRun {
   readonly partition: number;
   readonly commands: readonly PackedCommand[];
 }
@@ -65,7 +65,7 @@ export class SlotOrder {
   }
 
   /** Removes and returns the next run that is due. Call this until it returns undefined before the next `add`. */
-  take(): Run | undefined {
+  take(): SlotRun | undefined {
     while (this.#steps < this.#stepsDue) {
       const place = this.#steps % SLOTS;
       const commands = this.#waiting[place];

@@ -22,7 +22,7 @@ const SUSPECT_BYTES_MAX = 16 << 20;
 /** The maximum number of differences listed. Further ones are only counted. */
 const NAMED_MAX = 100;
 
-export interface Outcome {
+export interface ComparisonResult {
   /** The number of keys compared. A key that SCAN returns twice counts twice. */
   readonly keys: number;
   readonly different: number;
@@ -57,7 +57,7 @@ export class Comparison {
     this.#comparer = new KeyComparer(options);
   }
 
-  async run(): Promise<Outcome> {
+  async run(): Promise<ComparisonResult> {
     const { here, there } = this.#options;
     for (const store of [here, there]) if (store.isPiazza) await expectAllKeys(store);
     const counts = (await Promise.all([here.counts(), there.counts()])).flatMap((side) => [...side]);

@@ -13,7 +13,7 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { batchesOf } from '../remote/database.ts';
 import type { RemoteStore } from '../remote/store.ts';
 import { RemoteTracking } from '../remote/tracking.ts';
-import { type Value, valuesOf } from '../remote/values.ts';
+import { type RemoteValue, valuesOf } from '../remote/values.ts';
 import { differenceOf, isUnchanged, libraryDifferences, type Pair, sendsDurations } from './difference.ts';
 import { Digest } from './digest.ts';
 import { ALL_INDEXES, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
@@ -30,7 +30,7 @@ export interface Difference {
   readonly what: string;
 }
 
-export interface Verdict {
+export interface RecheckResult {
   readonly differences: readonly Difference[];
   /** The keys that changed during every attempt. */
   readonly changing: readonly Key[];
@@ -63,7 +63,7 @@ export class KeyComparer {
     return (await this.#unequal(database, keys)).map(({ key }) => key);
   }
 
-  async verdict(database: number, suspects: readonly Key[]): Promise<Verdict> {
+  async verdict(database: number, suspects: readonly Key[]): Promise<RecheckResult> {
     const differences: Difference[] = [];
     let changing = suspects;
     for (let tries = 0; tries < TRIES && changing.length > 0; tries += 1) {
@@ -166,7 +166,7 @@ export class KeyComparer {
   }
 }
 
-async function digestOf(value: Value, nowMs: number): Promise<Digest> {
+async function digestOf(value: RemoteValue, nowMs: number): Promise<Digest> {
   const digest = new Digest(value.expiresAtMs, nowMs);
   if ('payload' in value) digest.addPayload(value.payload);
   else if ('chunks' in value) for await (const chunk of value.chunks) digest.addChunk(chunk);

@@ -20,7 +20,7 @@ import { dirname } from 'node:path';
 import { isUtf8, NOT_UTF8, plainBytes } from '../../common/io/plain-text.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { UsageError } from '../../client/errors.ts';
-import type { Sink, Source } from '../context.ts';
+import type { Sink, ByteSource } from '../context.ts';
 
 const PRIVATE = 0o600;
 
@@ -50,7 +50,7 @@ export async function openInput(path: string): Promise<{ file: FileHandle; bytes
   return { file, bytes: about.isFile() ? about.size : undefined };
 }
 
-export async function openSource(path: string): Promise<Source> {
+export async function openSource(path: string): Promise<ByteSource> {
   const { file, bytes } = await openInput(path);
   // The stream closes the file at its end, or when reading stops early.
   const chunks = file.createReadStream({ highWaterMark: CHUNK_BYTES }) as AsyncIterable<Buffer>; // No encoding is set.

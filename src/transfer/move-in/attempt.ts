@@ -8,8 +8,8 @@ import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { sampleDifferences, type SampleOptions } from '../compare/sample.ts';
 import { moveError } from '../move-error.ts';
 import { endMove } from '../move/commit.ts';
-import type { Mover, Plan } from '../move/plan.ts';
-import { type Outcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
+import type { Mover, MovePlan } from '../move/plan.ts';
+import { type MoveOutcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
 import { firstOf, unlessAborted, withSignal } from '../tasks.ts';
 import { scanMoverIn } from '../scan/movers.ts';
 import type { Endpoint, RemoteServer } from '../remote/server.ts';
@@ -59,9 +59,9 @@ export class MoveAttempt {
    * `isNew` means that nothing was copied under this move id yet.
    * @throws RestartError if the move must start over, or a PiazzaError if it cannot continue.
    */
-  async run(isNew: boolean): Promise<Outcome> {
+  async run(isNew: boolean): Promise<MoveOutcome> {
     const { spool, reporter } = this.#deps;
-    let outcome: Outcome = 'cut-over';
+    let outcome: MoveOutcome = 'cut-over';
     try {
       outcome = await (spool.record.by === 'scan' ? this.#byScan() : this.#byPsync(isNew));
     } catch (error) {
@@ -76,7 +76,7 @@ export class MoveAttempt {
     return 'cut-over';
   }
 
-  async #byPsync(isNew: boolean): Promise<Outcome> {
+  async #byPsync(isNew: boolean): Promise<MoveOutcome> {
     const { context, sources, spool, reporter } = this.#deps;
     const { signal } = context.call;
     sources.expectSlots(spool.record.slots);
@@ -92,7 +92,7 @@ export class MoveAttempt {
       notes: () => notesAbout(replica),
     };
     try {
-      return await firstOf<Outcome>(signal, [
+      return await firstOf<MoveOutcome>(signal, [
         (stop) => replica.receive(stop).then(() => 'interrupted'),
         (stop) => this.#supervise(strategy, stop),
       ]);
@@ -101,7 +101,7 @@ export class MoveAttempt {
     }
   }
 
-  async #byScan(): Promise<Outcome> {
+  async #byScan(): Promise<MoveOutcome> {
     const { context, endpoint, spool, reporter } = this.#deps;
     const { id: moveId, skip } = spool.record;
     const mover = scanMoverIn(context, { from: endpoint, moveId, skip, say: reporter.say });
@@ -125,7 +125,7 @@ export class MoveAttempt {
     }
   }
 
-  async #supervise(strategy: Strategy, signal: AbortSignal): Promise<Outcome> {
+  async #supervise(strategy: Strategy, signal: AbortSignal): Promise<MoveOutcome> {
     const { context, endpoint, spool, reporter, socket } = this.#deps;
     const fence = new SourceFence(
       { endpoint, spool, world: context.world, say: reporter.say },
@@ -143,7 +143,7 @@ export class MoveAttempt {
     return outcome;
   }
 
-  #planOf({ mover }: Strategy, fence: SourceFence): Plan {
+  #planOf({ mover }: Strategy, fence: SourceFence): MovePlan {
     const { context, endpoint, spool } = this.#deps;
     const { id, skip } = spool.record;
     return {

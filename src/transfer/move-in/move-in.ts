@@ -12,7 +12,7 @@ import { findingText, hasObstacle } from '../check/finding.ts';
 import { newMoveId, MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import type { ControlCommand } from '../move/control-socket.ts';
-import type { Outcome, SupervisorDeps } from '../move/supervisor.ts';
+import type { MoveOutcome, SupervisorDeps } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import type { Endpoint } from '../remote/server.ts';
 import { Sources, withoutReply } from '../remote/sources.ts';
@@ -110,7 +110,7 @@ export class MoveIn {
     return false;
   }
 
-  async #move(): Promise<Outcome> {
+  async #move(): Promise<MoveOutcome> {
     const { context } = this.#deps;
     const spool = this.#spool;
     const { endpoint, access } = await this.#options.source(spool.hasMove ? spool.record.from : undefined);
@@ -155,7 +155,7 @@ export class MoveIn {
     if (!isDeepStrictEqual(from, record.from)) await spool.update({ from });
   }
 
-  async #attempts(api: MoveApi, sources: Sources, endpoint: Endpoint): Promise<Outcome> {
+  async #attempts(api: MoveApi, sources: Sources, endpoint: Endpoint): Promise<MoveOutcome> {
     const spool = this.#spool;
     const { listenMs } = this.#options;
     for (let restarts = 0; ; restarts += 1) {

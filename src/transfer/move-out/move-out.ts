@@ -17,7 +17,7 @@ import { newMoveId, MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import { endMove } from '../move/commit.ts';
 import type { ControlCommand } from '../move/control-socket.ts';
-import { type Outcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
+import { type MoveOutcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
 import { withSignal } from '../tasks.ts';
 import { scanMoverOut } from '../scan/movers.ts';
 import { type Endpoint, RemoteServer, tlsOf } from '../remote/server.ts';
@@ -147,7 +147,7 @@ export class MoveOut {
     return false;
   }
 
-  async #move(to: Endpoint, fence: ClusterFence, piazza: Context | undefined): Promise<Outcome> {
+  async #move(to: Endpoint, fence: ClusterFence, piazza: Context | undefined): Promise<MoveOutcome> {
     const { context, reporter } = this.#deps;
     const directory = this.#directory;
     const { id, skip } = directory.record;

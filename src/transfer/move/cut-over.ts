@@ -9,7 +9,7 @@ import { AbortedError, type PiazzaError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
 import { isCaughtUp, leftOf, progressLine, secondsText } from './progress.ts';
 import type { CutOverOptions } from './control-socket.ts';
-import type { Mover, Plan } from './plan.ts';
+import type { Mover, MovePlan } from './plan.ts';
 import { percentText, type Reporter } from './reporter.ts';
 import { controllerWithin, unlessAborted } from '../tasks.ts';
 
@@ -27,7 +27,7 @@ export interface CutOverDeps {
 }
 
 /** Returns how long writers were blocked, in milliseconds. */
-export async function cutOver(plan: Plan, options: CutOverOptions, deps: CutOverDeps): Promise<number> {
+export async function cutOver(plan: MovePlan, options: CutOverOptions, deps: CutOverDeps): Promise<number> {
   const { world, signal } = deps;
   await untilCaughtUp(plan.mover, options, deps);
   const pause = controllerWithin(signal);
@@ -52,7 +52,7 @@ export async function cutOver(plan: Plan, options: CutOverOptions, deps: CutOver
   }
 }
 
-async function copyRest(plan: Plan, signal: AbortSignal): Promise<void> {
+async function copyRest(plan: MovePlan, signal: AbortSignal): Promise<void> {
   if (signal.aborted) throw new AbortedError(true);
   await unlessAborted(plan.fence.raise(signal), signal);
   await unlessAborted(plan.mover.finish(), signal);

@@ -29,7 +29,7 @@ export interface Fence {
   lift(): Promise<void>;
 }
 
-export interface Plan {
+export interface MovePlan {
   readonly mover: Mover;
   readonly fence: Fence;
   /** One line for each difference between source and target. Writers must be stopped. */

@@ -9,7 +9,7 @@ import { secondsText } from './progress.ts';
 import { UnknownCommitError } from './commit.ts';
 import { cutOver, notCutOver } from './cut-over.ts';
 import type { ControlSocket } from './control-socket.ts';
-import type { Plan } from './plan.ts';
+import type { MovePlan } from './plan.ts';
 import type { Reporter } from './reporter.ts';
 import { controllerWithin, firstOf } from '../tasks.ts';
 
@@ -20,15 +20,19 @@ export interface SupervisorDeps {
 }
 
 /** After `cut-over` and `give-up`, the caller cleans up, and then calls `ControlSocket.end`. */
-export type Outcome = 'cut-over' | 'give-up' | 'interrupted';
+export type MoveOutcome = 'cut-over' | 'give-up' | 'interrupted';
 
 /**
  * Rejects if the mover cannot go on, if the outcome of a cut-over is unknown, or if a cut-over from this process's own
  * command line fails. The mover has stopped by then.
  */
-export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortSignal): Promise<Outcome> {
+export async function supervise(
+  plan: MovePlan,
+  deps: SupervisorDeps,
+  signal: AbortSignal,
+): Promise<MoveOutcome> {
   const { mover } = plan;
-  const end: { outcome: Outcome | UnknownCommitError } = { outcome: 'interrupted' };
+  const end: { outcome: MoveOutcome | UnknownCommitError } = { outcome: 'interrupted' };
   try {
     await firstOf(signal, [
       (stop) => mover.run(stop),
@@ -47,10 +51,10 @@ export async function supervise(plan: Plan, deps: SupervisorDeps, signal: AbortS
 
 /** Carries out requests. A request that the signal interrupts stays pending, so that a restarted move resumes it. */
 async function serveRequests(
-  plan: Plan,
+  plan: MovePlan,
   { context, reporter, socket }: SupervisorDeps,
   signal: AbortSignal,
-): Promise<Outcome | UnknownCommitError> {
+): Promise<MoveOutcome | UnknownCommitError> {
   const { say } = reporter;
   for (let request = await socket.next(signal); request !== undefined; request = await socket.next(signal)) {
     if (request.options.kind === 'give-up') return 'give-up';

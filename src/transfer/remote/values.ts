@@ -32,7 +32,7 @@ const UNKNOWN_BYTES = 64 << 10;
 
 const ABSENT = -2;
 
-export type Value = {
+export type RemoteValue = {
   /** In milliseconds since 1970. */
   readonly expiresAtMs: number | undefined;
 } & (
@@ -44,7 +44,7 @@ export type Value = {
 export interface RemoteKey {
   readonly key: Key;
   /** Undefined if the key does not exist. */
-  readonly value: Value | undefined;
+  readonly value: RemoteValue | undefined;
 }
 
 /** The approximate size of each key's value, or undefined for a key that does not exist. */

@@ -17,7 +17,7 @@ interface End {
   scan(database: number, type?: 'stream'): Pages;
 }
 
-export interface Source extends End {
+export interface ScanSource extends End {
   /** Which changes the source reports. `not-groups`: all except changes to consumer groups. */
   readonly reports: 'all' | 'not-groups' | 'none';
   /**
@@ -43,7 +43,7 @@ export interface Destination extends End {
 }
 
 export interface Ends {
-  readonly source: Source;
+  readonly source: ScanSource;
   readonly target: Destination;
 }
 

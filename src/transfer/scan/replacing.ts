@@ -13,7 +13,7 @@ import { formatOfPayload } from '../../redis/dumps/payload.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Args } from '../../client/args.ts';
 import { commandsOfContents } from '../apply/record-commands.ts';
-import type { RemoteKey, Value } from '../remote/values.ts';
+import type { RemoteKey, RemoteValue } from '../remote/values.ts';
 import { keyText } from '../key-text.ts';
 import { isStream, type Part, unpacked } from '../parts.ts';
 import { addingStream } from './stream-commands.ts';
@@ -75,7 +75,7 @@ function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
 async function* stepsOf(
   name: Buffer,
   additions: AsyncIterable<Iterable<Args>>,
-  { expiresAtMs }: Value,
+  { expiresAtMs }: RemoteValue,
 ): AsyncGenerator<readonly Args[]> {
   let start: readonly Args[] = [['UNLINK', name]];
   for await (const addition of additions) {

@@ -7,7 +7,7 @@ import type { Keyspace } from '../remote/keyspace.ts';
 import type { RemoteStore } from '../remote/store.ts';
 import { type Listener, RemoteTracking } from '../remote/tracking.ts';
 import { type RemoteKey, valuesOf } from '../remote/values.ts';
-import type { Pages, Source } from './endpoints.ts';
+import type { Pages, ScanSource } from './endpoints.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped, obstacleIn } from '../indexes/compatibility.ts';
 import { moveError } from '../move-error.ts';
@@ -26,8 +26,8 @@ export interface SourceOptions {
   readonly awaitLastReports?: () => Promise<void>;
 }
 
-export class StoreSource implements Source {
-  readonly reports: Source['reports'];
+export class StoreSource implements ScanSource {
+  readonly reports: ScanSource['reports'];
   readonly #options: SourceOptions;
   readonly #tracking: RemoteTracking | undefined;
   /**

@@ -19,7 +19,7 @@ import type { Context } from '../context.ts';
 import { Backoff } from './backoff.ts';
 import { pagesOf } from './snapshot-pages.ts';
 import type { SnapshotCommands } from './snapshot-commands.ts';
-import type { Plan } from './snapshots.ts';
+import type { SnapshotPlan } from './snapshots.ts';
 import type { PipelineChunk } from '../pipeline.ts';
 
 /** The maximum number of attempts to pause writes on all slaves. Each attempt blocks clients. */
@@ -41,10 +41,10 @@ const NO = 'NO ';
 export class ExactSnapshots {
   readonly #context: Context;
   readonly #commands: SnapshotCommands;
-  readonly #plan: Plan;
+  readonly #plan: SnapshotPlan;
   #shares: Share[] = [];
 
-  constructor(context: Context, plan: Plan) {
+  constructor(context: Context, plan: SnapshotPlan) {
     this.#context = context;
     this.#commands = plan.commands;
     this.#plan = plan;

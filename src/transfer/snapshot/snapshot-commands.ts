@@ -38,7 +38,7 @@ const LATE = new Simple('LATE');
 /** The errors with which servers refuse an unknown subcommand. */
 const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of arguments)/;
 
-export interface Page {
+export interface SnapshotPage {
   /** The arguments that request the next page. Undefined on a database's last page. */
   readonly rest: readonly (string | Buffer)[] | undefined;
   readonly records: readonly KeyRecord[];
@@ -78,7 +78,7 @@ export class SnapshotCommands {
    * Reads a page, once the slave is ready and the rate allows it. Undefined if the snapshot is gone, or lacks this
    * partition.
    */
-  async read(index: number, name: Buffer, from: Args, database: number): Promise<Page | undefined> {
+  async read(index: number, name: Buffer, from: Args, database: number): Promise<SnapshotPage | undefined> {
     this.#open.set(name, index);
     const backoff = new Backoff(this.#context);
     for (;;) {
@@ -103,7 +103,7 @@ export class SnapshotCommands {
     return this.#askIn(database, 'READ', index, name, ...from);
   }
 
-  async #throttled(page: Page): Promise<Page> {
+  async #throttled(page: SnapshotPage): Promise<SnapshotPage> {
     await this.#throttle.wait(page.records.reduce((sum, one) => sum + one.key.length + one.value.length, 0));
     return page;
   }
@@ -169,7 +169,7 @@ function waitingIfLate(error: unknown): Reply {
 
 const isPlace = (next: Reply): next is Buffer | undefined => next === undefined || Buffer.isBuffer(next);
 
-export function pageOf(reply: Reply): Page | undefined {
+export function pageOf(reply: Reply): SnapshotPage | undefined {
   if (!Array.isArray(reply) || ![2, 3, 4].includes(reply.length)) return undefined;
   const [next, flat, others = [], commands = []] = reply as readonly Reply[]; // Array.isArray loses the type's readonly.
   const catalog = itemsIn(commands);

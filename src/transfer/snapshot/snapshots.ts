@@ -31,7 +31,7 @@ const AGE_MS_MAX = 600_000;
 const TRIES = 5;
 
 /** The parameters and shared state of one backup or export. */
-export interface Plan {
+export interface SnapshotPlan {
   /** An id of 16 hex digits, shared by all snapshots of this backup. */
   readonly backup: string;
   readonly partitions: number;
@@ -49,13 +49,13 @@ export interface Plan {
 export class ClusterSnapshots {
   readonly #context: Context;
   readonly #backoff: Backoff;
-  readonly #plan: Plan;
+  readonly #plan: SnapshotPlan;
   /** The unfinished partitions, each with its number of interrupted attempts. */
   readonly #left: Map<number, number>;
   /** With `resumes`, the last complete key of each unfinished partition. */
   readonly #lastKeys = new Map<number, KeyRecord>();
 
-  constructor(context: Context, plan: Plan) {
+  constructor(context: Context, plan: SnapshotPlan) {
     this.#context = context;
     this.#backoff = new Backoff(context);
     this.#plan = plan;

@@ -5,11 +5,11 @@ import {
   afterDeath,
   type Death,
   newborn,
-  type Verdict,
+  type RestartDecision,
 } from '../../../src/coordination/children/restart-policy.ts';
 
 /** The verdicts on a series of deaths, each after the one before. */
-function verdicts(deaths: readonly Death[]): readonly Verdict[] {
+function verdicts(deaths: readonly Death[]): readonly RestartDecision[] {
   let history = newborn;
   return deaths.map((death) => {
     const verdict = afterDeath(history, death);

@@ -114,7 +114,7 @@ export const once: readonly Bug[] = [
       {
         file: KNOWN,
         find: '  const verdict = dedupTable.judge(own.once);\n',
-        replace: '  const verdict: Verdict = NEW;\n',
+        replace: '  const verdict: DedupDecision = NEW;\n',
       },
     ],
   },

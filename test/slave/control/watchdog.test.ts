@@ -1,7 +1,7 @@
 /** Whether a main loop that is late works or hangs (B1), and which command is to blame (B4). */
 import { expect } from 'chai';
 
-import { type Verdict, Watchdog } from '../../../src/slave/control/watchdog.ts';
+import { type LoopHealth, Watchdog } from '../../../src/slave/control/watchdog.ts';
 
 const LOOK_MS = 200;
 const TURN_MS_MAX = 30_000;
@@ -20,12 +20,12 @@ class Watched {
     this.turns(LOOK_MS);
   }
 
-  turns(ms: number): Verdict {
+  turns(ms: number): LoopHealth {
     return this.#pass(ms, () => (this.#now.lateMs = -LOOK_MS));
   }
 
   /** `share`: of a processor. */
-  works(ms: number, { share = 1, progress = 1, bytes = 0 } = {}): Verdict {
+  works(ms: number, { share = 1, progress = 1, bytes = 0 } = {}): LoopHealth {
     return this.#pass(ms, () => {
       this.#now.progress += progress;
       this.#now.processorMs += share * LOOK_MS;
@@ -33,7 +33,7 @@ class Watched {
     });
   }
 
-  #pass(ms: number, happen: () => void): Verdict {
+  #pass(ms: number, happen: () => void): LoopHealth {
     const now = this.#now;
     for (let left = ms; left > 0; left -= LOOK_MS) {
       happen();

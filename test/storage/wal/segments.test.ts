@@ -8,7 +8,7 @@ import {
   decodeSegment,
   encodeHead,
   findLog,
-  type Head,
+  type WalHeader,
   type WalSegment,
 } from '../../../src/storage/wal/segments.ts';
 
@@ -20,7 +20,7 @@ const drop = (from: string, to: string): Change => ({
 });
 
 interface Parts {
-  readonly head: Partial<Head> & Pick<Head, 'number'>;
+  readonly head: Partial<WalHeader> & Pick<WalHeader, 'number'>;
   /** The last commit in the head. */
   readonly sequence?: number;
   readonly records?: readonly Put[];

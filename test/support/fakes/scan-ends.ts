@@ -2,7 +2,7 @@
  * A source and a target for the scan mover, without sockets. Every step takes a seeded number of turns, so reads, writes, reports
  * and the source's own clients overtake each other in ever new ways. A value is the number of the write that has made it.
  */
-import type { Ends, OpenEnds, Source } from '../../../src/transfer/scan/endpoints.ts';
+import type { Ends, OpenEnds, ScanSource } from '../../../src/transfer/scan/endpoints.ts';
 import type { Listener } from '../../../src/transfer/remote/tracking.ts';
 import type { RemoteKey } from '../../../src/transfer/remote/values.ts';
 import { AbortedError, UnreachableError } from '../../../src/client/errors.ts';
@@ -41,7 +41,7 @@ export class ScanScene {
   /** How many writes the source has done, and how many keys were written to the target. */
   writes = 0;
   copies = 0;
-  reports: Source['reports'] = 'not-groups';
+  reports: ScanSource['reports'] = 'not-groups';
   /** Thrown by the next write to the target. */
   refusal: Error | undefined;
   #turns = 0;
@@ -136,7 +136,7 @@ export class ScanScene {
   }
 
   /** Its scan gives some keys twice, and none that has come since its start. */
-  #end(data: Data, step: () => Promise<void>): Pick<Source, 'counts' | 'scan'> {
+  #end(data: Data, step: () => Promise<void>): Pick<ScanSource, 'counts' | 'scan'> {
     const { random } = this;
     return {
       async counts() {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { moveError } from '../../../src/transfer/move-error.ts';
 import { cutOver } from '../../../src/transfer/move/cut-over.ts';
-import type { Plan } from '../../../src/transfer/move/plan.ts';
+import type { MovePlan } from '../../../src/transfer/move/plan.ts';
 import type { MoveProgress } from '../../../src/transfer/move/progress.ts';
 
 const STEPS = ['prepare', 'raise', 'finish', 'differences', 'verify', 'commit'] as const;
@@ -28,7 +28,7 @@ async function stepsOf({
     taken.push(name);
     return (instead[name]?.(stop) ?? Promise.resolve([])) as Promise<never>; // Only `differences` has a result.
   };
-  const plan: Plan = {
+  const plan: MovePlan = {
     mover: {
       get progress(): MoveProgress {
         return { phase: 'following', keys: 0, keysInAll: 0, lagMs: 0, ...progressAt(nowMs) };

@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 
 import { type Dialect, replacementOf } from '../../../src/transfer/scan/replacing.ts';
-import type { Value } from '../../../src/transfer/remote/values.ts';
+import type { RemoteValue } from '../../../src/transfer/remote/values.ts';
 import type { Args } from '../../../src/client/args.ts';
 import type { Key } from '../../../src/common/ids.ts';
 import { encodeContents } from '../../../src/redis/keyspace/record.ts';
 import { payloadOf } from '../../../src/redis/dumps/payload.ts';
 import { type CollectionType, typeWith } from '../../../src/redis/datatypes/table.ts';
 
-function dumped(name: CollectionType, args: readonly string[], scores: readonly number[] = []): Value {
+function dumped(name: CollectionType, args: readonly string[], scores: readonly number[] = []): RemoteValue {
   const value = encodeContents(typeWith(name, scores), false, {
     texts: args.map((arg) => Buffer.from(arg)),
     scores,
@@ -16,7 +16,7 @@ function dumped(name: CollectionType, args: readonly string[], scores: readonly 
   return { payload: payloadOf({ value, isCollection: true }), expiresAtMs: 99 };
 }
 
-async function commandsOf(value: Value | undefined, dialect: Dialect): Promise<readonly Args[]> {
+async function commandsOf(value: RemoteValue | undefined, dialect: Dialect): Promise<readonly Args[]> {
   const replacement = replacementOf(0, { key: 'k' as Key, value }, dialect);
   if ('args' in replacement) return [replacement.args];
   const commands: Args[] = [];

@@ -11,7 +11,7 @@
 import { ArchiveError } from '../../error.ts';
 import type { Bucket, Listed } from '../bucket.ts';
 import { type BucketRules, COLD_CLASSES, troublesOf } from './bucket-rules.ts';
-import { type Call, S3Client, type S3Options } from './client.ts';
+import { type S3Request, S3Client, type S3Options } from './client.ts';
 import { elementsOf, textOf } from './xml.ts';
 
 /** The timeout of a listing, which can take two minutes if the bucket has many delete markers. */
@@ -84,7 +84,7 @@ export class S3Bucket implements Bucket {
 
   async *list(folder: string, after = ''): AsyncGenerator<Listed> {
     const prefix = this.#prefix;
-    let from: Call['query'] = after === '' ? {} : { 'start-after': prefix + after };
+    let from: S3Request['query'] = after === '' ? {} : { 'start-after': prefix + after };
     for (let last = ''; from !== undefined;) {
       const page = await this.#page(prefix + folder, from);
       for (const { name: key, coldClass } of page.objects) {

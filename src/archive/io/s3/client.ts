@@ -59,7 +59,7 @@ export interface S3Options {
   complain(line: string): void;
 }
 
-export interface Call {
+export interface S3Request {
   readonly method: 'GET' | 'PUT' | 'DELETE';
   /** Empty for a request on the bucket itself. */
   readonly key: string;
@@ -90,7 +90,7 @@ export class S3Client {
   }
 
   /** Resolves with undefined if there is no such key. */
-  async make<Result>(call: Call, read: Read<Result>): Promise<Result | undefined> {
+  async make<Result>(call: S3Request, read: Read<Result>): Promise<Result | undefined> {
     const { signal } = this.#options;
     for (let tries = 1; ; tries += 1) {
       try {
@@ -106,7 +106,7 @@ export class S3Client {
     }
   }
 
-  #resultOf<Result>(call: Call, response: HttpResponse, read: Read<Result>): Result | undefined {
+  #resultOf<Result>(call: S3Request, response: HttpResponse, read: Read<Result>): Result | undefined {
     const { status, body } = response;
     if (status < 200 || status > 299) {
       const code = textOf('Code', body.toString()) ?? '';
@@ -121,7 +121,11 @@ export class S3Client {
     return result;
   }
 
-  #refusalOf({ method, key }: Call, { status, body, headers }: HttpResponse, code: string): ArchiveError {
+  #refusalOf(
+    { method, key }: S3Request,
+    { status, body, headers }: HttpResponse,
+    code: string,
+  ): ArchiveError {
     const { prefix, region } = this.#options;
     const message = textOf('Message', body.toString()) ?? '';
     const what = key === '' ? 'LIST' : `${method} ${key.slice(prefix.length)}`;
@@ -134,7 +138,7 @@ export class S3Client {
     );
   }
 
-  async #send(call: Call): Promise<HttpResponse> {
+  async #send(call: S3Request): Promise<HttpResponse> {
     const { method, body, silenceMs = SILENCE_MS + (body?.length ?? 0) / UPLOAD_BYTES_PER_MS } = call;
     const { url, headers } = await this.#signed(call);
     try {
@@ -145,7 +149,7 @@ export class S3Client {
     }
   }
 
-  async #signed(call: Call): Promise<{ url: URL; headers: Headers }> {
+  async #signed(call: S3Request): Promise<{ url: URL; headers: Headers }> {
     const { method, key, query = {}, body } = call;
     const words = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
     const path = key.split('/').map(encodeURIComponent).join('/');

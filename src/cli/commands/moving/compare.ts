@@ -5,7 +5,7 @@ import { keyBytes } from '../../../common/ids.ts';
 import { counted } from '../../../common/text/amounts.ts';
 import { RefusedError } from '../../../client/errors.ts';
 import { awaitBarrier } from '../../../transfer/compare/barrier.ts';
-import { Comparison, type Outcome } from '../../../transfer/compare/comparison.ts';
+import { Comparison, type ComparisonResult } from '../../../transfer/compare/comparison.ts';
 import { SKIP_OPTION, skipOf } from './options.ts';
 import { skipping, skippingIndexes } from '../../../transfer/skipped-keys.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
@@ -39,7 +39,7 @@ export const compare: Command = (parser, run) =>
       }),
   );
 
-function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): Promise<Outcome> {
+function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): Promise<ComparisonResult> {
   const { world, call } = context;
   const progress = new ProgressBar('compare', world);
   const said = new Set<string>();
@@ -74,7 +74,7 @@ function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): 
   }).finally(() => progress.end());
 }
 
-async function report(context: Context, outcome: Outcome): Promise<ExitStatus> {
+async function report(context: Context, outcome: ComparisonResult): Promise<ExitStatus> {
   const { world, json } = context;
   const { keys, different, changing, differences, libraries = [], indexes = [] } = outcome;
   if (outcome.libraries === undefined)
@@ -103,7 +103,7 @@ function nameOf(bytes: Buffer): { readonly key: string; readonly keyEncoding?: '
   return Buffer.from(key).equals(bytes) ? { key } : { key: bytes.toString('base64'), keyEncoding: 'base64' };
 }
 
-function summaryOf({ keys, different, changing, libraries = [], indexes = [] }: Outcome): string {
+function summaryOf({ keys, different, changing, libraries = [], indexes = [] }: ComparisonResult): string {
   return [
     `compared ${counted(keys, 'key', 'keys')}: ${different === 0 ? 'none differs' : counted(different, 'differs', 'differ')}`,
     ...(changing === 0 ? [] : [`${changing} kept changing and could not be compared`]),

@@ -13,7 +13,7 @@ import {
   type ScatterGather,
   look,
   NO_SWAPS,
-  type Page,
+  type ListedKeys,
   PAGE_KEYS,
   populated,
   type Question,
@@ -140,7 +140,7 @@ function* flushByScan(
 interface Flushing {
   readonly partitions: number;
   readonly isSlotBySlot: boolean;
-  readonly swaps: Page['swaps'];
+  readonly swaps: ListedKeys['swaps'];
   /** The database to empty, or undefined for all. */
   readonly database: number | undefined;
   hasDeleted: boolean;
@@ -206,7 +206,7 @@ const mayHaveDeleted = (reply: Reply): boolean => !(reply instanceof Failure) ||
 function* swapsNow(
   partitions: number,
   isSlotBySlot: boolean,
-): Generator<readonly Question[], Page['swaps'] | Failure, readonly Reply[]> {
+): Generator<readonly Question[], ListedKeys['swaps'] | Failure, readonly Reply[]> {
   if (partitions > 1 || isSlotBySlot) return undefined;
   const round = yield* look(startsOf(1), { partitions, database: 0, count: 1, match: '', hasExpired: true });
   return round instanceof Failure ? round : round.swaps;

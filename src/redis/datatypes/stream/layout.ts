@@ -64,13 +64,13 @@ export function withId(prefix: Buffer, id: Id): Buffer {
 
 export const idIn = (key: Buffer): Id => key.subarray(-ID_BYTES);
 
-export interface Head {
+export interface StreamHeader {
   readonly lastId: Id;
   readonly maxDeletedId: Id;
   readonly removed: bigint;
 }
 
-export const FIRST_HEAD: Head = { lastId: ID_MIN, maxDeletedId: ID_MIN, removed: 0n };
+export const FIRST_HEAD: StreamHeader = { lastId: ID_MIN, maxDeletedId: ID_MIN, removed: 0n };
 
 const COUNT_BYTES = 8;
 const TIME_BYTES = 8;
@@ -90,12 +90,12 @@ function timeBytes(time: number): Buffer {
 
 export const HEAD_VALUE_BYTES = 2 * ID_BYTES + COUNT_BYTES;
 
-export const encodeHead = ({ lastId, maxDeletedId, removed }: Head): Buffer =>
+export const encodeHead = ({ lastId, maxDeletedId, removed }: StreamHeader): Buffer =>
   Buffer.concat([lastId, maxDeletedId, countBytes(removed)]);
 
 export const lastIdIn = (head: Buffer): Id => head.subarray(0, ID_BYTES);
 
-export const decodeHead = (value: Buffer): Head => ({
+export const decodeHead = (value: Buffer): StreamHeader => ({
   lastId: lastIdIn(value),
   maxDeletedId: value.subarray(ID_BYTES, 2 * ID_BYTES),
   removed: value.readBigUInt64BE(2 * ID_BYTES),

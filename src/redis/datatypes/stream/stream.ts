@@ -18,7 +18,7 @@ import {
   ENTRIES,
   FIRST_HEAD,
   GROUPS,
-  type Head,
+  type StreamHeader,
   HEAD_KEY,
   idIn,
   keyOf,
@@ -76,13 +76,13 @@ export class Stream implements Elements {
     };
   }
 
-  get head(): Head {
+  get head(): StreamHeader {
     const value = this.rows.get(HEAD_KEY);
     return value === undefined ? FIRST_HEAD : { ...decodeHead(value), lastId: this.lastId };
   }
 
   /** Stores the head row, which creates the stream if it does not exist. */
-  setHead(head: Head): void {
+  setHead(head: StreamHeader): void {
     this.rows.put(HEAD_KEY, encodeHead(head));
   }
 

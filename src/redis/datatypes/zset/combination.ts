@@ -16,7 +16,7 @@ export interface Operand {
   scoreOf(member: Buffer): number | undefined;
 }
 
-export interface Source {
+export interface WeightedSet {
   readonly set: Operand;
   /** The factor for this set's scores. */
   readonly weight: number;
@@ -25,7 +25,7 @@ export interface Source {
 export type Aggregate = (total: number, score: number) => number;
 
 /** Returns the members of the result, sorted. */
-export type Combine = (sources: readonly Source[], aggregate: Aggregate) => readonly Scored[];
+export type Combine = (sources: readonly WeightedSet[], aggregate: Aggregate) => readonly Scored[];
 
 /** Turns NaN into 0. NaN results from infinity minus infinity, and from infinity times the weight 0. */
 const numberOf = (score: number): number => (Number.isNaN(score) ? 0 : score);
@@ -34,7 +34,7 @@ export const sum: Aggregate = (total, score) => numberOf(total + score);
 export const least: Aggregate = (total, score) => (score < total ? score : total);
 export const greatest: Aggregate = (total, score) => (score > total ? score : total);
 
-const bySize = (sources: readonly Source[]): readonly Source[] =>
+const bySize = (sources: readonly WeightedSet[]): readonly WeightedSet[] =>
   sources.toSorted((a, b) => a.set.size - b.set.size);
 
 export const union: Combine = (sources, aggregate) => {
@@ -55,7 +55,11 @@ export const union: Combine = (sources, aggregate) => {
  * Passes each member of a result to `goesOn`, until that returns false. Iterates over one set, and looks its members up
  * in the others.
  */
-type Search = (sources: readonly Source[], aggregate: Aggregate, goesOn: (found: Scored) => boolean) => void;
+type Search = (
+  sources: readonly WeightedSet[],
+  aggregate: Aggregate,
+  goesOn: (found: Scored) => boolean,
+) => void;
 
 export const eachInAll: Search = (sources, aggregate, goesOn) => {
   const [smallest, ...others] = bySize(sources);

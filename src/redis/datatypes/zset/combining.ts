@@ -17,7 +17,7 @@ import {
   eachInAll,
   intersection,
   type Operand,
-  type Source,
+  type WeightedSet,
   union,
 } from './combination.ts';
 import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
@@ -31,7 +31,7 @@ interface Form {
 }
 
 interface Asked extends CombinationOptions {
-  readonly sources: readonly Source[];
+  readonly sources: readonly WeightedSet[];
 }
 
 /** `number key … [option …]` */

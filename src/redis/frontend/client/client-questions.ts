@@ -6,7 +6,7 @@ import { beginsWith, uncertain } from '../../../common/fault.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
-import type { Outcome, Question } from '../../mesh/machines.ts';
+import type { MeshReplies, MeshRequest } from '../../mesh/machines.ts';
 import { noSuchClient } from './client-kill.ts';
 
 /** How long KILL, PAUSE and the like wait for other servers. Exceeds the time needed to declare a server dead. */
@@ -18,8 +18,8 @@ export const CHANGE_WAIT_MS = 5_000;
  */
 export const LIST_WAIT_MS = 2_000;
 
-export interface Spread extends Pick<Question, 'waitMs' | 'isConclusive'> {
-  merged(own: Reply, outcome: Outcome): Reply;
+export interface Spread extends Pick<MeshRequest, 'waitMs' | 'isConclusive'> {
+  merged(own: Reply, outcome: MeshReplies): Reply;
 }
 
 export const unanswered = (silent: readonly string[]): string => `no answer from ${silent.join(', ')}`;
@@ -44,7 +44,7 @@ const isOk = (reply: Reply): boolean => reply instanceof Simple;
 const idOf = (line: string): number => Number.parseInt(line.slice('id='.length), 10);
 
 /** Merges the machines' client lists in order of id, which is the order of connection. */
-function listOf(own: Reply, { replies }: Outcome): Reply {
+function listOf(own: Reply, { replies }: MeshReplies): Reply {
   const lists = [own, ...replies].filter((reply) => Buffer.isBuffer(reply));
   const lines = lists.flatMap((list) => list.toString('latin1').split('\n').slice(0, -1));
   const sorted = lines.map((line) => ({ line, id: idOf(line) })).sort((a, b) => a.id - b.id);

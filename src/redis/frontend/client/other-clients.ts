@@ -10,7 +10,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
-import type { Machines, Outcome } from '../../mesh/machines.ts';
+import type { Machines, MeshReplies } from '../../mesh/machines.ts';
 import { PublishReceipt } from '../../mesh/receipt.ts';
 import { reportNeededBy, resetQuestionOf } from '../info/reporting-commands.ts';
 import type { Client, DispatcherConnection, Finish } from '../session/role.ts';
@@ -34,7 +34,7 @@ import { suspend, suspendUntilReply } from '../../resp/suspension/suspended-comm
  */
 const IN_TRANSACTION_MAX = 64;
 
-const NOBODY: Outcome = { replies: [], silent: [] };
+const NOBODY: MeshReplies = { replies: [], silent: [] };
 
 /** Decoding a queued command's arguments is costly, so that is done only for CLIENT. */
 const spreadIn = (command: Queued): Spread | undefined =>
@@ -54,7 +54,7 @@ export class OtherClients {
   /** Clients for whose next command the other machines have already been asked, with the error if that failed. */
   readonly #prepared = new WeakMap<DispatcherConnection, Failure | undefined>();
   /** The other machines' replies for a queued command, fetched before its transaction runs. */
-  readonly #foreseen = new WeakMap<Queued, Outcome>();
+  readonly #foreseen = new WeakMap<Queued, MeshReplies>();
 
   constructor(dispatcher: OwnClientsDeps) {
     this.#dispatcher = dispatcher;
@@ -138,7 +138,7 @@ export class OtherClients {
     return isSubcommand(command, 'unblock') ? Number(foreseen.replies.includes(1)) : own;
   }
 
-  #ask({ args }: Queued, spread: Spread, then: (outcome: Outcome) => void): void {
+  #ask({ args }: Queued, spread: Spread, then: (outcome: MeshReplies) => void): void {
     this.#machines.ask({ ...spread, args: this.own.questionOf(args) }, then);
   }
 
@@ -173,7 +173,7 @@ export class OtherClients {
   /**
    * Fetches what a queued command needs from the other machines. Changes nothing, since the transaction may not run.
    */
-  #lookAhead(command: Queued, then: (outcome: Outcome) => void): void {
+  #lookAhead(command: Queued, then: (outcome: MeshReplies) => void): void {
     const { args } = command;
     if (isSubcommand(command, 'list'))
       return this.#machines.ask({ args: this.own.questionOf(args), waitMs: LIST_WAIT_MS }, then);
@@ -193,7 +193,7 @@ export class OtherClients {
   }
 
   /** Finds the machine of the client to which `CLIENT TRACKING` redirects. */
-  #askForTarget(command: Queued, then: (outcome: Outcome) => void): void {
+  #askForTarget(command: Queued, then: (outcome: MeshReplies) => void): void {
     const id = isSubcommand(command, 'tracking') ? redirectIn(command.args.slice(3)) : undefined;
     const { redirects } = this.own;
     if (id === undefined || (this.#dispatcher.sessionOf(id) ?? redirects.targetOf(id)) !== undefined)

@@ -12,7 +12,7 @@ import type { InfoField, InfoSection } from './info.ts';
 /** The field of the `Piazza` section that says whether a server is the master. */
 export const IS_MASTER = 'is_master';
 
-export interface Heard {
+export interface MachineInfo {
   readonly sections: readonly InfoSection[];
   /** Whether the machine has answered the latest request for its report. */
   readonly isFresh: boolean;
@@ -31,7 +31,10 @@ const LARGEST = /^client_recent_/;
 export const fieldsOf = (sections: readonly InfoSection[], title: string): readonly InfoField[] =>
   sections.find(([one]) => one === title)?.[1] ?? [];
 
-export function mergedInfo(own: readonly InfoSection[], others: readonly Heard[]): readonly InfoSection[] {
+export function mergedInfo(
+  own: readonly InfoSection[],
+  others: readonly MachineInfo[],
+): readonly InfoSection[] {
   const all = [{ sections: own, isFresh: true }, ...others];
   const master = masterAmong(all);
   return own.map(([title, fields]): InfoSection => {
@@ -45,8 +48,8 @@ export function mergedInfo(own: readonly InfoSection[], others: readonly Heard[]
 }
 
 /** The master's report. During a failover two machines may claim to be the master. */
-function masterAmong(all: readonly Heard[]): Heard | undefined {
-  const figureOf = ({ sections }: Heard, name: string): number =>
+function masterAmong(all: readonly MachineInfo[]): MachineInfo | undefined {
+  const figureOf = ({ sections }: MachineInfo, name: string): number =>
     Number(new Map(fieldsOf(sections, 'Piazza')).get(name) ?? 0);
   const newest = Math.max(...all.map((one) => figureOf(one, 'view_epoch')));
   const masters = all.filter((one) => figureOf(one, IS_MASTER) === 1);

@@ -9,7 +9,7 @@ import { isList, type Reply } from '../../../common/reply.ts';
 import type { Machines } from '../../mesh/machines.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
 import type { InfoSection } from './info.ts';
-import { fieldsOf, type Heard } from './merged-info.ts';
+import { fieldsOf, type MachineInfo } from './merged-info.ts';
 import { type Details, type Report, reportIn } from './report.ts';
 
 /**
@@ -21,7 +21,7 @@ const WAIT_MS = 400;
 /** The counters at the start of every reply. Servers of an older version send only these, without the JSON report. */
 const COUNTS = ['connected_clients', 'blocked_clients', 'tracking_clients'];
 
-interface Known extends Heard {
+interface Known extends MachineInfo {
   readonly blockingKeys: BlockingKeys;
   readonly details: Details | undefined;
 }
@@ -51,7 +51,7 @@ export class OtherReports {
     this.#machines = machines;
   }
 
-  get all(): readonly Heard[] {
+  get all(): readonly MachineInfo[] {
     return Array.from(this.#known.values(), ({ sections, isFresh, details }) => {
       const commands: InfoSection = ['Commandstats', details?.commands ?? []];
       return { sections: [...sections, commands], isFresh };

@@ -1,6 +1,6 @@
 /**
- * Runs one MIGRATE on the client's server. It is a generator that yields requests (`Question`) to the keys' owner or to
- * the target server, and is resumed with their replies.
+ * Runs one MIGRATE on the client's server. It is a generator that yields requests (`MigrationRequest`) to the keys'
+ * owner or to the target server, and is resumed with their replies.
  *
  *     dump at the owner ─► RESTORE at the target ─► delete at the owner what is unchanged
  *        ▲                        │ format not supported             │ written meanwhile
@@ -25,20 +25,20 @@ import { deleteStepOf, dumpStepOf, FATES } from '../../commands/migrate/steps.ts
 export type Args = readonly (Buffer | string)[];
 
 /** The replies received, in order. If some are missing, `failure` says why. */
-export interface Heard {
+export interface MigrationReplies {
   readonly replies: readonly Reply[];
   readonly failure?: Failure | undefined;
 }
 
-export type Question =
+export type MigrationRequest =
   | { readonly to: 'owner'; readonly args: readonly Buffer[] }
   /** `opening` marks the handshake with the target (AUTH, SELECT, HELLO), which is safe to retry. */
   | { readonly to: 'target' | 'opening'; readonly commands: readonly Args[] };
 
-type Asking<Result> = Generator<Question, Result, Heard>;
+type Asking<Result> = Generator<MigrationRequest, Result, MigrationReplies>;
 
 /** The database and cluster from which the keys are migrated. */
-export interface Source {
+export interface MigrationSource {
   readonly database: number;
   readonly clusterId: string | undefined;
 }
@@ -95,7 +95,7 @@ const NONE_LEFT: Left = { written: [] };
 
 const fromTarget = ({ text }: Failure): Failure => echoing(`ERR Target instance replied with error: ${text}`);
 
-export function* migration(options: MigrateOptions, source: Source): Asking<Reply> {
+export function* migration(options: MigrateOptions, source: MigrationSource): Asking<Reply> {
   const wanted = options.keys.map((name) => ({ name, replaces: options.replaces }));
   const dumped = wanted.length === 0 ? [] : yield* dump(wanted, 'redis', options.copies);
   if (dumped instanceof Failure) return dumped;
@@ -153,7 +153,7 @@ const copyOf = (reply: Reply): Buffer => (Buffer.isBuffer(reply) ? Buffer.from(r
  * Logs in at the target and selects the database. Keys are sent only afterwards: if SELECT failed, pipelined keys would
  * land in the wrong database.
  */
-function* open(options: MigrateOptions, source: Source): Asking<Failure | undefined> {
+function* open(options: MigrateOptions, source: MigrationSource): Asking<Failure | undefined> {
   const { login, database, replaces } = options;
   const needed: Args[] = [...(login.length === 0 ? [] : [['AUTH', ...login]]), ['SELECT', `${database}`]];
   // If the target is this database, REPLACE would undo later writes, and the key would then be deleted as migrated.
@@ -169,7 +169,7 @@ function* open(options: MigrateOptions, source: Source): Asking<Failure | undefi
   return failure ?? (isOfCluster(greeting, source) ? toItself : undefined);
 }
 
-function isOfCluster(greeting: Reply, { clusterId }: Source): boolean {
+function isOfCluster(greeting: Reply, { clusterId }: MigrationSource): boolean {
   if (!isList(greeting)) return false;
   const texts = greeting.map((field) => (Buffer.isBuffer(field) ? field.toString() : ''));
   const at = texts.indexOf('piazza_cluster');
@@ -196,7 +196,7 @@ function* restore(dumped: readonly Dumped[], family: Family): Asking<Outcome> {
   return outcome;
 }
 
-const NOTHING: Heard = { replies: [] };
+const NOTHING: MigrationReplies = { replies: [] };
 
 const noOk = new Failure('a reply to RESTORE that is not OK');
 

@@ -7,22 +7,22 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 import { requestOf } from '../../resp/request.ts';
 import { decodeReply } from '../../resp/scanner.ts';
-import { type Heard, migration, type Question, type Args } from './migration.ts';
+import { type MigrationReplies, migration, type MigrationRequest, type Args } from './migration.ts';
 import { type MigrateOptions, migrateOptionsOf } from '../../commands/migrate/options.ts';
 import { keptArgs } from '../../resp/kept-args.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 
 /** A connection to the target of a MIGRATE. */
-export interface Target {
+export interface TargetConnection {
   /**
    * Sends commands. `hear` is called once, in a later turn. After a failure the connection is closed, and every further
    * call fails.
    */
-  ask(commands: readonly Args[], timeoutMs: number, hear: (heard: Heard) => void): void;
+  ask(commands: readonly Args[], timeoutMs: number, hear: (heard: MigrationReplies) => void): void;
   close(): void;
 }
 
-export type Dial = (host: string, port: number) => Target;
+export type Dial = (host: string, port: number) => TargetConnection;
 
 /** What MIGRATE needs of the process. */
 export interface Migrating {
@@ -44,11 +44,11 @@ const KEPT_MS = 10_000;
 interface Link {
   /** Identifies the target's address and the login. */
   readonly name: string;
-  readonly target: Target;
+  readonly target: TargetConnection;
   cancelClosing?: () => void;
 }
 
-type Hear = (heard: Heard) => void;
+type Hear = (heard: MigrationReplies) => void;
 
 const linkNameOf = ({ host, port, login }: MigrateOptions): string =>
   [port, ...[Buffer.from(host), ...login].map((arg) => sha1(arg))].join(' ');
@@ -82,13 +82,13 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
     const ticket = connection.defer();
     const command = new SuspendedCommand(connection);
-    const ask = (question: Question): void => {
+    const ask = (question: MigrationRequest): void => {
       if (question.to !== 'owner') return this.#askTarget(connection, options, question, go);
       const answer = (reply: Reply): void => go({ replies: [reply] });
       const own = { answer, answerRaw: (raw: Buffer) => answer(decodeReply(raw)) };
       inDatabase(connection, database, () => this.#router.ask(client, spec, requestOf(question.args), own));
     };
-    const go = (heard: Heard): void => {
+    const go = (heard: MigrationReplies): void => {
       if (command.isClosed) return;
       const next = steps.next(heard);
       if (next.done !== true) return ask(next.value);
@@ -109,7 +109,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
   #askTarget(
     connection: BlockingClient,
     options: MigrateOptions,
-    { to, commands }: Exclude<Question, { to: 'owner' }>,
+    { to, commands }: Exclude<MigrationRequest, { to: 'owner' }>,
     hear: Hear,
   ): void {
     const name = linkNameOf(options);

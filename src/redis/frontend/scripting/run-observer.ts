@@ -3,7 +3,7 @@ import type { Failure, Reply } from '../../../common/reply.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import type { Denial } from '../../acl/permission.ts';
 
-export interface Call {
+export interface ObservedCall {
   readonly spec: CommandSpec;
   readonly args: readonly Buffer[];
   readonly database: number;
@@ -11,7 +11,7 @@ export interface Call {
 
 export interface RunObserver {
   /** Wraps one command: calls `run`, and returns its reply. */
-  around(call: Call, run: () => Reply): Reply;
+  around(call: ObservedCall, run: () => Reply): Reply;
   /** The script's user may not run a command. */
   denied(denial: Denial): void;
   /** A command is not run, for whatever reason. `args` is empty if no command has that name. */

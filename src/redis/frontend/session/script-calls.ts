@@ -10,7 +10,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
-import type { Call, RunObserver } from '../scripting/run-observer.ts';
+import type { ObservedCall, RunObserver } from '../scripting/run-observer.ts';
 import type { Denial } from '../../acl/permission.ts';
 import type { User } from '../../keyspace/rights.ts';
 import { describe, describeUnknown } from '../client/client-line.ts';
@@ -94,14 +94,14 @@ class ObservedRun implements RunObserver {
   }
 
   /** How many calls the time of this sampled call represents; 0 if it is not timed. */
-  #weightOf({ spec, args }: Call): number {
+  #weightOf({ spec, args }: ObservedCall): number {
     const { stats, settings } = this.#deps.server;
     const calls = stats.callsAt(spec.subcommands === undefined ? spec.index : placeOf(args));
     if (calls < TIMED_FIRST || settings.tuning.slowLog.slowMs < ALL_TIMED_MS) return 1;
     return calls % TIMED_EVERY === 0 ? TIMED_EVERY : 0;
   }
 
-  around(call: Call, run: () => Reply): Reply {
+  around(call: ObservedCall, run: () => Reply): Reply {
     const weight = this.#weightOf(call);
     const began = weight > 0 ? this.#deps.now() : 0;
     const reply = run();
@@ -143,7 +143,7 @@ class ObservedRun implements RunObserver {
     this.#lastError = next;
   }
 
-  #count({ spec, args }: Call, reply: Reply, tookMs: number, weight: number): void {
+  #count({ spec, args }: ObservedCall, reply: Reply, tookMs: number, weight: number): void {
     const { server } = this.#deps;
     const { client } = this.#script;
     const place = spec.subcommands === undefined ? spec.index : placeOf(args);
@@ -157,7 +157,7 @@ class ObservedRun implements RunObserver {
       server.slowLog.note({ args, tookMs, client: client ?? NO_CLIENT, nowMs: server.nowMs }, entriesMax);
   }
 
-  #show(call: Call, lines: string[]): void {
+  #show(call: ObservedCall, lines: string[]): void {
     this.#shownBytes += totalLength(call.args) + LINE_BYTES;
     if (this.#shownBytes <= SHOWN_BYTES_MAX) addAll(lines, monitorLines(call, FROM_SCRIPT));
   }

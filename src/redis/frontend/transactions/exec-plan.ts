@@ -30,7 +30,7 @@ import { noLongerAllowed, failureInside } from './exec-errors.ts';
 import { isOnKeys, type Queued } from './transaction.ts';
 
 /** Where the reply to a command comes from. */
-export type Source =
+export type ReplySource =
   /** The owner's reply with this index. */
   | { readonly kind: 'owner'; readonly index: number }
   /** The command runs at the client's server, after the owner has answered. */
@@ -46,12 +46,12 @@ export interface Known {
   readonly hasDenied: boolean;
 }
 
-const HERE: Source = { kind: 'here' };
+const HERE: ReplySource = { kind: 'here' };
 
 export class ExecPlan {
   readonly all: readonly Queued[];
   /** The source of each command's reply. */
-  readonly sources: Source[] = [];
+  readonly sources: ReplySource[] = [];
   readonly forOwner: Queued[] = [];
   ownersProtocol: Protocol = 2;
   /** The client's version of RESP after the commands so far. */
@@ -93,7 +93,7 @@ export class ExecPlan {
     return refusal === undefined || refusal instanceof Failure ? refusal : noLongerAllowed(refusal.reason);
   }
 
-  #onKeys(queued: Queued): Source {
+  #onKeys(queued: Queued): ReplySource {
     const command = isScript(queued.spec) ? this.#script(queued) : queued;
     if (command instanceof Failure) return { kind: 'known', reply: command };
     if (this.protocol === 3) this.ownersProtocol = 3;
@@ -121,7 +121,7 @@ export class ExecPlan {
     return { spec: commandOf(spelled[0] ?? EMPTY) ?? command.spec, args: spelled, database };
   }
 
-  #withoutKeys(command: Queued): Source {
+  #withoutKeys(command: Queued): ReplySource {
     const { spec, args } = command;
     const name = nameOf(spec, args);
     const refusal = failureInside(name);

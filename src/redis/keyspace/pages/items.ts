@@ -42,7 +42,7 @@ export const asOnePage = (record: PackedElements): Visited => ({
 });
 
 /** Consecutive elements on one page; `to` is exclusive. */
-export interface Run {
+export interface PageRun {
   readonly page: PackedElements;
   readonly from: number;
   readonly to: number;
@@ -92,8 +92,8 @@ export class PagedItems<Item> implements Items<Item> {
   }
 
   /** The runs of elements in a span, page by page, and their total size. Stops once the size exceeds `bytesMax`. */
-  runsOf(span: Span, bytesMax: number): { readonly runs: readonly Run[]; readonly bytes: number } {
-    const runs: Run[] = [];
+  runsOf(span: Span, bytesMax: number): { readonly runs: readonly PageRun[]; readonly bytes: number } {
+    const runs: PageRun[] = [];
     let bytes = 0;
     this.#elements.visit(span, (page, from, to) => {
       runs.push({ page, from, to });

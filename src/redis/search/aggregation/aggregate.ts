@@ -12,7 +12,7 @@ import { AggregateResults } from './aggregated.ts';
 import { Grouping } from './grouping.ts';
 import { Pipeline } from './pipeline.ts';
 import type { AggregateRequest } from './request.ts';
-import { Result, type Source } from './stage.ts';
+import { Result, type ResultSource } from './stage.ts';
 
 export type { AggregateResults } from './aggregated.ts';
 export { type AggregateRequest, parseAggregate } from './request.ts';
@@ -30,7 +30,7 @@ export function* aggregate(
   const output = new AggregateResults(request, pipeline.properties.names, schema, resources);
   output.warnings = matches.warnings;
   const resultAt = yield* matchReader(request, matches, pipeline, snapshot);
-  const source: Source = {
+  const source: ResultSource = {
     length: matches.docIds.length,
     resultAt: (place) => {
       output.total += 1;
@@ -50,7 +50,7 @@ export function* aggregate(
   return output;
 }
 
-function* run({ stages, lastStage }: Pipeline, documents: Source, output: AggregateResults): Work {
+function* run({ stages, lastStage }: Pipeline, documents: ResultSource, output: AggregateResults): Work {
   let source = documents;
   for (const { stage, sink } of stages) {
     yield* stage.run(source, sink);
@@ -68,7 +68,7 @@ function* matchReader(
   matches: Matches,
   { firstProperties }: Pipeline,
   { memory }: Snapshot,
-): Work<Source['resultAt']> {
+): Work<ResultSource['resultAt']> {
   const { docIds, distances } = matches;
   const scores = flags.has('ADDSCORES') || flags.has('WITHSCORES') ? yield* matches.scores() : undefined;
   const columns = distanceNames.map((name) => distances.get(name));

@@ -4,7 +4,7 @@ import { isArray, NULL, type Value, weightOf } from '../expressions/value.ts';
 import type { Work } from '../work.ts';
 import { ValueIds } from './value-ids.ts';
 import { checkListLength, type Reducer } from './reducers/reducer.ts';
-import { type Resources, Result, type Source } from './stage.ts';
+import { type Resources, Result, type ResultSource } from './stage.ts';
 
 interface Key {
   readonly slot: number;
@@ -43,7 +43,7 @@ export class Grouping {
     return undefined;
   }
 
-  *finish(): Work<Source> {
+  *finish(): Work<ResultSource> {
     for (const reducer of this.#reducers) yield* reducer.finish?.() ?? [];
     return { length: this.length, resultAt: (group) => this.#resultOf(group) };
   }

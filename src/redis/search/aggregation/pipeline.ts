@@ -13,7 +13,7 @@ import { Documents } from './documents.ts';
 import { Grouping } from './grouping.ts';
 import { Properties } from './properties.ts';
 import { reducerOf } from './reducers/table.ts';
-import type { AggregateRequest, Arrangement, GroupBy, Step } from './request.ts';
+import type { AggregateRequest, Arrangement, GroupBy, PipelineStep } from './request.ts';
 import { Sorter } from './sorter.ts';
 import { type Operation, type Resources, type Result, Stage } from './stage.ts';
 
@@ -47,7 +47,7 @@ export class Pipeline {
     for (const step of request.steps) this.#add(step);
   }
 
-  #add(step: Step): void {
+  #add(step: PipelineStep): void {
     switch (step.kind) {
       case 'load':
         return this.#load(step.properties);

@@ -46,7 +46,7 @@ export interface GroupBy {
   readonly reductions: readonly Reduction[];
 }
 
-export type Step =
+export type PipelineStep =
   | { readonly kind: 'load'; readonly properties: readonly Property[] | 'all' }
   | { readonly kind: 'apply'; readonly expression: string; readonly name: string }
   | { readonly kind: 'filter'; readonly expression: string }
@@ -54,7 +54,7 @@ export type Step =
   | Arrangement;
 
 interface Plan {
-  readonly steps: Step[];
+  readonly steps: PipelineStep[];
   cursor: { readonly count: number; readonly maxIdleMs: number } | undefined;
 }
 
@@ -109,7 +109,7 @@ function readSteps(args: Arguments, plan: Plan, options: QueryOptions, settings:
 }
 
 /** The SORTBY/LIMIT step after the last GROUPBY, if any. */
-export function lastArrangementOf(steps: readonly Step[]): Arrangement | undefined {
+export function lastArrangementOf(steps: readonly PipelineStep[]): Arrangement | undefined {
   const last = steps.findLast(({ kind }) => kind === 'arrange' || kind === 'group');
   return last?.kind === 'arrange' ? last : undefined;
 }
@@ -159,7 +159,7 @@ function readSortBy(args: Arguments, arrangement: Arrangement): void {
   if (args.accept('MAX')) arrangement.count = args.integer('MAX') || SORTED_COUNT_PRESET;
 }
 
-function readStep(args: Arguments): Step {
+function readStep(args: Arguments): PipelineStep {
   if (args.accept('GROUPBY')) return readGroupBy(args);
   if (args.accept('LOAD')) return { kind: 'load', properties: readLoad(args) };
   if (args.accept('FILTER')) return { kind: 'filter', expression: args.text('APPLY/FILTER') };

@@ -7,7 +7,7 @@ import { invariant } from '../../../common/invariant.ts';
 import { compareSortKeys } from '../expressions/value.ts';
 import { sortedPlaces } from '../results/sorting.ts';
 import type { Work } from '../work.ts';
-import type { Resources, Result, Source } from './stage.ts';
+import type { Resources, Result, ResultSource } from './stage.ts';
 
 /** The minimum number of surplus results that makes an intermediate sort worthwhile. */
 const SURPLUS_MIN = 64;
@@ -41,7 +41,7 @@ export class Sorter {
     return this.#results.push(result) < 2 * this.#count + SURPLUS_MIN ? undefined : this.#sort();
   }
 
-  *finish(): Work<Source> {
+  *finish(): Work<ResultSource> {
     yield* this.#sort();
     return { length: this.#results.length, resultAt: (place) => this.#remove(place) };
   }

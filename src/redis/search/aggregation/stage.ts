@@ -43,7 +43,7 @@ export class Result {
 /** Returns false to drop the result. */
 export type Operation = (result: Result) => boolean;
 
-export interface Source {
+export interface ResultSource {
   readonly length: number;
   /** Called once for each position, in ascending order. */
   resultAt(place: number): Result;
@@ -76,7 +76,7 @@ export class Stage {
     });
   }
 
-  *run(source: Source, sink: Sink): Work {
+  *run(source: ResultSource, sink: Sink): Work {
     while (this.#place < source.length && !this.#isFull) {
       const rest = this.#advance(source, sink);
       if (rest !== undefined) yield* rest;
@@ -85,7 +85,7 @@ export class Stage {
   }
 
   /** Processes results until it is time to yield, or until a result needs pausable work, which is then returned. */
-  #advance(source: Source, sink: Sink): Work | undefined {
+  #advance(source: ResultSource, sink: Sink): Work | undefined {
     while (this.#place < source.length && !this.#isFull) {
       const result = source.resultAt(this.#place);
       this.#place += 1;

@@ -3,7 +3,7 @@
  * (protocol, Q10).
  */
 import { CommandError } from '../../keyspace/command-error.ts';
-import { parseAggregate, type Step } from '../aggregation/request.ts';
+import { parseAggregate, type PipelineStep } from '../aggregation/request.ts';
 import { type IndexSchema, type Field, isIndexedText } from '../schema/index-schema.ts';
 import { propertiesIn } from '../expressions/lexer.ts';
 import type { SearchIndex } from '../index/search-index.ts';
@@ -88,7 +88,7 @@ function searchesAny(
   return searches(query, within(fields.filter(isIndexedText), matchOptions.textFields));
 }
 
-function namesIn(step: Step): readonly string[] {
+function namesIn(step: PipelineStep): readonly string[] {
   if ('expression' in step) return propertiesIn(step.expression);
   if (step.kind === 'arrange') return step.keys?.map(({ name }) => name) ?? [];
   if (step.kind === 'load')

@@ -27,7 +27,7 @@ import { GeoIndex, pointsOf } from './geo-index.ts';
 import { NumericIndex } from './numeric-index.ts';
 import { SortValues } from './sort-values.ts';
 import { TagIndex } from './tag-index.ts';
-import { type Reading, ValueReader } from './values.ts';
+import { type ParsedField, ValueReader } from './values.ts';
 import type { Work } from '../work.ts';
 import { withReadLimit, readRefusably } from './read-limit.ts';
 
@@ -82,7 +82,7 @@ const bytesOf = (values: readonly (number | Buffer)[]): number =>
     0,
   );
 
-const firstOf = <Value>(reading: Reading<Value>): Value | undefined =>
+const firstOf = <Value>(reading: ParsedField<Value>): Value | undefined =>
   typeof reading === 'object' ? reading.first : undefined;
 
 function copyOf(value: Buffer): Buffer {
@@ -309,7 +309,7 @@ export class FieldIndexes {
     }
   }
 
-  #readPoints(draft: Draft, field: GeoField, reading: Reading<Buffer>): string | undefined {
+  #readPoints(draft: Draft, field: GeoField, reading: ParsedField<Buffer>): string | undefined {
     const points = typeof reading === 'object' ? pointsOf(reading.all) : reading;
     if (typeof points !== 'object') return points;
     return this.#plan(draft, field, reading, () => this.geo(field).add(draft.docId, points));
@@ -327,7 +327,7 @@ export class FieldIndexes {
   #plan<Value extends number | Buffer>(
     draft: Draft,
     field: Field,
-    reading: Reading<Value>,
+    reading: ParsedField<Value>,
     index: (values: readonly Value[]) => void,
   ): string | undefined {
     if (typeof reading !== 'object') return reading;

@@ -20,7 +20,7 @@ export interface Values<Value> {
 }
 
 /** A field's values, an error message, or undefined if the document lacks the field. */
-export type Reading<Value> = Values<Value> | string | undefined;
+export type ParsedField<Value> = Values<Value> | string | undefined;
 
 interface JsonType<Value> {
   /** Converts a node to a value. Returns undefined if the node has the wrong JSON type. */
@@ -57,14 +57,14 @@ export class ValueReader {
     return document.get(this.#identifier) !== undefined;
   }
 
-  strings(document: SearchDocument): Reading<Buffer> {
+  strings(document: SearchDocument): ParsedField<Buffer> {
     if (document.kind === 'JSON') return valuesOf(document.select(this.#identifier), STRINGS, document.meter);
     const bytes = document.get(this.#identifier);
     return bytes && single(bytes);
   }
 
   /** A JSON boolean is accepted as a tag, but only if it is the path's sole match and is not in an array. */
-  tags(document: SearchDocument): Reading<Buffer> {
+  tags(document: SearchDocument): ParsedField<Buffer> {
     if (document.kind === 'HASH') return this.strings(document);
     const nodes = document.select(this.#identifier);
     const only = nodes.length === 1 ? nodes[0] : undefined;
@@ -73,7 +73,7 @@ export class ValueReader {
       : valuesOf(nodes, STRINGS, document.meter);
   }
 
-  numbers(document: SearchDocument): Reading<number> {
+  numbers(document: SearchDocument): ParsedField<number> {
     if (document.kind === 'JSON') return valuesOf(document.select(this.#identifier), NUMBERS, document.meter);
     const bytes = document.get(this.#identifier);
     if (bytes === undefined) return undefined;
@@ -85,7 +85,11 @@ export class ValueReader {
 
 const single = <Value>(value: Value): Values<Value> => ({ all: [value], first: value, isMulti: false });
 
-function valuesOf<Value>(nodes: readonly json.Node[], type: JsonType<Value>, meter: Meter): Reading<Value> {
+function valuesOf<Value>(
+  nodes: readonly json.Node[],
+  type: JsonType<Value>,
+  meter: Meter,
+): ParsedField<Value> {
   const node = nodes[0];
   if (node === undefined) return undefined;
   if (nodes.length > 1 || json.isNull(node)) return multiple((visit) => nodes.every(visit), type, meter);
@@ -99,7 +103,7 @@ function multiple<Value>(
   every: (visit: (node: json.Node) => boolean) => boolean,
   type: JsonType<Value>,
   meter: Meter,
-): Reading<Value> {
+): ParsedField<Value> {
   const all: Value[] = [];
   let first: Value | undefined;
   let count = 0;

@@ -13,7 +13,7 @@ import type { Work } from '../work.ts';
 import type { FieldStyle } from './highlight-options.ts';
 import { highlighted } from './highlighting.ts';
 import { loaderOf, type Property } from './loading.ts';
-import type { Page } from './order.ts';
+import type { ResultPage } from './order.ts';
 import { expandedJsonOf, expandedReplyOf } from './replies.ts';
 import type { Content, SearchRequest } from './search-request.ts';
 import type { PackedElements } from '../../keyspace/packed.ts';
@@ -26,7 +26,7 @@ export interface Found {
   readonly request: SearchRequest;
   readonly snapshot: Snapshot;
   readonly matches: Matches;
-  readonly page: Page;
+  readonly page: ResultPage;
 }
 
 interface Attribute {

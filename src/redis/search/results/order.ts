@@ -21,14 +21,14 @@ const LONG_KEY_BYTES = 4_096;
 
 type KeyAt = (place: number) => Value | undefined;
 
-export interface Page {
+export interface ResultPage {
   readonly places: Uint32Array;
   /** The score of each match, in the order of `Matches.docIds`; undefined if the request needs no scores. */
   readonly scores: Float64Array | undefined;
   readonly sortKeyAt: KeyAt;
 }
 
-export function* pageOf(matches: Matches, request: SearchRequest, snapshot: Snapshot): Work<Page> {
+export function* pageOf(matches: Matches, request: SearchRequest, snapshot: Snapshot): Work<ResultPage> {
   const {
     limit: { offset, count },
     sortBy,

@@ -14,7 +14,7 @@ import { dotOf } from './distance.ts';
 import { PAGE_BYTES_MAX, PAGE_VECTORS_MAX } from './loops.ts';
 import { addMultiple, aligned, isBounded, quantize, rotate, writeSigns } from './quantization.ts';
 
-export interface Page {
+export interface VectorBlock {
   readonly centre: Float64Array;
   readonly bytes: Column<Uint8Array>;
   readonly bits: Column<Uint8Array>;
@@ -54,7 +54,7 @@ export class QuantizedVectors {
   readonly bitBytes: number;
   readonly vectorsPerPage: number;
   readonly #memory: MemoryAccount;
-  readonly #pages: Page[] = [];
+  readonly #pages: VectorBlock[] = [];
   #rotated: Float64Array | undefined;
   #count = 0;
 
@@ -67,7 +67,7 @@ export class QuantizedVectors {
     this.#memory = memory;
   }
 
-  pageOf(id: number): Page {
+  pageOf(id: number): VectorBlock {
     const page = this.#pages[Math.floor(id / this.vectorsPerPage)];
     invariant(page !== undefined, 'each vector has a page');
     return page;
@@ -87,7 +87,7 @@ export class QuantizedVectors {
   }
 
   /** Writes a vector's bytes and sign bits into the page, and returns its STEP, LENGTH, ERROR and PRODUCT. */
-  #encode(vector: Float64Array, { centre, bytes, bits }: Page, place: number): number[] {
+  #encode(vector: Float64Array, { centre, bytes, bits }: VectorBlock, place: number): number[] {
     const square = dotOf(vector, vector);
     if (!isBounded(square, this.field)) return [0, 0, Number.isNaN(square) ? NaN : Infinity, 0];
     const centred = addMultiple(rotate(vector, (this.#rotated ??= this.#newVector())), centre, -1);

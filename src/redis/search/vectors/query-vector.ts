@@ -15,7 +15,7 @@ import {
   ERROR,
   FIGURES,
   LENGTH,
-  type Page,
+  type VectorBlock,
   PRODUCT,
   STEP,
 } from './quantized-vectors.ts';
@@ -107,7 +107,7 @@ export class QueryVector {
     }
   }
 
-  boundByBytes(page: Page, places: Uint32Array, bounds: Bounds): void {
+  boundByBytes(page: VectorBlock, places: Uint32Array, bounds: Bounds): void {
     const { sums, lower, upper } = bounds;
     const { constant, productFactor, factor } = this.#terms;
     const figures = page.figures.values;
@@ -129,7 +129,7 @@ export class QueryVector {
   }
 
   /** Estimates distances from the sign bits, and writes each estimate as both the lower and the upper bound. */
-  estimateByBits(page: Page, places: Uint32Array, bounds: Bounds): void {
+  estimateByBits(page: VectorBlock, places: Uint32Array, bounds: Bounds): void {
     const { sums, lower, upper } = bounds;
     const { constant, productFactor, factor } = this.#terms;
     const figures = page.figures.values;

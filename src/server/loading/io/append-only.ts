@@ -14,7 +14,7 @@ import { partsIn } from '../../../redis/dumps/aof/manifest.ts';
 import { type AofItem, AofReader } from '../../../redis/dumps/aof/reader.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import type { RedisSettings } from '../../config/redis-settings.ts';
-import { AofReplay, type ReplayOptions, type Step } from '../replay.ts';
+import { AofReplay, type ReplayOptions, type ReplayStep } from '../replay.ts';
 
 export interface AofPart {
   readonly path: string;
@@ -142,7 +142,7 @@ export function stepsAt(
   { path }: AofPart,
   replay: AofReplay,
   { args, offset }: LoggedCommand,
-): readonly Step[] {
+): readonly ReplayStep[] {
   try {
     return replay.stepsOf(args);
   } catch (error) {

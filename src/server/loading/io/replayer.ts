@@ -27,7 +27,7 @@ import { type AofItem, AofReader } from '../../../redis/dumps/aof/reader.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import type { DumpRecord } from '../../../redis/dumps/reader.ts';
-import { failsInRedis, AofReplay, type Step } from '../replay.ts';
+import { failsInRedis, AofReplay, type ReplayStep } from '../replay.ts';
 import { type AofPart, type CheckedAof, chunksOf, refusal, refusalAt, sha1, stepsAt } from './append-only.ts';
 
 const ID_PREFIX = 'aof-';
@@ -107,7 +107,7 @@ class Replayer {
     return this.#batches.untilCommitted();
   }
 
-  *#stepsOf(record: DumpRecord): Generator<Step> {
+  *#stepsOf(record: DumpRecord): Generator<ReplayStep> {
     if (record.type === 'function library') {
       yield { kind: 'function', args: [EMPTY, Buffer.from('LOAD'), record.value ?? EMPTY] };
       return;
@@ -132,7 +132,7 @@ class Replayer {
   /**
    * Returns a promise only if the caller must wait: a promise per command would cost as much as parsing the command.
    */
-  #takeOne(step: Step, place: FilePosition): Promise<void> | undefined {
+  #takeOne(step: ReplayStep, place: FilePosition): Promise<void> | undefined {
     if (step.kind === 'function') return this.#changeFunctions(step.args, place);
     if (step.kind === 'flush') return this.#flush(step.command, place);
     this.#batches.add(step.partition, step.command, place);

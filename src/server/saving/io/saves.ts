@@ -32,7 +32,7 @@ const AT_STOP_MS = 4_000;
 const READABLE_MS = 10_000;
 
 /** The server components that dumps need. They are attached later, since they start after `Saves` is created. */
-export interface Source {
+export interface SaveDeps {
   readonly clients: RunningSlave['clients'];
   readonly job: () => BackupJob;
   readonly client: (signal: AbortSignal) => OwnClient;
@@ -60,7 +60,7 @@ interface Options {
 export class Saves {
   readonly saver: Saver;
   readonly #options: Options;
-  #source: Source | undefined;
+  #source: SaveDeps | undefined;
   #current: AbortController | undefined;
   #ended: Promise<void> | undefined;
 
@@ -99,7 +99,7 @@ export class Saves {
     };
   }
 
-  attach(source: Source): void {
+  attach(source: SaveDeps): void {
     this.#source = source;
   }
 
@@ -147,12 +147,12 @@ export class Saves {
     return files.dump();
   }
 
-  get #needed(): Source {
+  get #needed(): SaveDeps {
     if (this.#source === undefined) throw new Error('the server has not started yet');
     return this.#source;
   }
 
-  #filesOf({ clients }: Source, onKept?: (path: string, kept: string) => void): SavedFiles {
+  #filesOf({ clients }: SaveDeps, onKept?: (path: string, kept: string) => void): SavedFiles {
     const { places, log } = this.#options;
     return new SavedFiles(places, clients.forDumps.storeId, {
       onKept: onKept ?? ((path, kept) => log.info(`${path} is kept as ${kept}`)),
@@ -207,7 +207,7 @@ export class Saves {
  * Fails early if the cluster does not answer. The dump itself would wait for minutes, which suits a failover but not a
  * lost quorum.
  */
-async function untilReadable({ client }: Source, signal: AbortSignal): Promise<void> {
+async function untilReadable({ client }: SaveDeps, signal: AbortSignal): Promise<void> {
   const late = AbortSignal.timeout(READABLE_MS);
   try {
     await client(AbortSignal.any([signal, late])).withContext(({ cluster, call }) =>

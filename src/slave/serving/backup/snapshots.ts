@@ -56,7 +56,7 @@ import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { BackupThrottle } from './backup-throttle.ts';
 import { badPlace, GONE, type StoredPlace, WAIT } from '../reads/scan.ts';
-import { type Asked, StoredSnapshot } from './stored-snapshot.ts';
+import { type PartRequest, StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 import { backupPageOf } from './backup-page.ts';
@@ -335,7 +335,7 @@ export class Snapshots {
     return this.#host.isAwake() ? parts : new Map<Partition, Part>();
   }
 
-  #read(place: Omit<Asked, 'time'>, name: string, rest: readonly Buffer[]): Reply {
+  #read(place: Omit<PartRequest, 'time'>, name: string, rest: readonly Buffer[]): Reply {
     const { partition } = place;
     const from = placeIn(rest, partition, this.#partitions);
     if (from === undefined) return badPlace;
@@ -365,7 +365,7 @@ export class Snapshots {
     return isNeeded ? SALVAGED : OK;
   }
 
-  #salvagedPage(part: Part, asked: Asked, from: StoredPlace): Reply {
+  #salvagedPage(part: Part, asked: PartRequest, from: StoredPlace): Reply {
     if (part.replica.table !== part.table) return GONE;
     if (part.table.applied.seq < part.seq) return WAIT;
     const store = (part.salvage ??= new Salvage(this.#host.state.host.tables, part.table));

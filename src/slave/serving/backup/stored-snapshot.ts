@@ -19,7 +19,7 @@ import { backupPageOf } from './backup-page.ts';
  */
 const AGAIN = new Simple('AGAIN');
 
-export interface Asked extends Pick<StoredPart, 'database' | 'time'> {
+export interface PartRequest extends Pick<StoredPart, 'database' | 'time'> {
   readonly partition: Partition;
 }
 
@@ -43,7 +43,7 @@ export class StoredSnapshot {
     this.#checks = new Map(Array.from(this.#ids.values(), (one) => [one, new SnapshotCheck(store, one)]));
   }
 
-  pageOf({ partition, ...asked }: Asked, from: StoredPlace, now: Instant): Reply {
+  pageOf({ partition, ...asked }: PartRequest, from: StoredPlace, now: Instant): Reply {
     const { store } = this;
     const id = this.#ids.get(partition);
     if (id === undefined) return GONE;

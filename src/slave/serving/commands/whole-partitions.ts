@@ -14,7 +14,7 @@ import { cursorPageOf, pageAtCursor } from '../reads/cursors.ts';
 import type { Look, KeyLocation } from '../requests/request.ts';
 import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } from '../reads/scan.ts';
 
-export interface Asked {
+export interface PartitionsRequest {
   readonly name: keyof typeof questions;
   /** The arguments after the subcommand's name. */
   readonly args: readonly Buffer[];
@@ -22,7 +22,10 @@ export interface Asked {
 }
 
 /** Parses a subcommand into its partition and the function that reads it. */
-export function lookOf(state: State, asked: Asked): (KeyLocation & { readonly look: Look }) | Failure {
+export function lookOf(
+  state: State,
+  asked: PartitionsRequest,
+): (KeyLocation & { readonly look: Look }) | Failure {
   const partitions = state.view?.settings.partitions;
   const partition = partitionIn(asked.args[0], partitions);
   if (partition instanceof Failure) return partition;
@@ -31,7 +34,7 @@ export function lookOf(state: State, asked: Asked): (KeyLocation & { readonly lo
   return { partition, slot: slotsOf(partition, partitions ?? 1).first, look };
 }
 
-type Question = (state: State, partition: Partition, asked: Asked) => Look | Failure;
+type Question = (state: State, partition: Partition, asked: PartitionsRequest) => Look | Failure;
 
 /** `PIAZZA DATABASES partition [COUNTS]`. Key counts are optional, since older gateways do not understand them. */
 const databases: Question = (state, partition, { args }) => {
@@ -58,7 +61,7 @@ const cursorPart: Question = (state, partition, asked) => {
 export function cursorPageIn(
   state: State,
   partition: Partition,
-  { args, database }: Omit<Asked, 'name'>,
+  { args, database }: Omit<PartitionsRequest, 'name'>,
 ): KeysPage | Failure {
   if (args.length !== 4 && args.length !== 6) return wrongArity('piazza|cursorpart');
   const [, cursorText = EMPTY, countText, match = EMPTY, ...more] = args;
@@ -72,7 +75,10 @@ export function cursorPageIn(
 }
 
 /** `PIAZZA SCANPART partition after count` */
-export function pageIn(partition: Partition, { args, database }: Omit<Asked, 'name'>): Page | Failure {
+export function pageIn(
+  partition: Partition,
+  { args, database }: Omit<PartitionsRequest, 'name'>,
+): Page | Failure {
   if (args.length !== 3) return wrongArity('piazza|scanpart');
   const count = countOf(args[2]);
   if (count === undefined) return badCount;
@@ -83,7 +89,7 @@ export function pageIn(partition: Partition, { args, database }: Omit<Asked, 'na
 export function keysPageIn(
   state: State,
   partition: Partition,
-  { args, database }: Omit<Asked, 'name'>,
+  { args, database }: Omit<PartitionsRequest, 'name'>,
 ): KeysPage | Failure {
   if (args.length < 4 || args.length > 7) return wrongArity('piazza|keyspart');
   const [, slotArg, countText, match = EMPTY, ...more] = args;

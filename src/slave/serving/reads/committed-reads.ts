@@ -22,13 +22,13 @@ import { refusalAfter } from '../requests/damage-replies.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
 import { notificationsOf } from '../notifications/command-notifications.ts';
 import { isLong, announceParts, runInPart } from './long-replies.ts';
-import type { Reading, ClientCommand } from '../requests/request.ts';
+import type { ReadCommand, ClientCommand } from '../requests/request.ts';
 
 /**
  * Reads directly, bypassing the state machine. Returns `later` if the committed data is not enough, and the read must
  * be submitted to the state machine. The caller checks `refusalOf` before and after (P4).
  */
-export function readCommitted(state: State, reading: Reading, at: Timed): Reply | 'later' {
+export function readCommitted(state: State, reading: ReadCommand, at: Timed): Reply | 'later' {
   const replica = state.replicas[reading.partition];
   if (replica === undefined) return TRYAGAIN;
   const { strongReads } = state.host.protocol;
@@ -40,18 +40,22 @@ export function readCommitted(state: State, reading: Reading, at: Timed): Reply 
  * Whether a WATCH must wait for uncommitted writes to its keys. A watch notices only writes that are evaluated after
  * it. So it would miss these writes, although its client could still read the old values (W12).
  */
-function awaitsWrites({ role, prepared, table }: Replica, { run, keys }: Reading): boolean {
+function awaitsWrites({ role, prepared, table }: Replica, { run, keys }: ReadCommand): boolean {
   if (run.kind !== 'read' || run.awaitsWrites !== true || role.kind !== 'owner') return false;
   return isWritten(prepared, table, keys);
 }
 
-function isWritten(prepared: Replica['prepared'], table: Replica['table'], keys: Reading['keys']): boolean {
+function isWritten(
+  prepared: Replica['prepared'],
+  table: Replica['table'],
+  keys: ReadCommand['keys'],
+): boolean {
   const map = databaseMapOf(table);
   return prepared.has(DATABASE_MAP_KEY) || keys.some((key) => prepared.has(map.storedKey(key)));
 }
 
 /** Like `readCommitted`, but also returns `later` if a long-running script was interrupted, and must be run again. */
-export function readUnlessInterrupted(state: State, reading: Reading, at: Timed): Reply | 'later' {
+export function readUnlessInterrupted(state: State, reading: ReadCommand, at: Timed): Reply | 'later' {
   try {
     return readCommitted(state, reading, at);
   } catch (error) {
@@ -65,7 +69,7 @@ export function readUnlessInterrupted(state: State, reading: Reading, at: Timed)
  * removal (W4). An expired hash field may be reported as gone once an entry with that timestamp or a later one is
  * committed (H1). During an inbound migration from Redis, expired keys and fields are merely hidden (T2).
  */
-export function readHere(state: State, replica: Replica, reading: Reading, at: Timed): Reply | 'later' {
+export function readHere(state: State, replica: Replica, reading: ReadCommand, at: Timed): Reply | 'later' {
   try {
     return readTable(state, replica, reading, at);
   } catch (error) {
@@ -73,7 +77,12 @@ export function readHere(state: State, replica: Replica, reading: Reading, at: T
   }
 }
 
-function readTable(state: State, replica: Replica, reading: Reading, { now, wall }: Timed): Reply | 'later' {
+function readTable(
+  state: State,
+  replica: Replica,
+  reading: ReadCommand,
+  { now, wall }: Timed,
+): Reply | 'later' {
   const { partition, slot, database, user } = reading;
   const isOwner = replica.role.kind === 'owner';
   const at = isOwner ? ownersTime(replica, { now, wall }) : clockOf(replica, now);
@@ -96,7 +105,7 @@ function readTable(state: State, replica: Replica, reading: Reading, { now, wall
   return isStrong ? redirect(state, partition, slot) : reply;
 }
 
-function noteNotifications({ host }: State, { partition, args }: Reading, writeSet: WriteSet): void {
+function noteNotifications({ host }: State, { partition, args }: ReadCommand, writeSet: WriteSet): void {
   host.notifications?.note(partition, undefined, notificationsOf(writeSet, args, writeSet.changes ?? []));
 }
 
@@ -121,7 +130,7 @@ export const readingOf = ({
   isNoTouch,
   mark,
   trace,
-}: ClientCommand): Reading => {
+}: ClientCommand): ReadCommand => {
   invariant(run.kind !== 'write', 'only reads are asked');
   const asked: Run = run.kind === 'read' ? run : { kind: 'read', read: (_, data) => run.look(data) };
   return { partition, slot, keys, args, database, user, isNoTouch, mark, trace, run: asked };

@@ -24,7 +24,7 @@ import type { ListPart } from '../../../redis/frontend/session/reply-assembly.ts
 import type { State } from '../../state.ts';
 import { unlessDamaged } from '../requests/damage-replies.ts';
 import { evaluate } from '../requests/evaluation.ts';
-import type { Reading } from '../requests/request.ts';
+import type { ReadCommand } from '../requests/request.ts';
 import type { PartitionReadView } from '../requests/read-view.ts';
 
 /**
@@ -39,7 +39,7 @@ const UNREAD_MS = 5_000;
 const gone = fault('CLUSTERDOWN', 'the rest of this reply has expired at the slave: retry the command');
 
 /** Runs a read, limited to what fits in one turn. A traced command is not limited. */
-export function runInPart(state: State, writeSet: WriteSet, reading: Reading): Reply {
+export function runInPart(state: State, writeSet: WriteSet, reading: ReadCommand): Reply {
   const { wholeElements: elements, bytes } = state.host.limits.answer;
   if (reading.trace === undefined) writeSet.replyPart = partFrom(0, { elements, bytes });
   return sendable(evaluate(state, writeSet, reading.run, reading));
@@ -52,7 +52,7 @@ export const isLong = ({ replyPart: part }: WriteSet): boolean =>
 /** Freezes the read view for a long reply, and returns the `PARTS` reply that announces it. */
 export function announceParts(
   state: State,
-  reading: Reading,
+  reading: ReadCommand,
   readView: PartitionReadView,
   now: Instant,
 ): Reply {

@@ -76,7 +76,7 @@ export interface Request extends ClientCommand {
 }
 
 /** The parts of a command that are needed to evaluate a read. */
-export interface Reading extends Pick<
+export interface ReadCommand extends Pick<
   ClientCommand,
   'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'isNoTouch' | 'mark' | 'trace'
 > {

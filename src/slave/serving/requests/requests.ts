@@ -24,7 +24,7 @@ import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
 import { weightOf } from '../../../redis/resp/writer.ts';
 import { isHeldBack, isOnlyThrottled } from '../../migration/sender.ts';
 import { isFull, TRYAGAIN } from '../../replication/history.ts';
-import type { Asked } from '../../replication/protocol.ts';
+import type { PendingRead } from '../../replication/protocol.ts';
 import {
   type Host,
   isAuthority,
@@ -429,6 +429,6 @@ function answerAsConfirmed(state: State, replica: Replica, request: Request): vo
 
 const askedOf = (
   { ticket }: Request,
-  { seq, read }: Pick<Asked<Host>, 'seq' | 'read'>,
+  { seq, read }: Pick<PendingRead<Host>, 'seq' | 'read'>,
   { now }: Host,
-): Asked<Host> => ({ ticket, seq, read, at: now });
+): PendingRead<Host> => ({ ticket, seq, read, at: now });

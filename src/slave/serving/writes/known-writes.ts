@@ -6,7 +6,7 @@ import { UNTIL_MS_MAX } from '../../../redis/commands/piazza/once.ts';
 import { fault } from '../../../common/fault.ts';
 import type { Failure } from '../../../common/reply.ts';
 import type { Stamp } from '../../../common/time.ts';
-import { type DedupTable, LOST, NEW, type Verdict } from '../../log/dedup-table.ts';
+import { type DedupTable, LOST, NEW, type DedupDecision } from '../../log/dedup-table.ts';
 import type { Own, Request } from '../requests/request.ts';
 
 const tooManyWriters = fault(
@@ -15,7 +15,7 @@ const tooManyWriters = fault(
 );
 
 /** Whether the write is new, or how it was answered before. Both the gateway and the client may have numbered it. */
-export function judge(dedupTable: DedupTable, { once, own }: Request, now: Stamp): Verdict {
+export function judge(dedupTable: DedupTable, { once, own }: Request, now: Stamp): DedupDecision {
   const verdict = once === undefined ? NEW : dedupTable.judge(once);
   if (own === undefined) return verdict;
   // If both the gateway and the client numbered the write, a long reply is cached only under the client's number.
@@ -26,10 +26,11 @@ export function judge(dedupTable: DedupTable, { once, own }: Request, now: Stamp
   return ownVerdict;
 }
 
-const knownOr = (lost: Verdict, own: Verdict): Verdict => (own.kind === 'done' ? own : lost);
+const knownOr = (lost: DedupDecision, own: DedupDecision): DedupDecision =>
+  own.kind === 'done' ? own : lost;
 
 /** Judges a write that its client has numbered. If it is new but must not run, the reply says why. */
-function judgeOwn(dedupTable: DedupTable, own: Own, now: Stamp): Verdict {
+function judgeOwn(dedupTable: DedupTable, own: Own, now: Stamp): DedupDecision {
   const verdict = dedupTable.judge(own.once);
   // The client has sent a later write meanwhile.
   if (verdict.kind === 'refused') return { kind: 'done', reply: LOST };

@@ -13,7 +13,7 @@ import { nodeOf } from '../document/node.ts';
 import { compactNumber } from '../text/numbers.ts';
 import { quoted } from '../text/strings.ts';
 import { NOT_UTF8 } from '../text/tokens.ts';
-import { type Filter, OPERATORS, type Path, type Step, type Term } from './path.ts';
+import { type Filter, OPERATORS, type Path, type PathSegment, type Term } from './path.ts';
 
 const PATH_BYTES_MAX = 1 << 20;
 const FILTER_NESTING_MAX = 64;
@@ -66,14 +66,14 @@ class PathParser {
     this.#text = text;
   }
 
-  parse(): readonly Step[] {
+  parse(): readonly PathSegment[] {
     const steps = this.#steps();
     if (this.#peek() !== undefined) throw this.#expected("'.', '..', '[' or the end of the path");
     return steps;
   }
 
-  #steps(): readonly Step[] {
-    const steps: Step[] = [];
+  #steps(): readonly PathSegment[] {
+    const steps: PathSegment[] = [];
     // The first name needs no dot, as in `@price`.
     const first = this.#peek() === '.' ? undefined : this.#shorthand();
     if (first !== undefined) steps.push(first);
@@ -86,20 +86,20 @@ class PathParser {
     return steps;
   }
 
-  #shorthand(): Step | undefined {
+  #shorthand(): PathSegment | undefined {
     if (this.#take('*')) return { kind: 'wildcard' };
     const name = this.#match(NAME);
     return name === undefined ? undefined : { kind: 'names', names: [Buffer.from(`"${name}"`)] };
   }
 
-  #bracket(): Step {
+  #bracket(): PathSegment {
     if (!this.#take('[')) throw this.#expected("a name, '*' or '['");
     const step = this.#selector();
     if (!this.#take(']')) throw this.#expected("']'");
     return step;
   }
 
-  #selector(): Step {
+  #selector(): PathSegment {
     if (this.#take('*')) return { kind: 'wildcard' };
     if (this.#take('?')) return { kind: 'filter', filter: this.#filter() };
     if (this.#isAtString()) return { kind: 'names', names: this.#several(',', () => this.#string()) };
@@ -116,7 +116,7 @@ class PathParser {
     return Number(index);
   }
 
-  #slice(start: number): Step {
+  #slice(start: number): PathSegment {
     const end = Number(this.#match(INTEGER) ?? Infinity);
     const stride = Number((this.#take(':') ? this.#match(STRIDE) : undefined) ?? 1);
     return { kind: 'slice', start, end, stride };

@@ -4,10 +4,10 @@ import type { Node } from '../document/node.ts';
 export interface Path {
   /** Whether the path is written as in RedisJSON 1, without `$`. Commands then return one result instead of a list. */
   readonly isLegacy: boolean;
-  readonly steps: readonly Step[];
+  readonly steps: readonly PathSegment[];
 }
 
-export type Step =
+export type PathSegment =
   /** Member names, as quoted JSON strings in normalized form. */
   | { readonly kind: 'names'; readonly names: readonly Buffer[] }
   | { readonly kind: 'indices'; readonly indices: readonly number[] }
@@ -30,7 +30,7 @@ export type Filter =
 export type Term =
   | { readonly kind: 'constant'; readonly node: Node }
   /** A path from the current value (`@…`) or from the root (`$…`). */
-  | { readonly kind: 'current' | 'root'; readonly steps: readonly Step[] };
+  | { readonly kind: 'current' | 'root'; readonly steps: readonly PathSegment[] };
 
 /** Whether a path names at most one value, so that a missing member can be added there. */
 export const isStatic = ({ steps }: Path): boolean =>

@@ -5,11 +5,11 @@ import { checkMatches, stepsFor, takeNode } from '../costs.ts';
 import { areEqual, orderOf } from '../comparison.ts';
 import * as nodes from '../document/node.ts';
 import type { Node } from '../document/node.ts';
-import type { Filter, Operator, Step, Term } from './path.ts';
+import type { Filter, Operator, PathSegment, Term } from './path.ts';
 import { Patterns } from './patterns.ts';
 
 /** @throws CommandError if the search takes too long, or finds too many values. */
-export const select = (root: Node, steps: readonly Step[], meter: Meter): readonly Node[] =>
+export const select = (root: Node, steps: readonly PathSegment[], meter: Meter): readonly Node[] =>
   new Selection(root, meter).from(root, steps);
 
 type Add = (node: Node | undefined) => void;
@@ -30,7 +30,7 @@ class Selection {
     this.#meter = meter;
   }
 
-  from(start: Node, steps: readonly Step[]): readonly Node[] {
+  from(start: Node, steps: readonly PathSegment[]): readonly Node[] {
     let found = [start];
     const add: Add = (node) => {
       this.#meter.spend();
@@ -50,7 +50,7 @@ class Selection {
     return found;
   }
 
-  #step(parent: Node, step: Step, add: Add): void {
+  #step(parent: Node, step: PathSegment, add: Add): void {
     switch (step.kind) {
       case 'names':
         return step.names.forEach((name) => add(this.#lookUp(parent, name)));
@@ -130,7 +130,11 @@ class Selection {
   }
 }
 
-function addSlice(array: Node, { start, end, stride }: Extract<Step, { kind: 'slice' }>, add: Add): void {
+function addSlice(
+  array: Node,
+  { start, end, stride }: Extract<PathSegment, { kind: 'slice' }>,
+  add: Add,
+): void {
   const count = nodes.countOf(array);
   const from = placeOf(start, count);
   const to = placeOf(end, count);

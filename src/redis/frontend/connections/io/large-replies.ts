@@ -10,7 +10,7 @@ import { WaitQueue } from '../../../resp/suspension/wait-queue.ts';
 
 const LOOK_MS = 20;
 
-export interface Reader extends Suspendable {
+export interface ReplyConsumer extends Suspendable {
   readonly unreadBytes: number;
   readonly isClosing: boolean;
 }
@@ -28,7 +28,7 @@ interface Claim {
 
 export class LargeReplies {
   readonly #admission: Admission;
-  readonly #claims = new Map<Reader, Claim>();
+  readonly #claims = new Map<ReplyConsumer, Claim>();
   readonly #waiting = new WaitQueue();
   #look: NodeJS.Timeout | undefined;
 
@@ -37,7 +37,7 @@ export class LargeReplies {
   }
 
   /** Holds the client back and returns true if a reply of this size must wait. */
-  holds(reader: Reader, bytes: number): boolean {
+  holds(reader: ReplyConsumer, bytes: number): boolean {
     const claim = this.#claims.get(reader) ?? this.#claim(reader, bytes);
     if (claim.stage === 'called') claim.stage = 'reading';
     if (claim.stage === 'waiting') this.#waiting.add(reader);
@@ -45,7 +45,7 @@ export class LargeReplies {
     return claim.stage === 'waiting';
   }
 
-  #claim(reader: Reader, bytes: number): Claim {
+  #claim(reader: ReplyConsumer, bytes: number): Claim {
     const applicant = (): void => {
       claim.stage = 'called';
       this.#waiting.wake(reader);

@@ -10,8 +10,8 @@ import { noteProgress } from '../../../../common/progress.ts';
 import { Failure, type Reply } from '../../../../common/reply.ts';
 import { decodeReply, ReplyScanner } from '../../../resp/scanner.ts';
 import { encodeCommand } from '../../../resp/writer.ts';
-import type { Heard, Args } from '../migration.ts';
-import type { Dial, Target } from '../migrations.ts';
+import type { MigrationReplies, Args } from '../migration.ts';
+import type { Dial, TargetConnection } from '../migrations.ts';
 
 const notConnected = new Failure('IOERR error or timeout connecting to the client');
 const notWritten = new Failure('IOERR error or timeout writing to target instance');
@@ -32,10 +32,10 @@ const REPLY_BYTES_MAX = 1 << 20;
 interface Asked {
   readonly count: number;
   readonly replies: Reply[];
-  readonly hear: (heard: Heard) => void;
+  readonly hear: (heard: MigrationReplies) => void;
 }
 
-class TargetSocket implements Target {
+class TargetSocket implements TargetConnection {
   readonly #socket = new Socket();
   readonly #scanner = new ReplyScanner();
   #asked: Asked | undefined;
@@ -54,7 +54,7 @@ class TargetSocket implements Target {
     else this.close();
   }
 
-  ask(commands: readonly Args[], timeoutMs: number, hear: (heard: Heard) => void): void {
+  ask(commands: readonly Args[], timeoutMs: number, hear: (heard: MigrationReplies) => void): void {
     const failure = this.#failure;
     if (failure !== undefined) return void setImmediate(hear, { replies: [], failure });
     this.#asked = { count: commands.length, replies: [], hear };
