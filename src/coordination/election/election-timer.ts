@@ -7,6 +7,7 @@
  * must be written to disk, which may be slow, so all timeouts back off while successive terms elect no leader.
  */
 import { after, FOREVER, type Instant, LONG_AGO, NEVER } from '../../common/time.ts';
+import { doublingPauseMs } from '../../common/util/doubling-pause.ts';
 
 /** The delays that keep candidates apart. Safety does not depend on them, so the simulation also runs without them. */
 export interface ElectionDelays {
@@ -94,7 +95,7 @@ export class ElectionTimer {
 
   /** The extra time added to each election timeout after repeated failed elections. */
   get backoffMs(): number {
-    return this.#elections < 2 ? 0 : Math.min(BACKOFF.maxMs, BACKOFF.firstMs * 2 ** (this.#elections - 2));
+    return this.#elections < 2 ? 0 : doublingPauseMs(BACKOFF, this.#elections - 2);
   }
 
   /** Records that this server has voted for the candidate `server`. */
