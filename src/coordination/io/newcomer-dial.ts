@@ -11,6 +11,7 @@ import { addressesOf, isName, isOwnAddress, names, plainAddress } from '../../co
 import type { Registration } from '../../common/message/control.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import type { SlaveRecord } from '../../common/view.ts';
+import { exitProofOf } from '../health/exit-proof.ts';
 
 /** The connect timeout: long enough to survive a lost SYN, and well below the slave's registration timeout. */
 const DIAL_MS = 2_000;
@@ -84,20 +85,16 @@ async function elsewhereOf(others: Newcomer['others']): Promise<string | undefin
   return undefined;
 }
 
-/**
- * Whether a slave's process has certainly exited. `from` is the source address of its last control link. DNS may return
- * a stale or wrong address for the slave, and a refused connection at such an address proves nothing (I18).
- */
+/** Whether a slave's process has certainly exited. `from` is the source address of its last control link. */
 export async function hasEnded({ host, peerPort }: SlaveRecord, from: string | undefined): Promise<boolean> {
   if (!isName(host)) return isGone(host, peerPort, PROBE_MS);
   const known = await addressesOf(host);
   const own = known.filter((address) => from !== undefined && plainAddress(address) === plainAddress(from));
-  const addresses = own.length > 0 || names.troubleOf(host) !== undefined ? own : known;
-  // The slave may listen on another address than it connects from, so check that its port is not open on the others.
-  const others = known.filter((address) => !addresses.includes(address));
-  const proofs = await Promise.all([
-    ...addresses.map((address) => isGone(address, peerPort, PROBE_MS)),
-    ...others.map(async (address) => (await probePort(address, peerPort, PROBE_MS)) !== 'open'),
+  const proof = exitProofOf({ known, own, isDnsFailing: names.troubleOf(host) !== undefined });
+  if (proof === undefined) return false;
+  const results = await Promise.all([
+    ...proof.mustRefuse.map((address) => isGone(address, peerPort, PROBE_MS)),
+    ...proof.mustNotAccept.map(async (address) => (await probePort(address, peerPort, PROBE_MS)) !== 'open'),
   ]);
-  return addresses.length > 0 && proofs.every(Boolean);
+  return results.every(Boolean);
 }

@@ -28,6 +28,7 @@ import {
 import type { ToSlave } from '../../common/message/control.ts';
 import { type FromServer, SIGN_EVERY_MS, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
 import { after, FOREVER, type Instant, NEVER } from '../../common/time.ts';
+import { identityVerdictOf, isMisledToSelf } from '../election/server-identity.ts';
 import { ALONE, type ServerPosition } from '../election/server-position.ts';
 import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
@@ -70,9 +71,6 @@ interface Other {
   /** When the server last sent anything. */
   heardAt: Instant;
 }
-
-const isLinkedTo = (other: Other, store: StoreId): boolean =>
-  other.link !== undefined && other.store === store;
 
 type Attended = ToServer & { readonly kind: 'attended' };
 
@@ -270,27 +268,19 @@ export class OtherServers {
       this.#options.events.told(name, message, link.remoteAddress ?? other.address.host);
   }
 
-  /**
-   * Records which server answered at a host name (I18). Returns true if DNS led to the wrong server, and the link
-   * should be dropped. Such a link is kept only if the name has no further address to try, and no other link reaches
-   * that server.
-   */
-  #isMisled(link: Link, other: Other, { store, entry }: Attended): boolean {
-    if (store === this.#options.own) return false;
-    const claimed = isName(other.address.host) ? this.#listedAs(entry) : undefined;
-    // Servers of earlier releases do not send their list entry, so they are recognised by store id.
-    const known = claimed ?? [other, ...this.#listed].find(({ expected }) => expected === store);
-    if (known === other) link.noteProven();
-    if (known === other || (known === undefined && link.notePlausible())) {
-      other.expected = store;
-      return false;
-    }
-    if (claimed !== undefined && isLinkedTo(claimed, store)) return true;
-    return other.store !== store && names.hasUntried(other.address.host, link.remoteAddress ?? '');
-  }
-
-  #listedAs(entry: string | undefined): Other | undefined {
-    return this.#listed.find(({ address }) => formatAddress(address) === entry);
+  /** Records which server answered at a host name. Returns true if the link should be dropped (I18). */
+  #isMisled(link: Link, other: Other, attended: Attended): boolean {
+    if (attended.store === this.#options.own) return false;
+    const { host } = other.address;
+    const servers = { dialled: other, listed: this.#listed };
+    const verdict = identityVerdictOf(attended, servers, {
+      isName: isName(host),
+      noteProven: () => link.noteProven(),
+      notePlausible: () => link.notePlausible(),
+      hasUntried: () => names.hasUntried(host, link.remoteAddress ?? ''),
+    });
+    if (verdict === 'expected') other.expected = attended.store;
+    return verdict === 'misled';
   }
 
   /** Drops a link that has reached the wrong server, so that the name is dialled again. */
@@ -322,8 +312,7 @@ export class OtherServers {
   #onSelf(other: Other): void {
     const name = formatAddress(other.address);
     const place = this.#options.servers.findIndex((address) => formatAddress(address) === name);
-    // Stale DNS may resolve another server's name to an address that this server now has.
-    if (place >= 0 && this.#place >= 0 && place !== this.#place && isName(other.address.host))
+    if (isMisledToSelf({ dialled: place, own: this.#place }, { isName: isName(other.address.host) }))
       return this.#hangUp(other, this.#options.own, 'its name leads to this server');
     this.#forget(other);
     if (this.#place < 0) this.#place = place;
