@@ -77,6 +77,14 @@ export class Callers {
     return this.all.some(([, one]) => one.voter?.store === voter && one.isLed);
   }
 
+  /**
+   * The slave in the process of the former leader, if that leader fell silent with its link still open. A new leader
+   * gives that slave no second failure timeout (J11).
+   */
+  silentSlaveOf(formerLeader: StoreId | undefined): SlaveId | undefined {
+    return this.servers.find(([, { voter }]) => voter?.store === formerLeader)?.[1].beside;
+  }
+
   /** The cluster to which most callers belong. */
   get commonest(): string | undefined {
     const counts = new Map<string, number>();

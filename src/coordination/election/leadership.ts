@@ -151,7 +151,7 @@ export class Leadership {
     return this.#election;
   }
 
-  get callers(): Pick<Callers, 'all' | 'get'> {
+  get callers(): Pick<Callers, 'all' | 'get' | 'silentSlaveOf'> {
     return this.#callers;
   }
 

@@ -9,7 +9,7 @@
  *
  * Journal commits are always fsynced, whatever the slaves' `--durability`. The record format is in `journal.ts`.
  */
-import { epoch, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
+import { EARLIER_DATABASES_MAX } from '../../common/ids.ts';
 import { createHash, randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 
@@ -29,9 +29,9 @@ import {
 } from '../../storage/integrity/io/set-aside.ts';
 import { LaterFormat } from '../../storage/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
-import { type Replication, REPLICATIONS, traits } from '../../common/replication.ts';
+import { type Replication, REPLICATIONS } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { forcedEpochAfter, type ClusterSettings, isSymmetric } from '../../common/view.ts';
+import { type ClusterSettings, isSymmetric } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import {
   isSameMaxmemory,
@@ -55,6 +55,7 @@ import {
   usersChange,
   type UsersRecord,
 } from '../journal.ts';
+import { beyondAllVersions, beyondLostEpochs } from '../election/forced-journal.ts';
 import { withMembersMin } from '../membership/members-min.ts';
 
 /** 32 hex digits: enough for two clusters never to have the same id. */
@@ -148,7 +149,7 @@ export function journalOfStart(
   // A new cluster always takes `maxmemory` from the options. An existing cluster does so only if they were edited.
   const asked = known === undefined ? maxmemoryOf(config) : edit;
   const kept = recordOfStart(known, asked, warn);
-  const users = isForced ? beyondAllVersions(kept) : kept;
+  const users = isForced ? beyondAllVersions(kept, wallNow()) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
   // Normally the options override the stored settings only if they were edited. But when a single-server cluster has
@@ -157,7 +158,7 @@ export function journalOfStart(
   const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
-  const started = startedAt(beyondLostEpochs(current, isForced), wallNow());
+  const started = startedAt(isForced ? beyondLostEpochs(current, wallNow()) : current, wallNow());
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
 }
 
@@ -180,26 +181,6 @@ function recordOfStart(
 ): UsersRecord | undefined {
   if (edit === undefined) return known?.users;
   return withMaxmemoryOptions(known?.users, optionsAt(known?.level ?? FEATURE_VERSION, edit, warn));
-}
-
-/**
- * Raises the version of the ACL users above any version that was lost in a `force-quorum`. Servers adopt the highest
- * version, so they would otherwise bring back the lost users (S2).
- */
-const beyondAllVersions = (users: UsersRecord = { version: 0, lines: linesOf(openUsers) }): UsersRecord => ({
-  ...users,
-  version: Math.max(users.version + 1, Math.floor(wallNow())),
-});
-
-/**
- * After a `force-quorum`, skips the epochs that the lost servers may have assigned (J13). This is not needed with
- * `raft`, where each partition's replicas choose their own epochs.
- */
-function beyondLostEpochs(journal: Journal, isForced: boolean): Journal {
-  if (!isForced || traits[journal.settings.replication].isSelfGoverned) return journal;
-  const after = journal.lastNumber;
-  const before = epoch(forcedEpochAfter(after, wallNow()));
-  return { ...journal, lastNumber: before, lostEpochs: [...(journal.lostEpochs ?? []), { after, before }] };
 }
 
 const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>

@@ -1,10 +1,6 @@
 /**
- * Records the wall time at which this server last was the leader or heard from the leader. If an operator runs
- * `force-quorum` here, writes made after that time may be missing (J13).
- *
- * Invariant: the recorded time may be too early, but never too late. A server that wakes from a pause first reads old
- * messages from the leader, so a contact is recorded only when another contact follows well after it. Losing an update
- * only makes the time earlier, so the file needs no fsync.
+ * Keeps the time of this server's last contact with a leader (`election/contact-tracker.ts`) in a file. Losing an
+ * update only makes the time earlier, which is safe, so the file needs no fsync.
  */
 import { constants, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -14,50 +10,38 @@ import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { Voter } from '../../common/journal/voter.ts';
 import type { QuorumStatus } from '../../common/message/admin.ts';
-import { after, type Instant } from '../../common/time.ts';
+import type { Instant } from '../../common/time.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
+import { confirmMsOf, type ContactOptions, ContactTracker } from '../election/contact-tracker.ts';
 
 /** The file's name, in the directory of the metadata log. */
 const FILE = 'last-contact';
 
-/** A contact is confirmed after two failure timeouts, but no sooner than this. */
-const CONFIRM_MS_MIN = 2_000;
-
 /** The time is padded to this many digits, so that the file is overwritten in place, and never empty in between. */
 const DIGITS = 16;
 
-interface LastContactOptions {
+interface LastContactOptions extends ContactOptions {
   /** The file that stores the time. If undefined, the time is lost on restart. */
   readonly file: string | undefined;
-  /**
-   * A contact counts once another contact follows at least this much later. This must exceed the timeout for a silent
-   * leader. It is also the interval at which the file is written.
-   */
-  readonly confirmMs: number;
-  /**
-   * Whether this server has a replica of the metadata log. If not, `force-quorum` would use another replica, whose age
-   * this server's contacts do not show.
-   */
-  readonly isVoter: () => boolean;
   readonly log: Pick<Log, 'warn'>;
 }
 
 export class LastContact {
   readonly #options: LastContactOptions;
-  #at: number | undefined;
-  #unconfirmed: { readonly since: Instant; readonly wallMs: number } | undefined;
+  readonly #tracker: ContactTracker;
   /** The write in progress. There is at most one, so that writes do not pile up on a hung disk. */
   #writing: Promise<void> | undefined;
   #hasWarned = false;
 
   constructor(options: LastContactOptions) {
     this.#options = options;
-    if (options.file !== undefined) this.#at = this.#read(options.file);
+    const storedAt = options.file === undefined ? undefined : this.#read(options.file);
+    this.#tracker = new ContactTracker(options, storedAt);
   }
 
   /** The time of the last contact, in milliseconds since 1970; undefined if it is not known. */
   get at(): number | undefined {
-    return this.#options.isVoter() ? this.#at : undefined;
+    return this.#tracker.at;
   }
 
   /** Adds the time of the last contact to the status, but only while there is no quorum. */
@@ -72,14 +56,9 @@ export class LastContact {
   }
 
   note(now: Instant, wallMs: number): void {
-    const { file, confirmMs, isVoter } = this.#options;
-    if (!isVoter()) return;
-    const before = this.#unconfirmed;
-    if (before !== undefined && now < after(before.since, confirmMs)) return;
-    this.#unconfirmed = { since: now, wallMs };
-    if (before === undefined) return;
-    this.#at = before.wallMs;
-    if (file !== undefined) this.#writing ??= this.#write(file, before.wallMs);
+    const { file } = this.#options;
+    const confirmed = this.#tracker.note(now, wallMs);
+    if (file !== undefined && confirmed !== undefined) this.#writing ??= this.#write(file, confirmed);
   }
 
   #read(file: string): number | undefined {
@@ -112,7 +91,7 @@ export class LastContact {
 export const lastContactOf = (config: CoordinationConfig, voter: Voter, log: Log): LastContact =>
   new LastContact({
     file: config.coordination.length > 1 ? resolve(config.dir, FILE) : undefined,
-    confirmMs: Math.max(CONFIRM_MS_MIN, 2 * config.windowMs),
+    confirmMs: confirmMsOf(config.windowMs),
     isVoter: () => voter.mark.isWhole,
     log,
   });

@@ -10,7 +10,7 @@
 import { resolve } from 'node:path';
 
 import { type Address, plainHost, isLoopback } from '../../common/address.ts';
-import { type EpochHistory, historyOf, isLostEpoch } from '../../common/journal/forced-quorum.ts';
+import type { EpochHistory } from '../../common/journal/forced-quorum.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { VoterReply } from '../../common/journal/voter.ts';
 import type { QuorumStatus } from '../../common/message/admin.ts';
@@ -22,6 +22,8 @@ import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.t
 import type { View } from '../../common/view.ts';
 import type { Partition } from '../../common/ids.ts';
 import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
+import { isInContact } from '../election/contact-tracker.ts';
+import { ownHistoryOf, withoutDivergedVoter } from '../election/divergence.ts';
 import { Leadership } from '../election/leadership.ts';
 import type { Source } from '../election/election.ts';
 import { RESIGN_MS } from '../election/resignation.ts';
@@ -185,10 +187,9 @@ export class Leader {
   get #history(): EpochHistory | undefined {
     const stored = this.#storedHistory.at(this.#options.directory.voter.durable);
     if (stored === undefined) return undefined;
-    const { isLeading } = this.#leadership.election;
-    const last = Math.max(stored.last, isLeading ? this.#journal.lastNumber : 0);
-    const lost = isLeading ? (this.#journal.lostEpochs ?? []) : stored.lost;
-    return historyOf(last, lost, this.#runner?.state.view.configurations ?? this.#journal.configurations);
+    const elected = this.#leadership.election.isLeading ? this.#journal : undefined;
+    const { configurations } = this.#runner?.state.view ?? this.#journal;
+    return ownHistoryOf(stored, elected, configurations);
   }
 
   /** Whether this server is the leader, and its coordinator is running. */
@@ -253,8 +254,7 @@ export class Leader {
   }
 
   #noteContact(): void {
-    const leads = this.isHeard && this.trouble === undefined;
-    if (leads || this.#leadership.leaderAt(now()) !== undefined) this.#lastContact.note(now(), wallNow());
+    if (isInContact(this.#leadership, this.isLeading, now())) this.#lastContact.note(now(), wallNow());
   }
 
   /** The journal with which this server begins to lead. Before an election, it is based on the local copy. */
@@ -341,10 +341,7 @@ export class Leader {
     if (message.kind === 'usage') return this.roster.reported(link, message);
     if (message.kind === 'register') {
       const machine = this.#options.links().machineOf(link);
-      // A slave that knows an epoch skipped by `force-quorum` has newer metadata than the forced quorum had, and will
-      // be refused. Hide its replica of the metadata log, so that the replica is not overwritten (J13).
-      const isAhead = isLostEpoch(this.#history?.lost ?? [], message.epoch);
-      const registration = isAhead ? { ...message, keeper: undefined } : message;
+      const registration = withoutDivergedVoter(message, this.#history);
       this.#leadership.registered(link, { registration, machine }, now());
       this.#sendElsewhere();
     }
@@ -480,7 +477,8 @@ export class Leader {
     if (isOther) log.warn(`${dir} had no metadata log, or not all of it: it was recovered from other voters`);
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
-    runner.begin({ ...this.#journal, silent: this.#peers.silentSlave, ...(server && { server }) }, isOther);
+    const silent = this.#leadership.callers.silentSlaveOf(this.#peers.followedStore);
+    runner.begin({ ...this.#journal, silent, ...(server && { server }) }, isOther);
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
     this.#peers.standbys.lead({

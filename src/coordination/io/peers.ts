@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { type Address, formatAddress } from '../../common/address.ts';
-import { type EpochHistory, isAheadOfForced } from '../../common/journal/forced-quorum.ts';
+import type { EpochHistory } from '../../common/journal/forced-quorum.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -27,6 +27,7 @@ import type { Usage } from '../../common/message/usage.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { MEMBERS_MAX } from '../../common/wire/configuration-check.ts';
 import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
+import { ServerHistories } from '../election/divergence.ts';
 import type { Leadership } from '../election/leadership.ts';
 import { serverRefusalOf } from '../election/server-admission.ts';
 import type { LinkId } from '../state.ts';
@@ -93,13 +94,14 @@ export class Peers {
   readonly #strangers = new Set<string>();
   /** Each slave that runs in the process of another server, with that server's store id. */
   readonly #besides = new Map<SlaveId, StoreId>();
-  readonly #histories = new Map<LinkId, EpochHistory>();
+  readonly #histories: ServerHistories;
   #isLed = false;
   /** The version of the users that is in force at this server. */
   #users = 0;
 
   constructor(options: PeersOptions) {
     this.#options = options;
+    this.#histories = new ServerHistories(options.history);
     const nonce = randomBytes(NONCE_BYTES).toString('hex');
     this.meshName = options.beside === undefined ? meshNameOfGateway(nonce) : undefined;
     const {
@@ -196,15 +198,10 @@ export class Peers {
     return this.standbys.gateways.map((one) => ({ ...one, host: this.#others.hostOf(one.store) }));
   }
 
-  /**
-   * The slave that shares a process with the previous leader, if that leader fell silent with its link still open
-   * (J11).
-   */
-  get silentSlave(): SlaveId | undefined {
+  /** The store id of the listed server that this server follows, or followed until its own election. */
+  get followedStore(): StoreId | undefined {
     const { standby, listed } = this;
-    const former = listed.find(({ address }) => formatAddress(address) === standby.leader?.server);
-    const callers = this.#options.leadership().callers.all.map(([, caller]) => caller);
-    return former && callers.find(({ voter }) => voter?.store === former.store)?.beside;
+    return listed.find(({ address }) => formatAddress(address) === standby.leader?.server)?.store;
   }
 
   /** To be called when all ports are open. */
@@ -249,7 +246,8 @@ export class Peers {
   onServer(link: LinkId, message: FromServer): void {
     const leadership = this.#options.leadership();
     if (message.kind === 'attend' && this.#isRefused(link, message)) return;
-    if (message.kind === 'hears' && this.#isAheadOf(message.history))
+    // Every keep-alive is checked, since the other server may receive a forced log after it has connected.
+    if (message.kind === 'hears' && this.#histories.isAheadOf(message.history))
       return this.#options.links().close(link);
     if (message.kind === 'declares') {
       this.#options.declarations.heard(link, message);
@@ -257,7 +255,7 @@ export class Peers {
     }
     this.standbys.heard(link, message);
     if (message.kind === 'hears') {
-      if (message.history !== undefined) this.#histories.set(link, message.history);
+      this.#histories.heard(link, message.history);
       noteSlackElsewhere(message.slackMs ?? 0);
       leadership.heard(link, message.isLed, now());
     }
@@ -269,7 +267,7 @@ export class Peers {
     const place = this.standbys.placeOf(link);
     // This server has dialled itself.
     if (place === undefined) return;
-    if (message.history !== undefined) this.#histories.set(link, message.history);
+    this.#histories.heard(link, message.history);
     const name = message.beside ?? formatAddress(place);
     this.#options.declarations.onServer(link, { store: place.store, name, start: message.start });
     const machine = this.#options.links().machineOf(link);
@@ -284,7 +282,7 @@ export class Peers {
   }
 
   closed(link: LinkId): void {
-    this.#histories.delete(link);
+    this.#histories.closed(link);
     this.standbys.closed(link);
     this.#options.declarations.closed(link);
     this.#noteDeclarations();
@@ -343,22 +341,11 @@ export class Peers {
   }
 
   /**
-   * Whether our metadata log has changes that the other server's log lost in a `force-quorum`. This is checked on every
-   * keep-alive, since the other server may receive the forced log after connecting.
-   */
-  #isAheadOf(theirs: EpochHistory | undefined): boolean {
-    const ours = theirs && this.#options.history();
-    return ours !== undefined && theirs !== undefined && isAheadOfForced(ours, theirs);
-  }
-
-  /**
    * Disconnects servers whose metadata logs have changes that our log lost in a `force-quorum`. Such servers may have
    * connected before the quorum was forced here, or before we received the forced log.
    */
   refuseDiverged(): void {
-    const ours = this.#options.history();
-    for (const [link, theirs] of this.#histories)
-      if (ours !== undefined && isAheadOfForced(theirs, ours)) this.#options.links().close(link);
+    for (const link of this.#histories.linksAhead) this.#options.links().close(link);
   }
 
   #serverHello(): ServerHello {

@@ -17,7 +17,7 @@ export const journal: readonly Bug[] = [
     test: 'test/system/parts/last-contact.test.ts',
     edits: [
       {
-        file: 'src/coordination/io/last-contact.ts',
+        file: 'src/coordination/election/contact-tracker.ts',
         find: 'this.#at = before.wallMs;',
         replace: 'this.#at = wallMs;',
       },
