@@ -1,5 +1,5 @@
 /** What a simulated coordination server needs of the cluster around it. */
-import type { Partition, SlaveId } from '../../src/common/ids.ts';
+import type { Partition, SlaveId, StoreId } from '../../src/common/ids.ts';
 import type { Question } from '../../src/common/journal/voter.ts';
 import type { ToSlave } from '../../src/common/message/control.ts';
 import type { UntimedInput as Untimed } from '../../src/common/runner.ts';
@@ -15,8 +15,7 @@ export type Happening = Untimed<coordinator.Input>;
 
 /** What a leader tells the servers that stand by. */
 export interface Word extends LeaderClaim {
-  /** The slave in its process. */
-  readonly beside: SlaveId | undefined;
+  readonly store: StoreId;
   readonly view: View;
   readonly unavailable: ReadonlySet<Partition>;
 }
