@@ -1,6 +1,7 @@
 /** Blocked clients of one Redis are served by the owner, whichever machine they are connected to. */
 import { expect } from 'chai';
 
+import { waitersOf } from '../../src/slave/replication/role.ts';
 import { PROBE_MS_MAX } from '../../src/slave/serving/blocking/gateway-waiters.ts';
 import { OneRedis, type Talker } from './one-redis.ts';
 
@@ -91,6 +92,37 @@ for (const [where, place] of Object.entries(PLACES))
       expect(late.heard).to.deep.equal([null]);
     });
   });
+
+describe('an element that is added and deleted at once', () => {
+  const hasWaiter = (redis: OneRedis): boolean => waitersOf(redis.members[0].state.replicas[0]) !== undefined;
+  const addAndDelete = (redis: OneRedis) => redis.clientAt(redis.members[0]).say('ZADD k 1 m', 'UNLINK k');
+
+  it('goes to a client whose wait has reached the owner', () => {
+    const redis = new OneRedis();
+    const client = blocked(redis, 1, 'BZPOPMIN k 2');
+    expect(hasWaiter(redis)).to.equal(true);
+    expect([addAndDelete(redis), client.say()]).to.deep.equal([[1, 0], [['k', 'm', '1']]]);
+  });
+
+  it('is missed by a client whose machine has not sent the wait yet', () => {
+    const redis = new OneRedis();
+    redis.members[1].process.pause(150);
+    const client = blocked(redis, 1, 'BZPOPMIN k 2');
+    expect(hasWaiter(redis)).to.equal(false);
+    expect([addAndDelete(redis), client.say()]).to.deep.equal([[1, 1], [null]]);
+  });
+
+  it('is missed by a waiting client whose machine is silent, which gets the next one (W15)', () => {
+    const redis = new OneRedis();
+    const client = blocked(redis, 1, 'BZPOPMIN k 0');
+    expect(hasWaiter(redis)).to.equal(true);
+    redis.members[1].process.pause(PROBE_MS_MAX + 100);
+    redis.wait(50);
+    expect(addAndDelete(redis)).to.deep.equal([1, 1]);
+    say(redis, 'ZADD k 2 next');
+    expect(client.say()).to.deep.equal([['k', 'next', '2']]);
+  });
+});
 
 describe('clients that are blocked at several machines', () => {
   const blockedInTurn = (redis: OneRedis, places: readonly number[]): readonly Talker[] =>
