@@ -36,7 +36,7 @@ interface Base {
 }
 
 export class Archiver {
-  readonly counts = { gaps: 0, replays: 0, compared: 0, checksums: 0 };
+  readonly counts = { absences: 0, gaps: 0, replays: 0, compared: 0, checksums: 0 };
   readonly #cluster: Cluster;
   readonly #bases: Base[] = [];
   /** What owners held, by the entry up to which they had applied. */
@@ -74,7 +74,10 @@ export class Archiver {
     world.in(world.between(20, 250), () => this.#go());
     this.#noteContents();
     if (world.now < this.#awayUntil) return;
-    if (world.chance(2) && !this.#cluster.isAtPeace) this.#awayUntil = world.now + world.between(100, 2_000);
+    if (world.chance(2) && !this.#cluster.isAtPeace) {
+      this.#awayUntil = world.now + world.between(100, 2_000);
+      this.counts.absences += 1;
+    }
     ask(this.#cluster, ['PIAZZA', 'ARCHIVE', 'VIEW'], (reply) => {
       if (!Buffer.isBuffer(reply)) return;
       this.#view = decodeArchiveView(reply.toString());

@@ -29,14 +29,14 @@ const KINDS: readonly FaultKind[] = [
 describe('an archive, with kills, joins, forfeits and an archiver that is sometimes away', function () {
   this.timeout(60_000);
   const shapes = [...REPLICATIONS.map((replication) => [replication, 4] as const), ['successor', 1] as const];
+  const met = new Set<FaultKind | 'absence'>();
   for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1)
     for (const [index, [replication, partitions]] of shapes.entries())
       it(`replays what was committed: ${replication}, ${partitions} partitions, seed ${seed}`, () => {
         const clients = ['gateway', 'gateway', 'gateway', 'gateway'] as const;
         const choice = { replication, partitions, kinds: KINDS, clients, pace: USUAL_PACE, servers: 1 };
-        const trial = new Trial(
-          planOf(seed * shapes.length + index, { ...choice, everyMs: 1_000, troubledMs: 12_000 }),
-        );
+        const plan = planOf(seed * shapes.length + index, { ...choice, everyMs: 1_000, troubledMs: 12_000 });
+        const trial = new Trial(plan);
         const archiver = new Archiver(trial.cluster);
         trial.runTo(Infinity);
         expect(complaintOf(trial.outcome())).to.equal(undefined);
@@ -46,5 +46,11 @@ describe('an archive, with kills, joins, forfeits and an archiver that is someti
         expect(archiver.upTo, 'the archive goes on in the end').to.be.at.least(end);
         archiver.check();
         expect(archiver.counts.compared).to.be.at.least(partitions);
+        for (const { kind } of plan.faults) met.add(kind);
+        if (archiver.counts.absences > 0) met.add('absence');
       });
+
+  it('has met each of these faults in some run', () => {
+    expect([...met]).to.include.members(['crash', 'join', 'forfeit', 'absence']);
+  });
 });

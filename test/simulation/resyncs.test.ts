@@ -10,6 +10,7 @@ import { MemoryBacklog } from '../support/fakes/backlog-files.ts';
 import { Cluster } from './cluster.ts';
 import { crashMachine, MACHINES, slaveAt, startMachine } from './machines.ts';
 import { USUAL_PACE } from './plan.ts';
+import { firstReaching } from './situations.ts';
 import { World } from './world.ts';
 
 const SETTINGS = { ...USUAL_PACE, minCopies: 1, membersMin: 2, tokens: 32, replicas: 3, partitions: 1 };
@@ -21,11 +22,16 @@ const WRITE_EVERY_MS = 50;
 const MISSED_WRITES = 300;
 const SETTLED_MS = 60_000;
 
+interface Resync {
+  readonly kind: 'partial' | 'full';
+  readonly owner: string;
+}
+
 class ReturnScene {
   readonly cluster: Cluster;
   readonly world: World;
   /** The resyncs that owners have begun, in order, as they count them for their logs. */
-  readonly begun: string[] = [];
+  readonly begun: Resync[] = [];
   #acknowledged = 0;
 
   constructor(seed: number) {
@@ -56,15 +62,15 @@ class ReturnScene {
 
   until(what: string, isDone: () => boolean): void {
     this.world.runUntil(this.world.now + SETTLED_MS, () => {
-      for (const { isUp, state } of this.cluster.slaves.values()) if (isUp) this.#look(state);
+      for (const { id, isUp, state } of this.cluster.slaves.values()) if (isUp) this.#look(id, state);
       return isDone();
     });
     invariant(isDone(), `not ${what}`);
   }
 
-  #look({ host, config }: State): void {
+  #look(owner: string, { host, config }: State): void {
     for (const kind of ['partial', 'full'] as const)
-      for (; host.resyncs[kind] > 0; host.resyncs[kind] -= 1) this.begun.push(kind);
+      for (; host.resyncs[kind] > 0; host.resyncs[kind] -= 1) this.begun.push({ kind, owner });
     // Other worlds have backlogs that overflow or fail.
     if (config.backlogSizeBytes === BACKLOG_BYTES) return;
     Object.assign(config, { backlogSizeBytes: BACKLOG_BYTES });
@@ -83,8 +89,8 @@ class ReturnScene {
   }
 }
 
-/** Returns the kinds of all resyncs from the return on. The `victim` is killed when the resync has begun, and is away for so long. */
-function resyncsOf(seed: number, victim: 'owner' | 'learner', awayMs: number): readonly string[] {
+/** Returns all resyncs from the return on. The `victim` is killed when the resync has begun, and is away for so long. */
+function resyncsOf(seed: number, victim: 'owner' | 'learner', awayMs: number): readonly Resync[] {
   const scene = new ReturnScene(seed);
   const { cluster, world } = scene;
   const [owner, , learner] = scene.places;
@@ -92,6 +98,7 @@ function resyncsOf(seed: number, victim: 'owner' | 'learner', awayMs: number): r
   scene.written(MISSED_WRITES);
   startMachine(cluster, learner);
   scene.until('resyncing', () => scene.begun.length > 0);
+  invariant(!scene.places.includes(learner), 'the resync is still under way');
   const place = { owner, learner }[victim];
   crashMachine(cluster, place);
   world.runUntil(world.now + awayMs);
@@ -101,17 +108,31 @@ function resyncsOf(seed: number, victim: 'owner' | 'learner', awayMs: number): r
   return scene.begun;
 }
 
+/** The kinds of the resyncs, in a run where this owner sends the second one. The seed decides who owns after a restart. */
+const kindsFrom = (
+  owner: 'the same owner' | 'the next owner',
+  run: (seed: number) => readonly Resync[],
+): readonly string[] =>
+  firstReaching(`a second resync from ${owner}`, (seed) => {
+    const resyncs = run(seed);
+    const isSame = resyncs[0].owner === resyncs[1].owner;
+    return isSame === (owner === 'the same owner') ? resyncs.map(({ kind }) => kind) : undefined;
+  });
+
 describe('a partial resync that is interrupted', () => {
   it('goes on after a restart of the learner', () => {
-    expect(resyncsOf(1, 'learner', 300)).to.deep.equal(['partial', 'partial']);
+    const kinds = kindsFrom('the same owner', (seed) => resyncsOf(seed, 'learner', 300));
+    expect(kinds).to.deep.equal(['partial', 'partial']);
   });
 
   it('goes on at the next owner', () => {
+    const kinds = kindsFrom('the next owner', (seed) => resyncsOf(seed, 'owner', 3_000));
     // The third is that of the former owner.
-    expect(resyncsOf(1, 'owner', 3_000)).to.deep.equal(['partial', 'partial', 'partial']);
+    expect(kinds).to.deep.equal(['partial', 'partial', 'partial']);
   });
 
   it('becomes a full one if the owner has lost its backlog in a quick restart', () => {
-    expect(resyncsOf(1, 'owner', 300)).to.deep.equal(['partial', 'full']);
+    const kinds = kindsFrom('the same owner', (seed) => resyncsOf(seed, 'owner', 300));
+    expect(kinds).to.deep.equal(['partial', 'full']);
   });
 });

@@ -2,8 +2,7 @@ import { expect } from 'chai';
 
 import { type Replication, REPLICATIONS } from '../../src/common/replication.ts';
 import { type Ending, type RevertSituation, RevertTrial } from './reverts.ts';
-
-const SEEDS_MAX = 8;
+import { firstReaching } from './situations.ts';
 
 /**
  * Expects a refusal in the first run that reaches all these situations. A script makes them likely, and the seed decides
@@ -14,12 +13,12 @@ function expectRefusal(
   situations: readonly RevertSituation[],
   run: (trial: RevertTrial) => Ending,
 ): void {
-  for (let seed = 1; seed <= SEEDS_MAX; seed += 1) {
+  const reached = firstReaching(situations.join(' and '), (seed) => {
     const trial = new RevertTrial(seed, replication);
     const ending = run(trial);
-    if (situations.every((one) => trial.situations.has(one))) return void expect(ending).to.equal('refused');
-  }
-  expect.fail(`no seed has reached ${situations.join(' and ')}`);
+    return situations.every((one) => trial.situations.has(one)) ? ending : undefined;
+  });
+  expect(reached).to.equal('refused');
 }
 
 describe('machines that are put back to a snapshot, while names are slow', () => {

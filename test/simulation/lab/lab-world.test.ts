@@ -5,6 +5,7 @@ import { REPLICATIONS } from '../../../src/common/replication.ts';
 import { SceneHistory } from '../../../src/dashboard/scene-history.ts';
 import type { Deed, Setup, Told } from '../../../src/dashboard/lab/messages.ts';
 import { countsOf } from '../../../src/dashboard/scene.ts';
+import { firstReaching } from '../situations.ts';
 import { LabWorld } from './lab-world.ts';
 
 const SETUP: Setup = { seed: 1, hasFaults: false, replication: 'successor', slaves: 3, copies: 2 };
@@ -25,15 +26,14 @@ function run(setup: Setup, deeds: readonly Deed[], to: number, untilAnswered = f
 
 describe('the world of the laboratory', () => {
   it('shows a death, the moment in which keys are unavailable, and the healing', () => {
-    // With this seed, only the process dies, and not its machine. That is noticed at once.
-    const { sceneHistory, told } = run(
-      { ...SETUP, seed: 3 },
-      [{ kind: 'crash', slave: 3, at: 2_000 }],
-      6_000,
-    );
-    const stateAt = (at: number): string | undefined =>
-      sceneHistory.sceneAt(at)?.slaves.find(({ id }) => id === 's3')?.state;
-    expect([stateAt(1_990), stateAt(2_100)]).to.deep.equal(['alive', 'dead']);
+    const stateAt = (history: SceneHistory, at: number): string | undefined =>
+      history.sceneAt(at)?.slaves.find(({ id }) => id === 's3')?.state;
+    // The seed decides whether the coordination server sees the slave's link close, or has to wait for a timeout.
+    const { sceneHistory, told } = firstReaching('a death that is noticed at once', (seed) => {
+      const one = run({ ...SETUP, seed }, [{ kind: 'crash', slave: 3, at: 2_000 }], 6_000);
+      return stateAt(one.sceneHistory, 2_100) === 'dead' ? one : undefined;
+    });
+    expect(stateAt(sceneHistory, 1_990)).to.equal('alive');
     const scene = sceneHistory.sceneAt(2_100);
     expect(scene && countsOf(scene).unavailable).to.be.above(0);
     expect(sceneHistory.latest?.head.state).to.equal('healthy');
@@ -80,5 +80,7 @@ describe('the world of the laboratory', () => {
       for (const update of world.run({ kind: 'run', to: at }, () => false).moments) sceneHistory.take(update);
       expect(sceneHistory.latest?.rows, `after ${at} ms`).to.deep.equal(world.scene.rows);
     }
+    const events = sceneHistory.eventsUntil(20_000).map(({ kind }) => kind);
+    expect(events, 'the faults have changed the cluster').to.include('declared-dead');
   });
 });

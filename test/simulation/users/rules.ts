@@ -7,6 +7,7 @@ import { afterCommand, settled } from '../../../src/coordination/settings/declar
 import { configuredIn, storedFormOf } from '../../../src/coordination/compat/earlier-declarers.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import type { Declaration } from '../../../src/coordination/settings/machine-files.ts';
+import { usersOfFile } from '../../../src/coordination/settings/merged-users.ts';
 import { OwnFile } from '../../../src/coordination/settings/own-file.ts';
 import { linesOf, type Users, usersFrom } from '../../../src/redis/acl/users.ts';
 
@@ -26,6 +27,10 @@ export class Log {
 
   get version(): number {
     return this.#record.version;
+  }
+
+  get saved(): Users {
+    return usersOfFile(configuredIn(this.#record)?.saved);
   }
 
   hear(present: readonly Declaration[], listed: number): void {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { failureOf } from './trial.ts';
+import { failureOf, UsersTrial } from './trial.ts';
 
 describe('passwords in a simulation of commands, rewrites, edits, late joins and restarts', function () {
   this.timeout(120_000);
@@ -13,7 +13,11 @@ describe('passwords in a simulation of commands, rewrites, edits, late joins and
   });
 
   it('end when edits have replaced them, also if the users in force are not the saved ones', () => {
-    for (const failure of [1220, 1417, 1637, 2212, 2311].map(failureOf))
+    for (const seed of [1220, 1417, 1637, 2212, 2311]) {
+      const trial = new UsersTrial(seed);
+      const failure = failureOf(seed, trial);
       expect(failure, failure).to.equal(undefined);
+      expect(trial.hasEndedWhileUnsaved, `seed ${seed} reaches the situation`).to.equal(true);
+    }
   });
 });

@@ -6,7 +6,7 @@
  */
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import type { UsersNote } from '../../../src/common/users-notes.ts';
-import { areAlike } from '../../../src/coordination/settings/users-edit.ts';
+import { areAlike, gainedBy } from '../../../src/coordination/settings/users-edit.ts';
 import type { UsersChange } from '../../../src/redis/acl/change.ts';
 import { openUsers, type Users } from '../../../src/redis/acl/users.ts';
 import { Dice } from '../../comparison/dice.ts';
@@ -56,6 +56,8 @@ interface Machine {
 
 export class UsersTrial {
   readonly story: string[] = [];
+  /** Whether declarations have ended a password, and left other users in force than the saved ones. */
+  hasEndedWhileUnsaved = false;
   readonly #dice: Dice;
   readonly #style: Style;
   #image: File;
@@ -346,14 +348,20 @@ export class UsersTrial {
   #lead(machine: Machine): void {
     if (machine !== this.#leader || machine.run === undefined) return;
     const heard = [...machine.run.heard];
-    const { version } = this.#log;
+    const { users, version } = this.#log;
     const declarations = heard.map(([, { declaration }]) => declaration);
     this.#log.hear(declarations, MACHINES);
+    this.hasEndedWhileUnsaved ||= this.#hasEndedOneOf(users) && !areAlike(this.#log.users, this.#log.saved);
     this.#lastWord.heard(new Map(heard.map(([at, { truth }]) => [at, truth])), this.#log.users, this.#tick());
     const said = heard.map(([at, { truth }]) => `m${at}: ${truth.passwords.join()}`).join('; ');
     if (this.#log.version !== version)
       this.#check(`the leader hears ${said} → ${passwordsIn(this.#log.users).join()}`);
     else this.#checkUsers();
+  }
+
+  #hasEndedOneOf(before: Users): boolean {
+    const { users } = this.#log;
+    return users !== before && gainedBy(users, before).length > 0;
   }
 
   #sendRecord(run: Run): void {
@@ -377,8 +385,7 @@ export class UsersTrial {
 }
 
 /** The story and the failure of a seed. Undefined if it passes. */
-export function failureOf(seed: number): string | undefined {
-  const trial = new UsersTrial(seed);
+export function failureOf(seed: number, trial = new UsersTrial(seed)): string | undefined {
   try {
     trial.run();
     return undefined;
@@ -388,7 +395,7 @@ export function failureOf(seed: number): string | undefined {
 }
 
 export function runUsersTrials(seeds: Iterable<number>): boolean {
-  const outcomes = Array.from(seeds, failureOf);
+  const outcomes = Array.from(seeds, (seed) => failureOf(seed));
   const failures = outcomes.filter((failure) => failure !== undefined);
   for (const failure of failures.toSorted((a, b) => a.length - b.length).slice(0, 1)) console.log(failure);
   console.log(`${outcomes.length - failures.length} passed, ${failures.length} failed`);
