@@ -12,6 +12,7 @@ import { expect } from 'chai';
 import { type Replication, traits } from '../../src/common/replication.ts';
 import type { FaultKind } from '../simulation/fault-kinds.ts';
 import { ALL_FAULTS, planOf } from '../simulation/plan.ts';
+import { planWith } from '../simulation/situations.ts';
 import { attempt, complaintOf, type Outcome } from '../simulation/trial.ts';
 import { QUIET, type Weather } from '../simulation/weather.ts';
 
@@ -20,38 +21,61 @@ const WILD: Weather = { lostPercent: 2, twicePercent: 3, latePercent: 5 };
 interface Chapter {
   readonly title: string;
   readonly kinds: readonly FaultKind[];
+  /** The faults that every plan has, whatever its seed draws. */
+  readonly required?: readonly FaultKind[];
   readonly weather: Weather;
   readonly isCore?: true;
 }
 
 const CHAPTERS: readonly Chapter[] = [
-  { title: 'slaves that die and come back', kinds: ['crash', 'crash-two'], weather: QUIET, isCore: true },
+  {
+    title: 'slaves that die and come back',
+    kinds: ['crash', 'crash-two'],
+    required: ['crash'],
+    weather: QUIET,
+    isCore: true,
+  },
   {
     title: 'slaves that sleep longer than their promises',
     kinds: ['pause', 'sleep', 'hang'],
+    required: ['sleep'],
     weather: QUIET,
   },
   {
     title: 'slaves that cannot reach each other',
     kinds: ['cut', 'cut-one-way', 'cut-off'],
+    required: ['cut'],
     weather: QUIET,
   },
   {
     title: 'a coordination server that dies in the middle of things',
     kinds: ['crash-coordination', 'pause-coordination', 'crash'],
+    required: ['crash-coordination'],
     weather: QUIET,
   },
-  { title: 'processes that starve', kinds: ['starve', 'crash'], weather: QUIET },
+  { title: 'processes that starve', kinds: ['starve', 'crash'], required: ['starve'], weather: QUIET },
   {
     title: 'strangers at all ports, and words that come a second time',
     kinds: ['stranger', 'repeat', 'crash', 'break-control', 'crash-coordination'],
+    required: ['stranger', 'repeat'],
     weather: QUIET,
   },
-  { title: 'everything going down at once', kinds: ['crash-all', 'crash-coordination'], weather: QUIET },
-  { title: 'slaves that join while others die', kinds: ['join', 'crash', 'pause'], weather: QUIET },
+  {
+    title: 'everything going down at once',
+    kinds: ['crash-all', 'crash-coordination'],
+    required: ['crash-all'],
+    weather: QUIET,
+  },
+  {
+    title: 'slaves that join while others die',
+    kinds: ['join', 'crash', 'pause'],
+    required: ['join', 'crash'],
+    weather: QUIET,
+  },
   {
     title: 'disks that are slow, full, wiped, or lie',
     kinds: ['slow-disk', 'full-disk', 'veto', 'failing-disk', 'wipe', 'old-copy', 'flipped-byte'],
+    required: ['slow-disk', 'full-disk', 'wipe', 'failing-disk'],
     weather: QUIET,
   },
   {
@@ -73,12 +97,12 @@ export function replicationProtocolContract(
   part: Part,
 ): void {
   describe(`${replication} keeps the replication contract`, () => {
-    for (const { title, kinds, weather, isCore } of CHAPTERS) {
+    for (const { title, kinds, required = [], weather, isCore } of CHAPTERS) {
       for (const replicas of traits[replication].isSelfGoverned ? [3] : [2, 3]) {
         if (part !== (isCore && replicas === 3 ? 'core' : 'rest')) continue;
         it(`through ${title}, with ${replicas} copies`, () => {
           const choice = { replication, slaves: 4, replicas, weather, kinds, troubledMs: TROUBLED_MS };
-          for (const seed of seeds) judge(attempt(planOf(seed, choice)), seed);
+          for (const seed of seeds) judge(attempt(planWith(seed, choice, required)), seed);
         }).timeout(30_000);
       }
     }
