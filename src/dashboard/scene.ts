@@ -1,8 +1,8 @@
-/** A scene is the cluster's state at one time: a snapshot from the server (`Picture`), with later changes applied. */
+/** A scene is the cluster's state at one time: a snapshot from the server (`ClusterSnapshot`), with later changes applied. */
 import {
   type Head,
   type Phase,
-  type Picture,
+  type ClusterSnapshot,
   type PictureChange,
   type PictureSettings,
   type PictureSlave,
@@ -24,7 +24,7 @@ const names = new Intl.Collator('en', { numeric: true });
 const inOrder = (slaves: Iterable<PictureSlave>): readonly PictureSlave[] =>
   [...slaves].sort((a, b) => names.compare(a.id, b.id));
 
-export const sceneOf = ({ at, settings, head, slaves, rows }: Picture): Scene => ({
+export const sceneOf = ({ at, settings, head, slaves, rows }: ClusterSnapshot): Scene => ({
   at,
   settings,
   head,

@@ -15,7 +15,7 @@
 import type { Condition } from './diagnosis/finding.ts';
 import type { ClusterEvent, ClusterState } from '../common/message/admin.ts';
 
-export interface Picture {
+export interface ClusterSnapshot {
   readonly at: number;
   readonly settings: PictureSettings;
   readonly head: Head;
@@ -106,7 +106,7 @@ export interface Traffic extends Trend {
 
 /** A message of the recording. */
 export type PictureUpdate =
-  ({ readonly kind: 'picture' } & Picture) | ({ readonly kind: 'change' } & PictureChange);
+  ({ readonly kind: 'picture' } & ClusterSnapshot) | ({ readonly kind: 'change' } & PictureChange);
 
 /** The heartbeat count of a dead or removed slave, from which no heartbeats are expected. */
 export const NOT_EXPECTED = -1;

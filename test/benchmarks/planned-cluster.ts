@@ -22,7 +22,7 @@ import {
   wakeAt,
 } from '../../src/coordination/coordinator.ts';
 import { newJournal } from '../../src/coordination/journal.ts';
-import type { Order } from '../../src/coordination/membership/order.ts';
+import type { AdminCommand } from '../../src/coordination/membership/order.ts';
 import { healthOf } from '../../src/coordination/reporting/status.ts';
 
 export interface PlannedOptions {
@@ -112,7 +112,7 @@ export class PlannedCluster {
 
   /** Undefined: the order was turned down. */
   drain(name: string): Cost | undefined {
-    const order: Order = { kind: 'drain', slave: slaveId(name) };
+    const order: AdminCommand = { kind: 'drain', slave: slaveId(name) };
     let isTaken = true;
     const cost = this.#measure(() => {
       for (const effect of this.#step({ kind: 'order', request: 1, order })) {

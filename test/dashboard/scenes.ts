@@ -1,6 +1,6 @@
 /** Small pictures of clusters for the tests of the dashboard. */
 import type { ClusterEvent } from '../../src/common/message/admin.ts';
-import type { PictureUpdate, Picture, PictureSlave } from '../../src/status/picture.ts';
+import type { PictureUpdate, ClusterSnapshot, PictureSlave } from '../../src/status/picture.ts';
 import { type Scene, sceneOf } from '../../src/dashboard/scene.ts';
 
 export const slave = (id: string, state = 'alive'): PictureSlave => ({
@@ -16,11 +16,11 @@ interface Parts {
   readonly slaves?: readonly PictureSlave[];
   readonly rows?: readonly string[];
   readonly replicas?: number;
-  readonly state?: Picture['head']['state'];
+  readonly state?: ClusterSnapshot['head']['state'];
 }
 
 /** Three slaves that hold four partitions twice. */
-export function pictureWith(parts: Parts = {}, at = 1_000): Picture {
+export function pictureWith(parts: Parts = {}, at = 1_000): ClusterSnapshot {
   const { slaves = [slave('s1'), slave('s2'), slave('s3')], replicas = 2, state = 'healthy' } = parts;
   const { rows = ['0 s1,s2', '0 s1,s3', '0 s2,s3', '0 s3,s1'] } = parts;
   return {

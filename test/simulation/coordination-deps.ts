@@ -6,7 +6,7 @@ import type { UntimedInput as Untimed } from '../../src/common/runner.ts';
 import type { View } from '../../src/common/view.ts';
 import type * as coordinator from '../../src/coordination/coordinator.ts';
 import type { LeaderClaim } from '../../src/coordination/election/known-leaders.ts';
-import type { OrderRefusal } from '../../src/coordination/membership/order.ts';
+import type { AdminRefusal } from '../../src/coordination/membership/order.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
 import type { Delays } from './delays.ts';
 import type { JournalInvariants } from './journal-invariants.ts';
@@ -42,7 +42,7 @@ export interface CoordinationDeps {
   /** Both ports of a slave that is to register, at this address. */
   dial(link: number, host: string): void;
   event(text: string): void;
-  orderAnswered(request: number, refusal: OrderRefusal): void;
+  orderAnswered(request: number, refusal: AdminRefusal): void;
   /** What its coordinator is about to take in; undefined: that has just started. */
   takes(happening: Happening | undefined): void;
   /** What is in force from here on, as everybody is told. */

@@ -24,7 +24,7 @@ import { maxmemoryChange, maxmemoryEdit } from '../../common/maxmemory.ts';
 import { piazzaSubcommandOf } from '../../redis/resp/piazza/subcommands.ts';
 import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
 import type { UsersChange } from '../../redis/acl/change.ts';
-import type { OrderRefusal, SharedOrder } from '../membership/order.ts';
+import type { AdminRefusal, SharedCommand } from '../membership/order.ts';
 
 const arg = text(USERS_BYTES_MAX);
 const args = list(arg, USERS_BYTES_MAX);
@@ -40,16 +40,16 @@ const librariesChange = union<LibrariesChange>({
   restore: { texts: args, policy: oneOf('append', 'replace', 'flush') },
 });
 /** The schema of forwarded changes. Moves are excluded, since they are forwarded as `PIAZZA MOVE …`. */
-const sharedOrder = union<Exclude<SharedOrder, { readonly kind: 'move' }>>({
+const sharedOrder = union<Exclude<SharedCommand, { readonly kind: 'move' }>>({
   users: { change: usersChange },
   functions: { change: librariesChange },
   dump: { change: dumpLoad },
   maxmemory: { change: maxmemoryChange },
   options: { change: maxmemoryEdit },
 });
-const ORDER_KINDS: readonly SharedOrder['kind'][] = ['users', 'functions', 'dump', 'maxmemory', 'options'];
+const ORDER_KINDS: readonly SharedCommand['kind'][] = ['users', 'functions', 'dump', 'maxmemory', 'options'];
 
-export const forwardedRequestOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
+export const forwardedRequestOf = ({ kind, change }: SharedCommand): readonly Buffer[] => [
   Buffer.from(kind.toUpperCase()),
   Buffer.from(JSON.stringify(change)),
 ];
@@ -71,7 +71,7 @@ export const crossSlotForwardedRequestOf = ({ command, client }: CrossSlot): rea
   [CROSS_SLOT, command, client].map((text) => Buffer.from(text));
 
 /** Decodes a forwarded change of cluster-wide settings. Returns undefined for other or invalid requests. */
-export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): SharedOrder | undefined {
+export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): SharedCommand | undefined {
   const name = ORDER_KINDS.find((one) => one.toUpperCase() === kind?.toString());
   if (json === undefined || name === undefined) return undefined;
   try {
@@ -87,7 +87,7 @@ export function orderForwardedRequestIn([kind, json]: readonly Buffer[]): Shared
  * The leader's reason for refusing a forwarded change, or undefined on success. An undefined `reply` means that the
  * leader's version does not support the request.
  */
-export function refusalIn(reply: Reply | undefined): OrderRefusal {
+export function refusalIn(reply: Reply | undefined): AdminRefusal {
   if (reply === undefined) return 'the leading coordination server does not support this: upgrade it first';
   return reply instanceof Failure ? reply.text.replace(/^ERR /, '') : undefined;
 }

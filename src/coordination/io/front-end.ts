@@ -37,7 +37,7 @@ import { Settings } from '../../redis/settings/settings.ts';
 import type { Accounts } from '../../redis/acl/accounts.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
 import { linesOf, usersFrom } from '../../redis/acl/users.ts';
-import type { OrderRefusal, SharedOrder } from '../membership/order.ts';
+import type { AdminRefusal, SharedCommand } from '../membership/order.ts';
 import { replyTimeoutMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import {
@@ -200,7 +200,7 @@ export class FrontEnd {
     return leader.ask(elsewhere, args, by).then((reply) => forwardedReplyOf(args, reply));
   }
 
-  changeUsers(request: UsersRequest, by: string): Promise<OrderRefusal> {
+  changeUsers(request: UsersRequest, by: string): Promise<AdminRefusal> {
     return this.#files.change(request, by);
   }
 
@@ -229,11 +229,11 @@ export class FrontEnd {
     this.#configuration.learnMaxmemory(maxmemory);
   }
 
-  changeDump(change: DumpLoad): Promise<OrderRefusal> {
+  changeDump(change: DumpLoad): Promise<AdminRefusal> {
     return this.#order({ kind: 'dump', change }, change.by);
   }
 
-  changeLibraries(change: LibrariesChange, by: string): Promise<OrderRefusal> {
+  changeLibraries(change: LibrariesChange, by: string): Promise<AdminRefusal> {
     return this.#order({ kind: 'functions', change }, by);
   }
 
@@ -241,7 +241,7 @@ export class FrontEnd {
    * Applies a change of function libraries or `maxmemory` that a slave forwards as JSON. Cluster clients send the same
    * FUNCTION command to every slave, so a repeat must succeed, too.
    */
-  async changeForSlave({ kind, change, by }: SlaveOrder): Promise<OrderRefusal> {
+  async changeForSlave({ kind, change, by }: SlaveOrder): Promise<AdminRefusal> {
     const order = orderForwardedRequestIn([Buffer.from(kind.toUpperCase()), Buffer.from(change)]);
     if (order?.kind === 'maxmemory') return this.#order(order, by);
     if (order?.kind !== 'functions') return `the coordination server does not know this change of ${kind}`;
@@ -275,7 +275,7 @@ export class FrontEnd {
     return OK;
   }
 
-  async #order(order: SharedOrder, by: string): Promise<OrderRefusal> {
+  async #order(order: SharedCommand, by: string): Promise<AdminRefusal> {
     const { leader, runner } = this.#options;
     const { elsewhere } = leader;
     if (elsewhere !== undefined) return refusalIn(await leader.ask(elsewhere, forwardedRequestOf(order), by));

@@ -28,7 +28,7 @@ import { Leadership } from '../election/leadership.ts';
 import type { Source } from '../election/election.ts';
 import { RESIGN_MS } from '../election/resignation.ts';
 import { redirectSlaves, sendToSlave } from '../election/slave-messages.ts';
-import type { SharedOrder } from '../membership/order.ts';
+import type { SharedCommand } from '../membership/order.ts';
 import { Memo } from '../reporting/memo.ts';
 import type { LinkId } from '../state.ts';
 import { Peers } from './peers.ts';
@@ -426,7 +426,7 @@ export class Leader {
    * Waits for the standbys to confirm a change of users or functions. Resolves with an error message that names any
    * standbys that did not confirm (S1, L9).
    */
-  usersUnheard(kind: SharedOrder['kind']): Promise<string | undefined> {
+  usersUnheard(kind: SharedCommand['kind']): Promise<string | undefined> {
     return this.#peers.standbys.usersUnheard(kind);
   }
 

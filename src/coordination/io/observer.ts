@@ -36,7 +36,7 @@ import { statusText } from '../../status/text/status-text.ts';
 import { fault } from '../../common/fault.ts';
 import { eventsSince } from '../reporting/event-log.ts';
 import { orderOf } from '../membership/order-args.ts';
-import type { Order } from '../membership/order.ts';
+import type { AdminCommand } from '../membership/order.ts';
 import { machinesOf, machineStatusOf, zonesAt } from '../reporting/machines.ts';
 import { whyNotSafe, whyNotZoneSafe } from '../reporting/probes.ts';
 import { ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
@@ -213,7 +213,7 @@ export class Observer {
     return refusal === undefined ? OK : new Failure(`ERR ${refusal}`);
   }
 
-  #order(order: Order | Failure, by: string): Reply | Promise<Reply> {
+  #order(order: AdminCommand | Failure, by: string): Reply | Promise<Reply> {
     if (order instanceof Failure) return order;
     return this.#runner
       .order(order, by)

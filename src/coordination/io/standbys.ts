@@ -22,7 +22,7 @@ import { changeBetween, type View, wireOf } from '../../common/view.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import { encodeReply } from '../../redis/resp/writer.ts';
 import { usersMessageOf, type UsersRecord } from '../journal.ts';
-import { type SharedOrder, unconfirmedText } from '../membership/order.ts';
+import { type SharedCommand, unconfirmedText } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
 
 /** The leader's state that all standbys are sent. */
@@ -176,7 +176,7 @@ export class Standbys {
    * Waits for all standbys to confirm the newest version of the users. Resolves with undefined on success or, after a
    * timeout, with an error message that names the missing standbys.
    */
-  async usersUnheard(kind: SharedOrder['kind']): Promise<string | undefined> {
+  async usersUnheard(kind: SharedCommand['kind']): Promise<string | undefined> {
     const { version = 0 } = this.#court?.users ?? {};
     const silent = (): readonly ServerPlace[] =>
       [...this.#known.values()].flatMap(({ place, users }) => (users < version ? [place] : []));

@@ -21,7 +21,7 @@ import { replicasMinOf, type SlaveRecord } from '../../common/view.ts';
 import { forfeit } from '../reconfiguration/director.ts';
 import { endGrace, forgetGrace } from './grace.ts';
 import { slaveChange, slaveGone } from '../journal.ts';
-import type { Order, SharedOrder } from './order.ts';
+import type { AdminCommand, SharedCommand } from './order.ts';
 import {
   holdersNow,
   type Input,
@@ -82,7 +82,7 @@ function onReport(state: State, request: number, report: ArchiveReport): void {
   state.effects.push({ kind: 'order-answer', request, refusal: undefined });
 }
 
-function textOf(order: Order): Phrase {
+function textOf(order: AdminCommand): Phrase {
   if ('change' in order) return changeText(order);
   switch (order.kind) {
     case 'forfeit':
@@ -107,7 +107,7 @@ function textOf(order: Order): Phrase {
 
 function carryOut(
   state: State,
-  order: Exclude<Order, SharedOrder | { kind: 'veto' | 'upgrade' }>,
+  order: Exclude<AdminCommand, SharedCommand | { kind: 'veto' | 'upgrade' }>,
 ): Phrase | undefined {
   switch (order.kind) {
     case 'drain':

@@ -10,7 +10,7 @@ import type { Maxmemory, MaxmemoryChange, MaxmemoryEdit } from '../../common/max
 import type { Move, MoveChange } from '../../common/move.ts';
 import type { AskedMaxmemory } from '../journal.ts';
 
-export type Order =
+export type AdminCommand =
   /** The slave hands everything over and leaves the cluster. */
   | { readonly kind: 'drain'; readonly slave: SlaveId }
   /** Removes a dead slave that will not return. */
@@ -27,7 +27,7 @@ export type Order =
   | { readonly kind: 'backup-done' }
   /** Records an archiver's progress. An undefined `report` clears the archive's status. */
   | { readonly kind: 'archived'; readonly report: ArchiveReport | undefined }
-  | SharedOrder;
+  | SharedCommand;
 
 /** The settings that all servers share. */
 export interface Shared {
@@ -41,7 +41,7 @@ export interface Shared {
 }
 
 /** An admin command that changes a cluster-wide setting. */
-export type SharedOrder =
+export type SharedCommand =
   | { readonly kind: 'users'; readonly change: UsersChange }
   | { readonly kind: 'functions'; readonly change: LibrariesChange }
   | { readonly kind: 'maxmemory'; readonly change: MaxmemoryChange }
@@ -62,7 +62,7 @@ const UNCONFIRMED = {
  * depends on this wording.
  */
 export const unconfirmedText = (
-  kind: SharedOrder['kind'],
+  kind: SharedCommand['kind'],
   who: 'slaves' | 'coordination servers',
   names: readonly string[],
 ): string =>
@@ -71,8 +71,8 @@ export const unconfirmedText = (
     : `the ${kind} have changed, but some ${who} have not confirmed it and may go by the old ${kind === 'users' ? 'rules' : 'ones'}: ${names.join(', ')}`;
 
 /** A change of a shared setting that is durable, but that not all slaves have confirmed yet. */
-export interface UsersOrder {
-  readonly kind: SharedOrder['kind'];
+export interface UsersCommand {
+  readonly kind: SharedCommand['kind'];
   readonly version: number;
   readonly unheard: Set<SlaveId>;
   /** Whether replicas that were declared dead must confirm the change, too. */
@@ -96,4 +96,4 @@ export interface Transfer {
 }
 
 /** Why an admin command is refused, in words that help the operator; undefined if it is accepted. */
-export type OrderRefusal = string | undefined;
+export type AdminRefusal = string | undefined;

@@ -10,7 +10,7 @@ import { partition, type SlaveId } from '../../common/ids.ts';
 import { after, FOREVER, type Instant } from '../../common/time.ts';
 import type { Placement } from '../placement/placement.ts';
 import { configurationAt, isAlive, settingsOf, type State } from '../state.ts';
-import type { OrderRefusal } from './order.ts';
+import type { AdminRefusal } from './order.ts';
 import { inOrderOfSuccession, lacksIndexesOf } from './succession.ts';
 
 /** Errors that start with Redis Sentinel's error codes. */
@@ -25,7 +25,7 @@ const BEGIN_TIMEOUT_MS = 10_000;
 
 const ONLY = partition(0);
 
-export function orderTransfer(state: State): OrderRefusal {
+export function orderTransfer(state: State): AdminRefusal {
   if (settingsOf(state).partitions > 1)
     return 'a cluster with several partitions has no single master to move';
   const { transfer, now } = state;

@@ -10,7 +10,7 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import { note, sendTo, settingsOf, type State, traitsOf } from '../state.ts';
-import type { Order, OrderRefusal } from './order.ts';
+import type { AdminCommand, AdminRefusal } from './order.ts';
 import { named, type Phrase, phrase } from '../../common/text/phrase.ts';
 
 const REPLY_MS = 2_000;
@@ -19,7 +19,7 @@ const REPLY_MS = 2_000;
 export function orderVeto(
   state: State,
   request: number,
-  { slave, isOn }: Order & { kind: 'veto' },
+  { slave, isOn }: AdminCommand & { kind: 'veto' },
 ): Phrase | undefined {
   if (!traitsOf(state).isVotedOn)
     return `with --replication ${settingsOf(state).replication}, slaves do not vote on writes`;
@@ -52,7 +52,7 @@ export function giveUpVetoes(state: State): void {
   }
 }
 
-function answer(state: State, request: number, refusal: OrderRefusal): void {
+function answer(state: State, request: number, refusal: AdminRefusal): void {
   state.vetoes.delete(request);
   state.effects.push({ kind: 'order-answer', request, refusal });
 }

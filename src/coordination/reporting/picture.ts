@@ -12,7 +12,7 @@ import {
   type Head,
   NOT_EXPECTED,
   type Phase,
-  type Picture,
+  type ClusterSnapshot,
   type PictureChange,
   type PictureSlave,
   rowText,
@@ -31,7 +31,7 @@ const KEYS_MS_MIN = 1_000;
 const KEYS_MS_PER_SLAVE = 50;
 
 /** `at`: the time in milliseconds since 1970. */
-export function pictureOf(state: State, at: number): Picture {
+export function pictureOf(state: State, at: number): ClusterSnapshot {
   const { partitions, replicas, replication, heartbeatMs, windowMs, promiseMs } = settingsOf(state);
   return {
     at,

@@ -10,7 +10,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import { hasMember } from '../../common/view.ts';
 import { traits } from '../../common/replication.ts';
 import type { State } from '../state.ts';
-import { type Shared, type SharedOrder, unconfirmedText } from '../membership/order.ts';
+import { type Shared, type SharedCommand, unconfirmedText } from '../membership/order.ts';
 import { librariesText, withLibraries } from './functions.ts';
 import { dumpText, withDump } from './loading.ts';
 import { maxmemoryText, withEdit, withMaxmemory } from './maxmemory.ts';
@@ -20,7 +20,7 @@ import { usersText, withConfigured, withUsers } from './users.ts';
 
 const REPLY_MS = 2_000;
 
-export function orderSetting(state: State, request: number, order: SharedOrder): void {
+export function orderSetting(state: State, request: number, order: SharedCommand): void {
   const { users } = state;
   const changed = changedBy(state, order);
   if (changed === undefined || typeof changed === 'string') {
@@ -45,7 +45,7 @@ export function orderSetting(state: State, request: number, order: SharedOrder):
 }
 
 /** The shared settings after the command, or why it is refused. Undefined if the change is in force already. */
-function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
+function changedBy(state: State, order: SharedCommand): Shared | string | undefined {
   const shared = sharedOf(state);
   switch (order.kind) {
     case 'users':
@@ -64,7 +64,7 @@ function changedBy(state: State, order: SharedOrder): Shared | string | undefine
 }
 
 /** The change in words, without passwords or their hashes. */
-export function changeText(order: SharedOrder): string {
+export function changeText(order: SharedCommand): string {
   switch (order.kind) {
     case 'users':
       return usersText(order.change);

@@ -7,7 +7,7 @@ import { runOne } from '../io/commands.ts';
 import { heldOf, type Scene } from '../scene.ts';
 import { grouped } from '../state-text.ts';
 
-export interface Order {
+export interface AdminAction {
   readonly kind: 'drain' | 'forget';
   readonly slave: string;
   /** The slave's name as the page shows it. */
@@ -15,7 +15,7 @@ export interface Order {
 }
 
 export interface OrderDialogProps {
-  readonly order: Order;
+  readonly order: AdminAction;
   readonly scene: Scene;
   readonly onClose: () => void;
 }

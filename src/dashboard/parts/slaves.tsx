@@ -13,7 +13,7 @@ import { timeOfDay } from '../io/clock.ts';
 import { type Held, heldOf, NO_PARTITIONS, type Scene } from '../scene.ts';
 import { grouped, isNamedAfter } from '../state-text.ts';
 import { Heartbeats, WINDOWS } from './heartbeats.tsx';
-import { type Order, OrderDialog } from './order-dialog.tsx';
+import { type AdminAction, OrderDialog } from './order-dialog.tsx';
 
 export interface SlavesProps {
   readonly scene: Scene;
@@ -41,7 +41,7 @@ export function Slaves(props: SlavesProps) {
   const { scene, sceneHistory, at, isLive, isKnown, areMachines } = props;
   const { slaves, settings } = scene;
   const held = useMemo(() => heldOf(scene), [scene]);
-  const [order, give] = useState<Order>();
+  const [order, give] = useState<AdminAction>();
   const isLong = slaves.length > TALL_MAX;
   const shown = isLong ? slaves.toSorted((a, b) => rankOf(a) - rankOf(b)) : slaves;
   const most = Math.max(1, ...[...held.values()].map(({ own, copies }) => own + copies));
@@ -82,7 +82,7 @@ interface SlaveProps extends SlavesProps {
   /** The most partitions that any slave holds. */
   readonly most: number;
   readonly heartbeats: preact.JSX.Element;
-  readonly onOrder: ((order: Order) => void) | undefined;
+  readonly onOrder: ((order: AdminAction) => void) | undefined;
 }
 
 function Slave(props: SlaveProps) {

@@ -17,7 +17,7 @@ import {
   type State,
   step,
 } from '../../../src/coordination/coordinator.ts';
-import type { Order } from '../../../src/coordination/membership/order.ts';
+import type { AdminCommand } from '../../../src/coordination/membership/order.ts';
 import type { Policy } from '../../../src/coordination/membership/grace.ts';
 import { headChange, type Journal, newJournal, readJournal } from '../../../src/coordination/journal.ts';
 import { configurationAt } from '../../../src/coordination/state.ts';
@@ -239,7 +239,7 @@ export class CoordinatorBench {
   }
 
   /** Why the order is turned down, or that it is taken: then its operator is answered when that is durable. */
-  order(order: Order): string {
+  order(order: AdminCommand): string {
     const before = this.of('order-answer').length;
     this.feed({ kind: 'order', request: 1, order });
     return this.of('order-answer')[before]?.refusal ?? 'taken';

@@ -21,7 +21,7 @@ import { replaceFile } from '../../../common/io/replacement.ts';
 import { secretLinesOf } from '../../../common/io/secret-lines.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../../common/message/servers.ts';
-import type { OrderRefusal } from '../../membership/order.ts';
+import type { AdminRefusal } from '../../membership/order.ts';
 import { digestOf } from './declarations.ts';
 import { isInForce } from '../merged-users.ts';
 import type { UsersStep } from '../../../common/users-notes.ts';
@@ -56,7 +56,7 @@ interface UsersFilesDeps {
   readonly declarer: Declarer;
   readonly log: Log;
   /** Resolves when the change is in force everywhere, or with the reason why it is not. */
-  readonly order: (change: UsersChange, by: string) => Promise<OrderRefusal>;
+  readonly order: (change: UsersChange, by: string) => Promise<AdminRefusal>;
   readonly users: () => Users;
   /** The version of the settings record that the users are from. Undefined until one has arrived. */
   readonly version: () => number | undefined;
@@ -138,7 +138,7 @@ export class UsersFiles {
   }
 
   /** Runs ACL SETUSER, DELUSER, LOAD or SAVE. Resolves with an error message if the command fails. */
-  async change(request: UsersRequest, by: string): Promise<OrderRefusal> {
+  async change(request: UsersRequest, by: string): Promise<AdminRefusal> {
     if (request.kind === 'set' && this.#wouldProtectNothing(request)) return noSecret;
     if (request.kind === 'set' || request.kind === 'delete') return this.#deps.order(request, by);
     const { usersFile } = this.#files;
@@ -176,7 +176,7 @@ export class UsersFiles {
     await declarer.note({ kind: 'written', ...write, users: this.#usersFileNow() ?? write.users });
   }
 
-  async #load(users: DeclaredUsers, by: string): Promise<OrderRefusal> {
+  async #load(users: DeclaredUsers, by: string): Promise<AdminRefusal> {
     const { declarer, order } = this.#deps;
     const alike = ['', digestOf(users)];
     const digests = await declarer.askToReread('DIGEST');
