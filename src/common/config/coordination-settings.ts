@@ -13,6 +13,7 @@ import { maxmemorySettings } from './maxmemory-settings.ts';
 import { secretSettings } from './secret-settings.ts';
 import { sentinelSettings } from './sentinel-settings.ts';
 import { usersSettings } from './users-settings.ts';
+import { pipelineSettings } from './pipeline-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
@@ -216,6 +217,7 @@ export const coordinationSettings = {
   ...maxmemorySettings,
   ...journalSettings,
   ...childrenSettings,
+  ...pipelineSettings,
   ...socketsSettings,
   ...memorySettings,
   ...logSettings,

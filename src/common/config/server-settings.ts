@@ -13,6 +13,7 @@ import { secretSettings } from './secret-settings.ts';
 import { sentinelPortSetting, sentinelSettings } from './sentinel-settings.ts';
 import type { Settings } from './setting.ts';
 import { slaveSettings } from './slave-settings.ts';
+import { pipelineSettings } from './pipeline-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import { tlsSettings } from './tls-settings.ts';
 import { usersSettings } from './users-settings.ts';
@@ -138,6 +139,7 @@ export const serverSettings = {
   logKeepBytes,
   backlogSizeBytes,
   indexMemoryBytes,
+  ...pipelineSettings,
   ...socketsSettings,
   ...memorySettings,
   ...logSettings,

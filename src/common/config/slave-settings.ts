@@ -4,6 +4,7 @@ import { PORT_MAX } from '../address.ts';
 import { logSettings } from './log-settings.ts';
 import { secretSettings } from './secret-settings.ts';
 import { sentinelSettings } from './sentinel-settings.ts';
+import { pipelineSettings } from './pipeline-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
@@ -203,6 +204,7 @@ export const slaveSettings = {
     what: 'bytes of older log to keep on disk while a slave is away; 0: a quarter of the data, at least 1 GiB',
     why: 'The backlog is trimmed when disk space is low.',
   },
+  ...pipelineSettings,
   ...socketsSettings,
   ...memorySettings,
   ...logSettings,

@@ -304,7 +304,7 @@ export class FrontEnd {
 
   async #bind(port: number, { store: id, start }: OwnDirectory): Promise<void> {
     const { config, secret, encryption, accounts, scripts, host, peerPort, leader, observer } = this.#options;
-    const { readFrom, allowFlush, sockets } = config;
+    const { readFrom, pipelineOrder, allowFlush, sockets } = config;
     const log = this.#options.log.child('gateway');
     const uncertain = new UncertainLog(log);
     const bind = (at: number): Promise<Gateway> =>
@@ -312,6 +312,7 @@ export class FrontEnd {
         host,
         peerPort,
         readFrom,
+        pipelineOrder,
         sockets,
         encryption,
         secret,

@@ -112,6 +112,7 @@ export interface GatewayOptions {
   readonly sentinel?: Sentinel | undefined;
   /** Whether FLUSHALL may delete everything. If not, it is refused. */
   readonly allowFlush: boolean;
+  readonly pipelineOrder: 'partition' | 'connection';
   /** Piazza's version. */
   readonly version: string;
   /** Implements SHUTDOWN. Omitted where clients cannot stop the process. */

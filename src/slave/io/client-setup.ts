@@ -52,6 +52,7 @@ export function clientServerOf(
     version,
     configuration,
     allowFlush: config.allowFlush === 'yes',
+    pipelineOrder: config.pipelineOrder,
     sockets: config.sockets,
     encryption: clientTlsOf(secret, config, log),
     secret,

@@ -3,7 +3,7 @@
  *
  * The slaves inherit neither this server's environment settings nor its config file (see `supervisor.ts`), so shared
  * settings are passed explicitly: the bind address, the zone, the secret, the TLS certificate, the log format, the kind
- * of sockets, the memory limit, the Sentinel names, and whether `FLUSHALL` is allowed.
+ * of sockets, the memory limit, the Sentinel names, the order of pipelines, and whether `FLUSHALL` is allowed.
  */
 import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
@@ -16,6 +16,7 @@ export function childArguments({
   logFormat,
   logLevel,
   allowFlush,
+  pipelineOrder,
   sockets,
   memoryLimitBytes,
   secretFile,
@@ -35,6 +36,7 @@ export function childArguments({
     ...fileArguments('--tls-cert', tlsCert),
     ...fileArguments('--tls-key', tlsKey),
     ...fileArguments('--tls-client-ca', tlsClientCa),
+    ...(pipelineOrder === 'connection' ? ['--pipeline-order', pipelineOrder] : []),
     '--tls-only',
     tlsOnly,
     '--protected-mode',

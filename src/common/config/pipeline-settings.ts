@@ -1,0 +1,14 @@
+/** The setting of every server that has a gateway: how far a client's pipeline is ordered. */
+import type { Settings } from './setting.ts';
+
+export const pipelineSettings = {
+  pipelineOrder: {
+    kind: 'choice',
+    option: 'pipeline-order',
+    group: 'Advanced',
+    choices: ['partition', 'connection'],
+    preset: 'partition',
+    what: "within what a pipeline at this server's gateway takes effect in order",
+    why: 'connection: as in Redis, but a command for another partition waits for the replies before it. With one partition, both are the same.',
+  },
+} as const satisfies Settings;
