@@ -69,7 +69,9 @@ export function afterWrite({ all, configured }: Known, write: Write | undefined)
   const replaced = configured.replaced.filter((login) => kept.has(login));
   const unchanged = restsOnFewFiles(configured) ? { ...configured, machines } : configured;
   // A file without `user` lines saves the other users by leaving them alone, so they must outlive their lines.
-  const named = configured.named.filter((name) => left.kind !== 'set' || name === DEFAULT_USER);
+  // Such a file gives `default` all rights, so a restricted `default` must outlive its line, too.
+  const isPlainDefault = (name: string): boolean => name === DEFAULT_USER && all.get(name)?.mayDoAll === true;
+  const named = configured.named.filter((name) => left.kind !== 'set' || isPlainDefault(name));
   const next = isChange ? { ...configured, machines, replaced, named } : unchanged;
   if (!isLate) return { all, configured: withSaved(next, left, savedAt) };
   return { all, configured: { ...withSaved(next, left, changedAt), ended: { ...ended, since: savedAt } } };

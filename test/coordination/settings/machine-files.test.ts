@@ -136,6 +136,17 @@ describe('the saved users, beside older files and saves,', () => {
     expect(machines.restart(0, lines(ADMIN)).logins).to.equal('default:ab');
   });
 
+  it('give a restricted default no rights by a save into a file that has only a password', () => {
+    const file = lines(`${ADMIN} -flushall`, APP);
+    const machines = three(password('>a')).restart(0, file).restart(1, file);
+    const mayDoAll = (): boolean => machines.state.all.get('default').mayDoAll;
+    expect(mayDoAll()).to.equal(false);
+    machines.save(2, password('>a'));
+    expect(mayDoAll()).to.equal(false);
+    expect(stepsOf(machines).at(-1)).to.equal('app:c default:a');
+    expect(mayDoAll()).to.equal(false);
+  });
+
   it('lose no user by a save into a file that has only a password', () => {
     const file = lines(ADMIN, APP);
     const machines = three(password('>a')).setUser(APP).save(0, file).follow(1, file).save(2, password('>a'));
