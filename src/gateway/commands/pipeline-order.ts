@@ -23,6 +23,8 @@ export class PipelineOrder {
   /** Suspends the command, and returns true, if it could overtake an earlier command of its client. */
   holds({ connection, transaction }: Client, spec: CommandSpec, args: readonly Buffer[]): boolean {
     if (transaction.isOpen) return spec.name === 'exec' && this.holdsFor(connection, undefined);
+    // A message waits for the earlier replies by itself, and no later command may pass it meanwhile.
+    if (spec.kind === 'pubsub') this.#latest.delete(connection);
     if (spec.kind === 'read' || spec.kind === 'write')
       return this.holdsFor(connection, this.#partitionOf(spec, args));
     return (spec.kind === 'ring' || spec.name === 'watch') && this.holdsFor(connection, undefined);

@@ -40,6 +40,15 @@ describe('a pipeline that is ordered by connection', () => {
       expect(roundsOf(`INCR a; ${between}; INCR a`)).to.deep.equal([1, 1, 1]);
     });
 
+  it('lets no write pass a message', () => {
+    expect(roundsOf('INCR a; PUBLISH c m; DEL a')).to.deep.equal([1, 1]);
+  });
+
+  it('changes functions only after the earlier commands, with either order', () => {
+    for (const pipelineOrder of ['connection', 'partition'])
+      expect(roundsOf('INCR a; FUNCTION FLUSH; INCR a', { pipelineOrder })).to.deep.equal([1, 1]);
+  });
+
   it('never waits with one partition, nor does a pipeline that is ordered by partition', () => {
     for (const options of [{ partitions: 1 }, { pipelineOrder: 'partition' }])
       expect(roundsOf('INCR a; INCR b; MULTI; INCR a; EXEC', options)).to.deep.equal([3]);

@@ -56,7 +56,7 @@ describe('the command line', () => {
     expect(complaints('--config', folder)[0]).to.match(/EISDIR/);
   });
 
-  it('complains about what it does not know, in the arguments that were typed', () => {
+  it('complains about what it does not know, in the words that were typed', () => {
     expect(complaints('--prot', '1')).to.deep.equal(['unknown option --prot; did you mean --port?']);
     expect(complaints('--no-host')[0]).to.match(/^unknown option --no-host/);
     expect(complaints('-x')).to.deep.equal(['unknown option -x']);

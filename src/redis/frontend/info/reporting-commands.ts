@@ -5,6 +5,7 @@ import type { Client } from '../session/role.ts';
 import { asksForDump } from '../session/saving.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import { awaitsReplies } from '../../resp/suspension/suspended-command.ts';
+import { isLibrariesChange } from '../session/functions.ts';
 
 const isSubcommand = ({ args }: Queued, name: string): boolean => isKeyword(args[1] ?? EMPTY, name);
 
@@ -49,13 +50,13 @@ const isOwnInfo = (args: readonly Buffer[]): boolean =>
   args.length > 1 && args.slice(1).every((arg) => OWN_SECTIONS.some((one) => isKeyword(arg, one)));
 
 /**
- * Holds back a command that reports or saves state until the client's earlier commands are answered. Returns true if it
- * did.
+ * Holds back a command that reports or saves state, or changes the functions that earlier commands may call, until the
+ * client's earlier commands are answered. Returns true if it did.
  */
 export function awaitsEarlierCommands({ connection, transaction }: Client, command: Queued): boolean {
   if (command.spec.kind !== 'server' || transaction.isOpen) return false;
   const seesThem = asksForDump(command.spec.name) || reportNeededBy(command) !== undefined;
-  return seesThem && awaitsReplies(connection);
+  return (seesThem || isLibrariesChange(command.spec, command.args)) && awaitsReplies(connection);
 }
 
 /** The request that makes another server perform the same reset. Undefined if the command resets no local state. */
