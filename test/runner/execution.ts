@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { COMPUTING_OPTIONS } from '../support/v8-options.ts';
 import { bundle, bundlePathOf } from './bundle.ts';
 import { type ChildOptions, type End, runChild } from './child.ts';
 import { type Counts, countsIn, failureOf, noCounts, sumOf } from './counts.ts';
@@ -21,9 +22,6 @@ const REPORTER = 'test/runner/reporter.ts';
 
 /** For a test that sets no timeout of its own. */
 const TIMEOUT_MS = { unit: 30_000, system: 60_000 };
-
-/** Unit tests and simulations make much garbage that dies young. */
-const UNIT_HEAP = '--max-semi-space-size=64';
 
 export interface Options extends ChildOptions {
   /** Only the tests whose titles match are run. */
@@ -72,7 +70,7 @@ function mochaCommand({ files }: Job, folder: string, { grep }: Options): readon
   const kind = files.every(isUnit) ? 'unit' : 'system';
   return [
     process.execPath,
-    ...(kind === 'unit' ? [UNIT_HEAP] : []),
+    ...(kind === 'unit' ? COMPUTING_OPTIONS : []),
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
     '--forbid-only',
