@@ -52,14 +52,16 @@ export class Machine {
     });
     this.#gateway.view = bench.state.view;
     this.#connection = this.#connect();
-    if (isMaster) for (const line of SEEDS) this.take(requestOf(line));
+    if (isMaster) this.take(...SEEDS.map((line) => requestOf(line)));
+    invariant(this.replies.length === (isMaster ? SEEDS.length : 0), 'all seeds are answered');
     this.replies.length = 0;
   }
 
-  take(request: Request): void {
+  /** Several requests arrive as one pipeline. */
+  take(...requests: Request[]): void {
     // Nothing ticks here, so a command that came in the rest after a slow one would stay parked (B2).
     this.#restedMs += this.#slave.bench.state.config.scripts.cooldownMs;
-    this.#gateway.dispatcher.commands(this.#connection, [request]);
+    this.#gateway.dispatcher.commands(this.#connection, requests);
     this.#slave.say();
   }
 

@@ -30,17 +30,24 @@ const partsOf = (command: string): readonly string[] => command.match(/\[.*?\]|\
 const repeatedIn = (part: string): readonly string[] =>
   part.startsWith('[') ? part.slice(1, -1).split(' ') : [];
 
-function filled(command: string, { times, textOf, numberOf }: Filling): Buffer[] {
-  const argOf = (arg: string, index: number): Buffer => {
-    if (arg === 'N' || arg === '#') return Buffer.from(`${arg === 'N' ? times : numberOf(index)}`);
-    return Buffer.from(arg.replace(/@(?!read|all|_)/, () => textOf(index)));
-  };
+/** Parses a word of a form once, and gives its text for each repetition. */
+function templateOf(word: string, { times, textOf, numberOf }: Filling): (index: number) => string {
+  if (word === 'N') return () => `${times}`;
+  if (word === '#') return (index) => `${numberOf(index)}`;
+  const place = word.search(/@(?!read|all|_)/);
+  if (place < 0) return () => word;
+  const [before, after] = [word.slice(0, place), word.slice(place + 1)];
+  return (index) => before + textOf(index) + after;
+}
+
+function filled(command: string, filling: Filling): Buffer[] {
   const args: Buffer[] = [];
   for (const part of partsOf(command)) {
     const repeated = repeatedIn(part);
-    if (repeated.length === 0) args.push(argOf(part, 0));
-    else
-      for (let index = 0; index < times; index += 1) args.push(...repeated.map((one) => argOf(one, index)));
+    const [words, times] = repeated.length === 0 ? [[part], 1] : [repeated, filling.times];
+    const templates = words.map((word) => templateOf(word, filling));
+    for (let index = 0; index < times; index += 1)
+      for (const textAt of templates) args.push(Buffer.from(textAt(index)));
   }
   return args;
 }

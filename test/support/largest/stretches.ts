@@ -2,7 +2,7 @@
  * Measures the processor time between two calls of `noteProgress`, so what else the machine does makes no difference. Pauses of the
  * garbage collector do not count: the watchdog allows for them (B1).
  */
-import { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
+import { performance, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { noteProgressIn, PROGRESS_CELLS, progressIn } from '../../../src/common/progress.ts';
@@ -12,7 +12,7 @@ export interface Stretches {
   readonly totalMs: number;
   /** What the size of the commands has been allowed. */
   readonly allowanceMs: number;
-  /** The calls that ended the longest one. */
+  /** The calls that ended the longest one, if it is long. */
   readonly stack: string;
 }
 
@@ -21,11 +21,14 @@ interface Stretch {
   readonly from: number;
   readonly to: number;
   readonly processorMs: number;
-  readonly end: Error;
+  readonly end: Error | undefined;
 }
 
 /** Asking for the processor time is a call of the system, so shorter stretches are measured together. */
 const LOOK_MS = 2;
+
+/** A stack trace is costly, and only a long stretch needs one to be found. */
+const TRACED_MS_MIN = 50;
 
 export function processorMs(): number {
   const { user, system } = process.cpuUsage();
@@ -37,11 +40,13 @@ function stretchesIn(work: () => void, cells: Uint32Array): readonly Stretch[] {
   const stretches: Stretch[] = [];
   let [from, fromMs] = [performance.now(), processorMs()];
   const look = (): void => {
-    stretches.push({ from, to: performance.now(), processorMs: processorMs() - fromMs, end: new Error() });
-    [from, fromMs] = [performance.now(), processorMs()];
+    const [to, toMs] = [performance.now(), processorMs()];
+    const end = toMs - fromMs >= TRACED_MS_MIN ? new Error() : undefined;
+    stretches.push({ from, to, processorMs: toMs - fromMs, end });
+    [from, fromMs] = [to, toMs];
   };
   const noted = (): void => (performance.now() - from > LOOK_MS ? look() : undefined);
-  noteProgressIn(Object.defineProperty(cells, 0, { get: () => 0, set: noted }));
+  noteProgressIn(Object.defineProperty(cells, 0, { set: noted }));
   try {
     work();
     look();
@@ -71,5 +76,5 @@ export async function stretchesOf(work: () => void): Promise<Stretches> {
   const longestMs = Math.max(...times);
   const totalMs = times.reduce((sum, ms) => sum + ms, 0);
   const { allowanceMs } = progressIn(cells);
-  return { longestMs, totalMs, allowanceMs, stack: stretches[times.indexOf(longestMs)]?.end.stack ?? '' };
+  return { longestMs, totalMs, allowanceMs, stack: stretches[times.indexOf(longestMs)]?.end?.stack ?? '' };
 }
