@@ -38,11 +38,17 @@ export const longUnitFiles: readonly string[] = [
   ...below('gateway', ['commands/notification-order', 'direct/direct']),
   ...below('judge', ['linearizability-law']),
   ...below('redis', [
+    'datatypes/json/commands',
+    'datatypes/json/document',
+    'frontend/search/build-wait',
+    'keyspace/pages/tree',
     'keyspace/result-budget',
     'keyspace/large-values',
     'keyspace/open-collections',
     'lua/limits',
     'lua/script',
+    'search/commands/former-index',
+    'search/index/index-memory',
   ]),
   ...below('simulation', [
     'archiving',
