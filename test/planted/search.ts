@@ -3,15 +3,14 @@ import { execFile, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 
+import { COMPUTING_OPTIONS } from '../support/v8-options.ts';
 import type { Line, Order } from './seeds.ts';
 
 /** One world takes some seconds, and so does a test; one that takes so long never ends. */
 const TRY_MS_MAX = 120_000;
 
-const YOUNG_HEAP = '--max-semi-space-size=64';
-
 /** In MiB: a bug that fills the memory dies of it alone. */
-const HEAP = ['--max-old-space-size=1024', YOUNG_HEAP];
+const HEAP = ['--max-old-space-size=1024', ...COMPUTING_OPTIONS];
 
 const MOCHA = createRequire(import.meta.url).resolve('mocha/bin/mocha.js');
 
@@ -77,7 +76,7 @@ const failureOf = ({ failures: [first] }: Report): string | undefined =>
  */
 export function failureIn(files: readonly string[], { signal }: Bounds): Promise<string | undefined> {
   const words = [
-    YOUNG_HEAP,
+    ...COMPUTING_OPTIONS,
     MOCHA,
     '--no-config',
     '--bail',
