@@ -14,6 +14,7 @@ import { join, resolve } from 'node:path';
 
 import packageJson from '../../../package.json' with { type: 'json' };
 import { inRoom, noRoomReason } from '../../nemesis/room.ts';
+import { withoutCertificates } from './environment.ts';
 import { type ProgramName, programFile, until } from './program.ts';
 import { hasTool, runTool, type ToolEnd } from './tools.ts';
 
@@ -113,13 +114,16 @@ export class Machines {
   /** Starts it as somebody at that machine would. */
   type(machine: string, line: string): Typed {
     const [command = '', ...args] = this.#args(machine, line);
-    return new Typed(spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] }));
+    return new Typed(spawn(command, args, { env: withoutCertificates(), stdio: ['ignore', 'pipe', 'pipe'] }));
   }
 
   /** The same for a program of Node that exchanges messages with this one. */
   fork(machine: string, line: string): ChildProcess {
     const [command = '', ...args] = this.#args(machine, line);
-    return spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+    return spawn(command, args, {
+      env: withoutCertificates(),
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    });
   }
 
   run(machine: string, line: string): Promise<ToolEnd> {

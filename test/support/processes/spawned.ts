@@ -1,9 +1,10 @@
 /** A program, ours as it is built or a test's own from its source: its lines as they come, and its end. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { resolve as resolvePath } from 'node:path';
 
 import { LineSplitter } from '../../../src/coordination/children/io/output.ts';
+import { withoutCertificates } from './environment.ts';
 import { endOf, type ProgramEnd } from './program.ts';
 
 export class Spawned {
@@ -14,13 +15,13 @@ export class Spawned {
   readonly #waiting = new Set<() => void>();
   #end: ProgramEnd | undefined;
 
-  /** `file`: from the root of the project, a source file or a built one (`dist/slave/main.js`). */
+  /** `file`: from the root of the project, a source file or a bundle (`dist/slave/main.js`). */
   constructor(file: string, args: readonly string[] = [], env: NodeJS.ProcessEnv = process.env) {
-    const isBuilt = file.startsWith('dist/');
-    const path = fileURLToPath(new URL(`../../../${file}`, import.meta.url));
+    const isBuilt = !file.endsWith('.ts');
+    const path = resolvePath(import.meta.dirname, '../../..', file);
     this.process = spawn(process.execPath, [...(isBuilt ? [] : ['--import', 'tsx']), path, ...args], {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-      env,
+      env: withoutCertificates(env),
     });
     this.#collect(this.process.stdout ?? undefined, this.lines);
     this.#collect(this.process.stderr ?? undefined, this.errors);

@@ -1,6 +1,8 @@
 /** Foreign programs that tests use where they are installed: run to their end, with a bound. */
 import { spawn, spawnSync } from 'node:child_process';
 
+import { withoutCertificates } from './environment.ts';
+
 export interface ToolEnd {
   readonly status: number | undefined;
   readonly out: string;
@@ -28,7 +30,7 @@ export function runTool(
   { input = '', withinMs = RUN_MS_MAX }: ToolRun = {},
 ): Promise<ToolEnd> {
   return new Promise((resolve, reject) => {
-    const child = spawn(name, args, { timeout: withinMs, killSignal: 'SIGKILL' });
+    const child = spawn(name, args, { env: withoutCertificates(), timeout: withinMs, killSignal: 'SIGKILL' });
     let out = '';
     let err = '';
     child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString('latin1')));

@@ -4,15 +4,17 @@ import { once } from 'node:events';
 import { closeSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { getPriority, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 import { expect } from 'chai';
 
 import { native } from '../../../src/common/io/native.ts';
 import { PARENT_FD_VARIABLE } from '../../../src/common/io/process.ts';
+import { bundledProgram } from '../../support/processes/bundled-program.ts';
 import { until } from '../../support/processes/program.ts';
 import { lives, Spawned } from '../../support/processes/spawned.ts';
 import { canTrace, hasTool } from '../../support/processes/tools.ts';
+
+const fakeProgram = await bundledProgram('test/support/fakes/fake-program.ts');
 
 describe('a program', function () {
   this.timeout(20_000);
@@ -23,7 +25,7 @@ describe('a program', function () {
   });
 
   function run(behaviour: string, env: NodeJS.ProcessEnv = process.env): Spawned {
-    const program = new Spawned('test/support/fakes/fake-program.ts', [behaviour], env);
+    const program = new Spawned(fakeProgram, [behaviour], env);
     programs.push(program);
     return program;
   }
@@ -74,10 +76,9 @@ describe('a program', function () {
   it('goes on without its terminal, and stops in good order later', async function () {
     if (process.platform !== 'linux' || !hasTool('script')) this.skip();
     const dir = mkdtempSync(join(tmpdir(), 'piazza-terminal-'));
-    const file = fileURLToPath(new URL('../../support/fakes/fake-program.ts', import.meta.url));
     const status = join(dir, 'status');
     // The shell outlives its terminal, too, and keeps the status.
-    const line = `trap '' HUP; node --import tsx ${file} live & echo pid=$!; wait $!; echo $? > ${status}`;
+    const line = `trap '' HUP; node ${fakeProgram} live & echo pid=$!; wait $!; echo $? > ${status}`;
     const terminal = spawn('script', ['--quiet', '--flush', '--command', line, '/dev/null']);
     try {
       let shown = '';
@@ -122,9 +123,8 @@ describe('a program', function () {
     if (!canTrace()) this.skip();
     const folder = mkdtempSync(join(tmpdir(), 'piazza-output-'));
     const output = openSync(join(folder, 'log'), 'w');
-    const program = fileURLToPath(new URL('../../support/fakes/fake-program.ts', import.meta.url));
     const rule = ['-f', '-qq', '-o', '/dev/null', '-e', 'trace=fsync', '-e', 'inject=fsync:error=EIO'];
-    const traced = spawn('strace', [...rule, process.execPath, '--import', 'tsx', program, 'end later'], {
+    const traced = spawn('strace', [...rule, process.execPath, fakeProgram, 'end later'], {
       stdio: ['ignore', output, 'ignore'],
       detached: true,
     });
