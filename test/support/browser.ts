@@ -3,15 +3,31 @@
  *
  * Whatever a page complains about is kept: errors, what its security policy blocked, and requests that leave the host.
  */
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import { createRequire } from 'node:module';
+
+import type { Browser, BrowserContextOptions, BrowserType, Page } from 'playwright-core';
 
 import { toolOutput } from './processes/tools.ts';
 
 export const CHROMIUM = 'chromium';
 
+/** Chromium renders these parts of each window as web pages, also when headless. That costs more than our own page. */
+const WINDOW_FEATURES =
+  'InitialWebUI WebUIReloadButton WebUIOmniboxPopup WebUIOmniboxAimPopup WebUIOmniboxFullPopup PreloadTopChromeWebUI';
+
+/** Playwright turns these off. They are repeated here, because Chromium heeds only the last `--disable-features`. */
+const PLAYWRIGHT_FEATURES = `AvoidUnnecessaryBeforeUnloadCheckSync DestroyProfileOnBrowserClose
+  HttpsUpgrades HttpsFirstBalancedModeAutoEnable LensOverlay MediaRouter PaintHolding
+  SuppressFullscreenFromUnfocusedView ThirdPartyStoragePartitioning
+  AvoidCorsURLLoaderRestartOnRedirect OptimizationHints NetworkTimeServiceQuerying AimEnabled
+  PreconnectToSearch`;
+
 export async function openBrowser(): Promise<Browser> {
   const executablePath = (await toolOutput('which', [CHROMIUM])).trim();
-  return chromium.launch({ executablePath });
+  // Playwright takes a second to load, and twice that through `import`. Some importers of this file open no browser.
+  const { chromium }: { chromium: BrowserType } = createRequire(import.meta.url)('playwright-core');
+  const features = `${WINDOW_FEATURES} ${PLAYWRIGHT_FEATURES}`.split(/\s+/);
+  return chromium.launch({ executablePath, args: [`--disable-features=${features.join()}`] });
 }
 
 export interface WatchedPage {
