@@ -24,7 +24,7 @@ export class MoveFixture {
     });
     afterEach(async () => {
       for (const end of this.#ends.splice(0).toReversed()) await end();
-      await this.run('move-in', '--give-up');
+      if (!(await this.#hasEnded())) await this.run('move-in', '--give-up');
       rmSync(this.spool, { recursive: true, force: true });
       await this.piazza.flushall();
     });
@@ -69,5 +69,11 @@ export class MoveFixture {
 
   get spool(): string {
     return join(this.cluster.dir, 'spool');
+  }
+
+  /** Whether the last move is over. To ask costs far less than to start a client that finds nothing to give up. */
+  async #hasEnded(): Promise<boolean> {
+    const move = await this.piazza.call('PIAZZA', 'MOVE').catch(String);
+    return Array.isArray(move) && (move.includes('ended') || move.includes('given-up'));
   }
 }
