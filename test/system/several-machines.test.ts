@@ -60,6 +60,9 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     return found;
   };
 
+  /** To poll with a client costs a process each time, which would slow down the servers while they start. */
+  const allReady = (): Promise<unknown> => Promise.all(started.map((server) => server.says(/^ready /m)));
+
   const healthy = (machine: string, server: string, slaves: number): Promise<void> =>
     until(
       `healthy with ${slaves} slaves`,
@@ -114,6 +117,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     for (const machine of MACHINES) type(machine, README.machine.replace(/--dir \S+/, `$&/${machine}`));
     const client = (host: string, args: string): Promise<{ out: string }> =>
       at().run('three', `piazza-client -h ${host} -p 6379 --password-file ${PASSWORD} ${args}`);
+    await allReady();
     await until('healthy', async () => (await client(ADDRESSES.one, 'status')).out.startsWith('healthy'), {
       now: story,
     });
@@ -125,6 +129,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     machines = await Machines.open(ADDRESSES);
     await makeSecret();
     for (const [index, line] of LINES.entries()) type(['one', 'two', 'three'][index] ?? '', line);
+    await allReady();
     await healthy('three', ADDRESSES.one, 2);
     const redis = async (line: string): Promise<string> =>
       (await at().run('three', `sh -c 'redis-cli --no-auth-warning -a $(cat ${PASSWORD}) ${line}'`)).out;
@@ -149,6 +154,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
       const password = `$(cat ${PASSWORD})`;
       const ask = async (args: string): Promise<string> => (await at().run('three', `sh -c '${args}'`)).out;
       const client = `piazza-client --connect 10.0.0.1:7000 --tls-ca ${ca} --password-file ${PASSWORD}`;
+      await allReady();
       await until('healthy', async () => (await ask(`${client} status`)).startsWith('healthy'), {
         now: story,
       });
@@ -228,6 +234,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
         'one',
         `slave-server --id ${id} --host localhost --coordination localhost:17000 --dir /var/lib/${id}`,
       );
+    await allReady();
     await healthy('one', 'localhost', ids.length);
     expect(server.said).not.to.include('declared dead');
   });

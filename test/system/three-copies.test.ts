@@ -5,7 +5,7 @@
 import { expect } from 'chai';
 
 import { loadedCluster, PARTITIONS } from '../support/processes/loaded-cluster.ts';
-import { pause } from '../support/processes/program.ts';
+import { pause, until } from '../support/processes/program.ts';
 import { isWholeWith } from '../support/wholeness.ts';
 
 const STEADY_MS = 1_000;
@@ -42,9 +42,10 @@ describe('a cluster with three copies that is joined', function () {
     load.start();
     await pause(STEADY_MS);
     const newcomer = await cluster.addSlave();
-    await cluster.reach('it holds something', ({ slaves }) =>
-      slaves.some(({ id, previous }) => id === newcomer && previous.partitions > 0),
-    );
+    const holdsSomething = async (): Promise<boolean> =>
+      (await cluster.status()).slaves.some(({ id, previous }) => id === newcomer && previous.partitions > 0);
+    // `reach` polls too seldom to catch the beginning of the join.
+    await until('it holds something', holdsSomething, { now: () => cluster.story });
     await Promise.all([cluster.kill(newcomer), cluster.kill('s2'), cluster.killCoordination()]);
     await pause(STEADY_MS);
     await cluster.startCoordination();

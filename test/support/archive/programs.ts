@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { AwsClient } from 'aws4fetch';
 
 import { freePort } from '../processes/free-port.ts';
-import { Program, programFile, until } from '../processes/program.ts';
+import { Program, programFile, STATUS_POLL_MS, until } from '../processes/program.ts';
 import type { LaterServer } from '../processes/real-redis.ts';
 import { runTool, type ToolEnd } from '../processes/tools.ts';
 
@@ -51,6 +51,7 @@ export const untilArchived = (
     async () => JSON.parse(String(await client.call('PIAZZA', 'STATUS'))).archive.upTo >= time,
     {
       withinMs: 120_000,
+      pollMs: STATUS_POLL_MS,
       now: () => archiver.tail,
     },
   );

@@ -21,7 +21,7 @@ import {
 } from '../../../src/common/message/admin.ts';
 import { pageAt } from '../clients/page.ts';
 import { freePort } from './free-port.ts';
-import { PATIENCE_MS, Program, until } from './program.ts';
+import { PATIENCE_MS, Program, STATUS_POLL_MS, until } from './program.ts';
 
 export interface ClusterOptions {
   readonly slaves: number;
@@ -204,13 +204,17 @@ export class ClusterProcesses {
     return status;
   }
 
-  /** Waits until the status is so; fails with the last one, and what every process said. */
+  /** Waits for a status that lasts; fails with the last one, and what every process said. */
   async reach(
     what: string,
     holds: (status: Status) => boolean,
     withinMs: number = PATIENCE_MS,
   ): Promise<void> {
-    await until(what, async () => holds(await this.status()), { withinMs, now: () => this.story });
+    await until(what, async () => holds(await this.status()), {
+      withinMs,
+      pollMs: STATUS_POLL_MS,
+      now: () => this.story,
+    });
   }
 
   /** The last status and the last lines of every process, for the message of a failure. */

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 
 import { Redis } from 'ioredis';
 
-import { Program, programFile, until } from './program.ts';
+import { Program, programFile, STATUS_POLL_MS, until } from './program.ts';
 import { runTool, type ToolEnd } from './tools.ts';
 
 /** Below the ports that `free-port.ts` and the system give out, and so are those that follow from it. */
@@ -128,6 +128,7 @@ export async function untilHealthy(servers: readonly PiazzaServer[]): Promise<vo
       () => false,
     );
   await until('healthy', async () => (await Promise.all(servers.map(isHealthyAt))).includes(true), {
+    pollMs: STATUS_POLL_MS,
     now: () => servers.map(({ program }) => program.tail).join('\n'),
   });
 }

@@ -141,14 +141,19 @@ function collect(stream: NodeJS.ReadableStream | null, lines: string[], news: ()
   stream?.on('data', (text: string) => splitter.push(text));
 }
 
-/** Waits until it holds; what it throws meanwhile counts as no. `now` says how things are when patience ends. */
+interface Waiting {
+  readonly withinMs?: number;
+  /** The pause between two polls. */
+  readonly pollMs?: number;
+  /** Says how things are when patience ends. */
+  readonly now?: () => string;
+}
+
+/** Waits until it holds; what it throws meanwhile counts as no. */
 export async function until(
   what: string,
   holds: () => boolean | Promise<boolean>,
-  {
-    withinMs = PATIENCE_MS,
-    now = () => '',
-  }: { readonly withinMs?: number; readonly now?: () => string } = {},
+  { withinMs = PATIENCE_MS, pollMs = POLL_MS, now = () => '' }: Waiting = {},
 ): Promise<void> {
   const deadline = performance.now() + withinMs * slowness();
   while (
@@ -157,10 +162,13 @@ export async function until(
       .catch(() => false))
   ) {
     if (performance.now() > deadline) throw new Error(`not ${what} within ${withinMs} ms; ${now()}`);
-    await pause(POLL_MS);
+    await pause(pollMs);
   }
 }
 
 const POLL_MS = 20;
+
+/** For a state that lasts, if each poll takes processor time from the servers, as a whole status does. */
+export const STATUS_POLL_MS = 100;
 
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

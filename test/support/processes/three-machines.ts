@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 
 import { decodeStatus, type Status } from '../../../src/common/message/admin.ts';
 import { Machines, type Typed } from './machines.ts';
-import { until } from './program.ts';
+import { STATUS_POLL_MS, until } from './program.ts';
 
 const ADDRESSES = { one: '10.0.0.1', two: '10.0.0.2', three: '10.0.0.3' };
 export type MachineName = keyof typeof ADDRESSES;
@@ -82,7 +82,7 @@ export class ThreeMachines {
       return status !== undefined && holds(status);
     };
     // Copies that nobody misses are made as clients leave room for it, and six servers share these processors.
-    await until(what, isThere, { now: () => this.story, withinMs: 60_000 });
+    await until(what, isThere, { now: () => this.story, withinMs: 60_000, pollMs: STATUS_POLL_MS });
   }
 
   get story(): string {

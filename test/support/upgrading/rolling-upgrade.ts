@@ -16,7 +16,7 @@ import {
   useBuild,
 } from '../processes/earlier-builds.ts';
 import { piazzaServers } from '../processes/piazza-servers.ts';
-import { PATIENCE_MS, type Program, until } from '../processes/program.ts';
+import { PATIENCE_MS, type Program, STATUS_POLL_MS, until } from '../processes/program.ts';
 import { slowness } from '../slowness.ts';
 import { isWhole } from '../wholeness.ts';
 import type { Deployment, Server } from './deployments.ts';
@@ -99,6 +99,7 @@ class Operator {
       await stop(server.program(), at === 1 ? middle : 'SIGTERM');
       await server.start();
       await until('healthy', async () => isWhole(this.deployment.slaves)(await this.client.status()), {
+        pollMs: STATUS_POLL_MS,
         now,
       });
       // Replicas would hide that a build cannot read the directory of the other.
