@@ -8,7 +8,7 @@ import { bundle, bundlePathOf } from './bundle.ts';
 import { type ChildOptions, type End, runChild } from './child.ts';
 import { type Counts, countsIn, failureOf, noCounts, sumOf } from './counts.ts';
 import { record } from './durations.ts';
-import { isUnit } from './files.ts';
+import { isUnit, usesRegistry } from './files.ts';
 import type { Job } from './jobs.ts';
 import type { Report } from './reporter.ts';
 
@@ -54,7 +54,10 @@ export async function execute(job: Job, options: Options): Promise<Result> {
 
 async function runBundles(job: Job, folder: string, options: Options): Promise<Result> {
   const path = join(folder, 'report.json');
-  const end = await runChild(mochaCommand(job, folder, options), { ...options, env: { TEST_REPORT: path } });
+  // The machine's certificates slow down each start of Node.
+  const certificates = job.files.some(usesRegistry) ? {} : { NODE_EXTRA_CA_CERTS: undefined };
+  const env = { TEST_REPORT: path, ...certificates };
+  const end = await runChild(mochaCommand(job, folder, options), { ...options, env });
   if (!existsSync(path)) return { counts: judge(job, end, undefined), output: end.output };
   const report = JSON.parse(readFileSync(path, 'utf8')) as Report; // Written by our own reporter.
   const msByFile = new Map(job.files.map((file) => [file, report.msByFile[bundlePathOf(file, folder)] ?? 0]));

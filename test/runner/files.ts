@@ -15,6 +15,9 @@ export const demandingFiles: readonly string[] = below('system', ['long/move-by-
 export const runsAlone = (file: string): boolean =>
   file.startsWith('test/system/alone/') || demandingFiles.includes(file);
 
+/** Only these files reach another machine: npm's registry. */
+export const usesRegistry = (file: string): boolean => textOf(file).includes("run('npm'");
+
 export const sharesCluster = (file: string): boolean =>
   !isUnit(file) && textOf(file).includes('/shared-cluster.ts') && textOf(file).includes('sharedCluster()');
 
