@@ -20,6 +20,7 @@ for (const kind of SOCKETS)
       expect(connection.hasHungUp()).to.equal(false);
       client.send(['ECHO', 'b'.repeat(300_000)]);
       client.socket.end();
+      await until('all is read, with no further poll', () => connection.inputBytes > 300_000);
       await until('it has hung up', () => connection.hasHungUp());
       connection.closeAfterReplies();
       expect([await client.gone(), scene.echo.handed]).to.deep.equal(['', 1]);

@@ -46,8 +46,8 @@ import { type Arrival, OpenCommands, requestLimitsOf, type Traffic, type Work } 
 import type { ConnectionDeps } from './connection-deps.ts';
 import type { SuspendedCommand } from '../../../resp/suspension/suspended-command.ts';
 
-/** How much of a held-back client's input is read to see whether it has hung up. */
-const READ_AHEAD_BYTES = 8 << 20;
+/** How many bytes of a held-back client's input are read to see whether it has hung up. */
+const READ_AHEAD_MAX = 8 << 20;
 
 export type RespHandler = Handler<RespConnection>;
 
@@ -282,9 +282,9 @@ export class RespConnection implements Holder {
     if (this.#inputOver || this.#stage !== 'open') dismiss?.(this.#inputOver);
   }
 
-  /** Polls a held-back client. Each call lets one more chunk be read, since the end comes after all that was sent. */
+  /** Polls a held-back client. From then on its input is read ahead, since the end comes after all that was sent. */
   hasHungUp(): boolean {
-    if (this.#stage === 'open' && this.#input.bytes < READ_AHEAD_BYTES) this.#socket.resume();
+    if (this.#stage === 'open' && this.#input.bytes < READ_AHEAD_MAX) this.#socket.resume();
     return this.#inputOver;
   }
 
@@ -389,7 +389,7 @@ export class RespConnection implements Holder {
       const { bytes, at, end } = input;
       this.#input.push(this.#socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end));
       if (!this.#stalled) this.#pump();
-      else if (this.isSuspended && !this.isBlocked) this.#socket.pause();
+      else if (this.isSuspended && !this.isBlocked && this.#gathered >= READ_AHEAD_MAX) this.#socket.pause();
     }
     this.#flush();
     this.#count();
