@@ -305,6 +305,14 @@ describe('FT.DROPINDEX DD', () => {
     expect(slave.hear(client, 1)[0]).to.match(/^-ERR only some of the documents were deleted.*LIMIT/);
   });
 
+  it('deletes nothing after its user is deleted', () => {
+    const slave = indexed(2_100, { sliceSteps: Infinity });
+    const client = slave.client();
+    client.say('FT.DROPINDEX i DD');
+    client.connection.suspended.interrupt('user-revoked');
+    expect([...slave.hear(client, 1), ...slave.say('DBSIZE')].join()).to.match(/^-NOPERM.*,:52$/);
+  });
+
   it('deletes nothing during CLIENT PAUSE', () => {
     const slave = indexed(2_100, { sliceSteps: Infinity });
     const client = slave.client();

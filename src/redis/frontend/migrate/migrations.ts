@@ -10,7 +10,8 @@ import { decodeReply } from '../../resp/scanner.ts';
 import { type MigrationReplies, migration, type MigrationRequest, type Args } from './migration.ts';
 import { type MigrateOptions, migrateOptionsOf } from '../../commands/migrate/options.ts';
 import { keptArgs } from '../../resp/kept-args.ts';
-import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
+import { GuardedCommand } from '../../resp/suspension/guarded-command.ts';
+import { RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 /** A connection to the target of a MIGRATE. */
 export interface TargetConnection {
@@ -31,9 +32,18 @@ export interface Migrating {
   readonly clusterId: () => string | undefined;
 }
 
-interface MigrationsDeps extends Migrating {
-  readonly clock: Pick<Clock, 'after'>;
+interface MigrationsDeps<C> extends Migrating {
+  readonly clock: Clock;
+  /** Whether CLIENT PAUSE is in force. */
+  isPaused(): boolean;
+  denialOf(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined;
 }
+
+/** A step waits for as long as CLIENT PAUSE lasts, unless its connection ends. */
+const PAUSE_DEADLINE = {
+  ms: Infinity,
+  error: new Failure('ERR the connection was closed during CLIENT PAUSE'),
+};
 
 /**
  * How long a connection is kept for the client's next MIGRATE, as in Redis. A new connection per key would exhaust the
@@ -55,13 +65,15 @@ const linkNameOf = ({ host, port, login }: MigrateOptions): string =>
 
 export class Migrations<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
   readonly #router: Pick<Router<C>, 'ask'>;
-  readonly #deps: MigrationsDeps;
+  readonly #deps: MigrationsDeps<C>;
+  readonly #paused: RetryQueue;
   /** Each client's connection to a target, if it has one. */
   readonly #links = new Map<BlockingClient, Link>();
 
-  constructor(router: Pick<Router<C>, 'ask'>, deps: MigrationsDeps) {
+  constructor(router: Pick<Router<C>, 'ask'>, deps: MigrationsDeps<C>) {
     this.#router = router;
     this.#deps = deps;
+    this.#paused = new RetryQueue(deps.clock, PAUSE_DEADLINE);
   }
 
   /**
@@ -70,23 +82,26 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
    */
   takes(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const isTaken = spec.name === 'migrate' && !client.isServer;
-    if (isTaken) this.#begin(client, spec, args);
+    if (isTaken) this.#begin(client, spec, keptArgs(args));
     return isTaken;
   }
 
   #begin(client: C, spec: CommandSpec, args: readonly Buffer[]): void {
     const { connection } = client;
     const { database } = connection;
-    const options = migrateOptionsOf(keptArgs(args));
+    const options = migrateOptionsOf(args);
     if (options instanceof Failure) return connection.reply(options);
     const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
     const ticket = connection.defer();
-    const command = new SuspendedCommand(connection);
+    const command = new GuardedCommand(connection, () => this.#deps.denialOf(client, spec, args));
     const ask = (question: MigrationRequest): void => {
       if (question.to !== 'owner') return this.#askTarget(connection, options, question, go);
       const answer = (reply: Reply): void => go({ replies: [reply] });
       const own = { answer, answerRaw: (raw: Buffer) => answer(decodeReply(raw)) };
-      inDatabase(connection, database, () => this.#router.ask(client, spec, requestOf(question.args), own));
+      this.#whenAllowed(connection, command, (error) => {
+        if (error !== undefined) return answer(error);
+        inDatabase(connection, database, () => this.#router.ask(client, spec, requestOf(question.args), own));
+      });
     };
     const go = (heard: MigrationReplies): void => {
       if (command.isClosed) return;
@@ -99,6 +114,18 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     this.#links.get(connection)?.cancelClosing?.();
     go({ replies: [] });
     command.suspend();
+  }
+
+  /** Calls `then` when a step may dump or delete keys, or with the reason why it may not. */
+  #whenAllowed(
+    client: BlockingClient,
+    command: GuardedCommand,
+    then: (error: Failure | undefined) => void,
+  ): void {
+    const isPaused = (): boolean => this.#deps.isPaused();
+    if (!isPaused()) return then(command.denial);
+    const since = this.#deps.clock.now();
+    this.#paused.add({ client, since, isPaused, outlastsPause: true, denial: () => command.denial }, then);
   }
 
   /** Closes the connection to the target of a client that has disconnected. */

@@ -14,7 +14,7 @@ import { decodeReply } from '../../resp/scanner.ts';
 import { type Interim, interimIn, isStepped, QUEUED, withStep } from '../../search/steps.ts';
 import { keptArgs } from '../../resp/kept-args.ts';
 import { SIGN } from '../../resp/sign.ts';
-import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
+import { GuardedCommand } from '../../resp/suspension/guarded-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 /** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
@@ -25,8 +25,6 @@ function cutShort(reply: Reply): Reply {
 }
 
 const hasWritten = ({ kind }: CommandSpec, progress: string): boolean => kind === 'write' && progress !== '';
-
-const userRevoked = new Failure('NOPERM the user was deleted or restricted while the command was running');
 
 /** The longest pause between two steps, which is how late a search may notice a failover. */
 const BACKOFF_MS_MAX = 1_000;
@@ -46,11 +44,9 @@ interface Running<C> {
   readonly args: readonly Buffer[];
   readonly token: string;
   readonly ticket: Ticket;
-  readonly suspended: SuspendedCommand;
+  readonly suspended: GuardedCommand;
   /** When the command arrived, or last made progress. */
   workedAt: number;
-  /** The error, once the client's user has lost the right to run the command. */
-  denial: Failure | undefined;
 }
 
 export class StepwiseSearch<C extends { readonly connection: BlockingClient; readonly isServer: boolean }> {
@@ -77,20 +73,8 @@ export class StepwiseSearch<C extends { readonly connection: BlockingClient; rea
     const { clock, random } = this.#deps;
     const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
     const ticket = client.connection.defer();
-    const suspended = new SuspendedCommand(client.connection, (why) => {
-      if (why === 'user-changed') running.denial ??= this.#deps.denialOf(client, spec, args);
-      else if (why === 'user-revoked') running.denial = userRevoked;
-    });
-    const running: Running<C> = {
-      client,
-      spec,
-      args,
-      token,
-      ticket,
-      suspended,
-      workedAt: clock.now(),
-      denial: undefined,
-    };
+    const suspended = new GuardedCommand(client.connection, () => this.#deps.denialOf(client, spec, args));
+    const running: Running<C> = { client, spec, args, token, ticket, suspended, workedAt: clock.now() };
     this.#send(running, '');
     suspended.suspend();
   }
@@ -120,9 +104,8 @@ export class StepwiseSearch<C extends { readonly connection: BlockingClient; rea
       // With a backoff, newer queries would take each free place in the job table.
       backoffMsMax: progress === QUEUED ? 0 : BACKOFF_MS_MAX,
       isPaused: () => running.spec.kind === 'write' && this.#deps.isPaused(),
-      // FT.DROPINDEX DD is not left half done.
       outlastsPause: true,
-      denial: () => (hasWritten(running.spec, progress) ? undefined : running.denial),
+      denial: () => running.suspended.denial,
     };
     const next = (error: Failure | undefined): void => {
       running.workedAt = retry.since;

@@ -116,15 +116,14 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#options = options;
     this.cursorTable = new CursorTable(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
-    this.#migrations = options.migrating && new Migrations(role, { clock, ...options.migrating });
-    this.indexWaiters = new RetryQueue(clock, BUILD_DEADLINE);
-    this.#search = new StepwiseSearch(role, {
+    const stepwise = {
       clock,
-      random,
-      indexWaiters: this.indexWaiters,
       isPaused: () => this.pause.isOn,
-      denialOf: (client, spec, args) => this.#aclGuard.denialOf(client, spec, args),
-    });
+      denialOf: this.#aclGuard.denialOf.bind(this.#aclGuard),
+    };
+    this.#migrations = options.migrating && new Migrations<C>(role, { ...stepwise, ...options.migrating });
+    this.indexWaiters = new RetryQueue(clock, BUILD_DEADLINE);
+    this.#search = new StepwiseSearch<C>(role, { ...stepwise, random, indexWaiters: this.indexWaiters });
     this.#unknown = new UnknownCommands({
       role,
       server: this,

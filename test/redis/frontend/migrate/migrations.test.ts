@@ -10,6 +10,7 @@ import { migration, type Args } from '../../../../src/redis/frontend/migrate/mig
 import { Migrations } from '../../../../src/redis/frontend/migrate/migrations.ts';
 import { type MigrateOptions, migrateOptionsOf } from '../../../../src/redis/commands/migrate/options.ts';
 import { argsOf, expectTalk, Model, textOf } from '../../datatypes/model.ts';
+import { HandClock } from '../../../support/fakes/hand-clock.ts';
 
 const UNKNOWN = new Failure('ERR unknown command');
 const BROKEN = new Failure('IOERR broken');
@@ -29,10 +30,14 @@ function scene(answers: (line: string) => boolean) {
   const model = expectTalk('MSET a 1 b 2 → OK', newOwner());
   const sent: string[][] = [];
   const turns: (() => void)[] = [];
+  const clock = new HandClock();
+  const server = { pausedUntil: 0 };
   const migrations = new Migrations<{ connection: BlockingClient; isServer: boolean }>(
     { ask: (_, __, { args }, ticket) => turns.push(() => ticket.answer(model.answer(args))) },
     {
-      clock: { after: () => () => undefined },
+      clock,
+      isPaused: () => clock.now() < server.pausedUntil,
+      denialOf: () => new Failure('NOPERM no key'),
       clusterId: () => 'ours',
       dial() {
         const lines: string[] = [];
@@ -64,13 +69,42 @@ function scene(answers: (line: string) => boolean) {
   const migrate = (argv: string): string => {
     const args = argsOf(`MIGRATE host 1 ${argv}`).map((arg) => (`${arg}` === '-' ? Buffer.of() : arg));
     migrations.takes({ connection, isServer: false }, commandOf(args[0]) as CommandSpec, args);
+    return replyAfter(0);
+  };
+  const replyAfter = (ms: number): string => {
+    clock.advance(ms);
     while (turns.length > 0) turns.shift()?.();
     return textOf(reply);
   };
-  return { model, sent, migrate };
+  return { model, sent, migrate, replyAfter, connection, server };
 }
 
 describe('a migration', () => {
+  for (const why of ['user-changed', 'user-revoked'] as const)
+    it(`neither sends nor deletes a value that is written after ${why}`, () => {
+      const { model, sent, migrate, connection } = scene((line) => {
+        if (line !== 'RESTORE a') return true;
+        connection.suspended.interrupt(why);
+        model.answer(argsOf('SET a secret'));
+        return true;
+      });
+      expect(migrate('a 5 0')).to.match(/^IOERR keys have reached the target.*NOPERM/);
+      expect(sent).to.deep.equal([['SELECT 5', 'RESTORE a']]);
+      expectTalk('GET a → "secret"', model);
+    });
+
+  it('deletes its keys only when CLIENT PAUSE has ended', () => {
+    const { model, migrate, replyAfter, server } = scene(() => {
+      server.pausedUntil = 5_000;
+      return true;
+    });
+    migrate('a 5 0');
+    replyAfter(4_900);
+    expectTalk('EXISTS a → 1', model);
+    expect(replyAfter(200)).to.equal('OK');
+    expectTalk('EXISTS a → 0', model);
+  });
+
   it('replaces nothing at a target that may be its source', () => {
     const { model, sent, migrate } = scene(() => true);
     expect(migrate('a 0 0 REPLACE')).to.contain('refuses HELLO');
