@@ -40,14 +40,14 @@ export class ClientPause {
   onChange: (isOn: boolean) => void = () => undefined;
   readonly #deps: ClientPauseDeps;
   readonly #scripts: KnownScripts;
-  readonly #waiting: PolledWaitQueue;
+  readonly #queue: PolledWaitQueue;
   #until = 0;
   #isForAll = false;
 
   constructor(deps: ClientPauseDeps, scripts: KnownScripts) {
     this.#deps = deps;
     this.#scripts = scripts;
-    this.#waiting = new PolledWaitQueue(deps);
+    this.#queue = new PolledWaitQueue(deps);
   }
 
   get isOn(): boolean {
@@ -67,7 +67,7 @@ export class ClientPause {
 
   /** The clients that are held back. */
   get waiting(): Pick<WaitQueue, 'size' | 'has'> {
-    return this.#waiting;
+    return this.#queue.waiting;
   }
 
   /** Whether this command has to wait. If so, its client is held back. `queued`: the client's transaction. */
@@ -81,7 +81,7 @@ export class ClientPause {
     const commands = spec.name === 'exec' ? queued : [{ spec, args }];
     const mustWait = this.#isForAll ? !leadsToUnpause(spec, args) : this.concerns(commands);
     if (!mustWait) return false;
-    this.#waiting.add(client);
+    this.#queue.add(client);
     return true;
   }
 
@@ -137,7 +137,7 @@ export class ClientPause {
     this.#until = 0;
     this.#isForAll = false;
     this.onChange(false);
-    this.#waiting.wakeAll();
+    this.#queue.wakeAll();
     return OK;
   }
 }

@@ -10,7 +10,7 @@ import { decodeReply } from '../../resp/scanner.ts';
 import { type MigrationReplies, migration, type MigrationRequest, type Args } from './migration.ts';
 import { type MigrateOptions, migrateOptionsOf } from '../../commands/migrate/options.ts';
 import { keptArgs } from '../../resp/kept-args.ts';
-import { GuardedCommand } from '../../resp/suspension/guarded-command.ts';
+import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import { RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 /** A connection to the target of a MIGRATE. */
@@ -93,7 +93,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     if (options instanceof Failure) return connection.reply(options);
     const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
     const ticket = connection.defer();
-    const command = new GuardedCommand(connection, () => this.#deps.denialOf(client, spec, args));
+    const command = new SuspendedCommand(connection).guard(() => this.#deps.denialOf(client, spec, args));
     const ask = (question: MigrationRequest): void => {
       if (question.to !== 'owner') return this.#askTarget(connection, options, question, go);
       const answer = (reply: Reply): void => go({ replies: [reply] });
@@ -119,7 +119,7 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
   /** Calls `then` when a step may dump or delete keys, or with the reason why it may not. */
   #whenAllowed(
     client: BlockingClient,
-    command: GuardedCommand,
+    command: SuspendedCommand,
     then: (error: Failure | undefined) => void,
   ): void {
     const isPaused = (): boolean => this.#deps.isPaused();

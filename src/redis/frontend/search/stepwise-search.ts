@@ -14,7 +14,7 @@ import { decodeReply } from '../../resp/scanner.ts';
 import { type Interim, interimIn, isStepped, QUEUED, withStep } from '../../search/steps.ts';
 import { keptArgs } from '../../resp/kept-args.ts';
 import { SIGN } from '../../resp/sign.ts';
-import { GuardedCommand } from '../../resp/suspension/guarded-command.ts';
+import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 /** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
@@ -44,7 +44,7 @@ interface Running<C> {
   readonly args: readonly Buffer[];
   readonly token: string;
   readonly ticket: Ticket;
-  readonly suspended: GuardedCommand;
+  readonly suspended: SuspendedCommand;
   /** When the command arrived, or last made progress. */
   workedAt: number;
 }
@@ -73,7 +73,9 @@ export class StepwiseSearch<C extends { readonly connection: BlockingClient; rea
     const { clock, random } = this.#deps;
     const token = `${Math.floor(random() * 2 ** 53)}_${(this.#commands += 1)}`;
     const ticket = client.connection.defer();
-    const suspended = new GuardedCommand(client.connection, () => this.#deps.denialOf(client, spec, args));
+    const suspended = new SuspendedCommand(client.connection).guard(() =>
+      this.#deps.denialOf(client, spec, args),
+    );
     const running: Running<C> = { client, spec, args, token, ticket, suspended, workedAt: clock.now() };
     this.#send(running, '');
     suspended.suspend();

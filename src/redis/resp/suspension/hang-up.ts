@@ -26,31 +26,39 @@ interface Timers {
 }
 
 /** A queue for waits that may be long. The commands of a client that hangs up meanwhile never run. */
-export class PolledWaitQueue extends WaitQueue<PolledClient> {
+export class PolledWaitQueue {
+  readonly #queue = new WaitQueue<PolledClient>();
   readonly #timers: Timers;
   #isPolling = false;
 
   constructor(timers: Timers) {
-    super();
     this.#timers = timers;
   }
 
-  override add(client: PolledClient): void {
-    super.add(client);
+  get waiting(): Pick<WaitQueue, 'size' | 'has'> {
+    return this.#queue;
+  }
+
+  add(client: PolledClient): void {
+    this.#queue.add(client);
     this.#pollLater();
   }
 
-  override wake(client: PolledClient): void {
-    closeIfHungUp(client);
-    super.wake(client);
+  wakeAll(): void {
+    this.#poll();
+    this.#queue.wakeAll();
+  }
+
+  #poll(): void {
+    for (const client of this.#queue.clients) closeIfHungUp(client);
   }
 
   #pollLater(): void {
-    if (this.#isPolling || this.size === 0) return;
+    if (this.#isPolling || this.#queue.size === 0) return;
     this.#isPolling = true;
     this.#timers.after(POLL_MS, () => {
       this.#isPolling = false;
-      for (const client of this.clients) closeIfHungUp(client);
+      this.#poll();
       this.#pollLater();
     });
   }

@@ -7,6 +7,7 @@
  *
  * Invariant: a command resumes its connection at most once, so a late event cannot release a later command.
  */
+import { Failure } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { afterTimeout } from '../../../common/util/long-timer.ts';
 import type { Ticket } from '../reply-queue.ts';
@@ -34,9 +35,14 @@ export interface Suspendable {
   resume(): void;
 }
 
+const userRevoked = new Failure('NOPERM the user was deleted or restricted while the command was running');
+
 export class SuspendedCommand {
   /** Whether the client has disconnected during the suspension. */
   isClosed = false;
+  /** The error, once the client's user has lost the right to run the command. No further step may touch data. */
+  denial: Failure | undefined;
+  #denialNow: (() => Failure | undefined) | undefined;
   readonly #client: Suspendable;
   readonly #onInterruption: ((why: Interruption) => void) | undefined;
   #stage: 'new' | 'suspended' | 'resumed' = 'new';
@@ -57,6 +63,12 @@ export class SuspendedCommand {
   /** Suspends a blocking command, which must learn of a hang-up before it takes an element. */
   block(): this {
     if (this.#enter()) this.#client.suspend((hasHungUp) => this.interrupt(hasHungUp ? 'hang-up' : 'closing'));
+    return this;
+  }
+
+  /** For a command of several steps: sets `denial` if `denialNow` gives one after a change of the user's rights. */
+  guard(denialNow: () => Failure | undefined): this {
+    this.#denialNow = denialNow;
     return this;
   }
 
@@ -82,7 +94,8 @@ export class SuspendedCommand {
     if (why === 'closed') {
       this.isClosed = true;
       this.#cancelDeadline?.();
-    }
+    } else if (why === 'user-changed') this.denial ??= this.#denialNow?.();
+    else if (why === 'user-revoked') this.denial = userRevoked;
     this.#outer?.interrupt(why);
     this.#onInterruption?.(why);
   }
