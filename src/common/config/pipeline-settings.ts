@@ -9,6 +9,6 @@ export const pipelineSettings = {
     choices: ['partition', 'connection'],
     preset: 'partition',
     what: "within what a pipeline at this server's gateway takes effect in order",
-    why: 'connection: as in Redis, but a command for another partition waits for the replies before it. With one partition, both are the same.',
+    why: 'connection: as in Redis, but a command for another partition waits for the replies before it. It has no effect with one partition.',
   },
 } as const satisfies Settings;

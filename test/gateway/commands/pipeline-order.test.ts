@@ -46,7 +46,8 @@ describe('a pipeline that is ordered by connection', () => {
 
   it('changes functions only after the earlier commands, with either order', () => {
     for (const pipelineOrder of ['connection', 'partition'])
-      expect(roundsOf('INCR a; FUNCTION FLUSH; INCR a', { pipelineOrder })).to.deep.equal([1, 1]);
+      for (const change of ['FUNCTION FLUSH', 'MULTI; FUNCTION FLUSH; EXEC'])
+        expect(roundsOf(`INCR a; ${change}; INCR a`, { pipelineOrder })).to.deep.equal([1, 1]);
   });
 
   it('never waits with one partition, nor does a pipeline that is ordered by partition', () => {

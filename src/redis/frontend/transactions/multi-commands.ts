@@ -61,9 +61,9 @@ export class MultiCommands<C extends Client> {
   #holdsSteps(client: C): boolean {
     const { connection, transaction } = client;
     // If the transaction publishes, wait for the client's earlier replies first. Otherwise its messages would wait for
-    // those replies, which never come if the client disconnects.
-    const publishes = transaction.queued.some(({ spec }) => isPublish(spec));
-    if (publishes && awaitsReplies(connection)) return true;
+    // those replies, which never come if the client disconnects. A change of functions must not overtake a call either.
+    const mustFollow = transaction.queued.some(({ spec }) => isPublish(spec) || spec.name === 'function');
+    if (mustFollow && awaitsReplies(connection)) return true;
     return transaction.queued.some(
       ({ spec, args }) => asksForChanges(spec, args) && this.#role.mustWait?.(client, spec, args) === true,
     );
