@@ -310,7 +310,9 @@ describe('FT.DROPINDEX DD', () => {
     const client = slave.client();
     client.say('FT.DROPINDEX i DD');
     client.connection.suspended.interrupt('user-revoked');
-    expect([...slave.hear(client, 1), ...slave.say('DBSIZE')].join()).to.match(/^-NOPERM.*,:52$/);
+    expect([...slave.hear(client, 1), ...slave.say('DBSIZE')].join()).to.match(
+      /^-ERR only some .*NOPERM.*,:52$/,
+    );
   });
 
   it('deletes nothing during CLIENT PAUSE', () => {

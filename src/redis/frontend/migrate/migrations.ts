@@ -95,7 +95,10 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     const ticket = connection.defer();
     const command = new SuspendedCommand(connection).guard(() => this.#deps.denialOf(client, spec, args));
     const ask = (question: MigrationRequest): void => {
-      if (question.to !== 'owner') return this.#askTarget(connection, options, question, go);
+      if (question.to !== 'owner')
+        return command.denial === undefined
+          ? this.#askTarget(connection, options, question, go)
+          : go({ replies: [], failure: command.denial });
       const answer = (reply: Reply): void => go({ replies: [reply] });
       const own = { answer, answerRaw: (raw: Buffer) => answer(decodeReply(raw)) };
       this.#whenAllowed(connection, command, (error) => {

@@ -18,8 +18,9 @@ import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 /** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
-function cutShort(reply: Reply): Reply {
-  const why = reply instanceof Failure ? withoutPromise(reply) : undefined;
+function cutShort(reply: Reply, { denial }: SuspendedCommand): Reply {
+  if (!(reply instanceof Failure)) return reply;
+  const why = reply === denial ? reply.text : withoutPromise(reply);
   if (why === undefined) return reply;
   return new Failure(`ERR only some of the documents were deleted, so repeat the command: ${why}`);
 }
@@ -120,6 +121,6 @@ export class StepwiseSearch<C extends { readonly connection: BlockingClient; rea
 }
 
 function end({ spec, ticket, suspended }: Running<unknown>, progress: string, reply: Reply): void {
-  ticket.answer(hasWritten(spec, progress) ? cutShort(reply) : reply);
+  ticket.answer(hasWritten(spec, progress) ? cutShort(reply, suspended) : reply);
   suspended.resume();
 }

@@ -27,7 +27,7 @@ import { notReady } from '../search/build-wait.ts';
 import { interimIn, isStepped } from '../../search/steps.ts';
 import type { ClientWatches } from './client-watches.ts';
 import type { Clock } from '../../../common/runner.ts';
-import { suspend } from '../../resp/suspension/suspended-command.ts';
+import { suspend, type SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 export interface StepwiseDeps extends EarlyDeps, Known {
@@ -87,7 +87,7 @@ export class StepwiseExec {
     const ticket = connection.defer();
     const exec = suspend(connection);
     const replyCapture = (connection.replyCapture = new ReplyCapture());
-    replyCapture.runAll(this.#steps(), (reply) => {
+    replyCapture.runAll(this.#steps(exec), (reply) => {
       connection.replyCapture = undefined;
       if ('raw' in reply) ticket.answerRaw(reply.raw);
       else ticket.answer(reply.reply);
@@ -96,7 +96,7 @@ export class StepwiseExec {
     });
   }
 
-  *#steps(): Steps<CapturedReply> {
+  *#steps(exec: SuspendedCommand): Steps<CapturedReply> {
     const { connection, subscribers } = this.#deps;
     if (this.#early.areShared)
       yield () => {
@@ -109,11 +109,13 @@ export class StepwiseExec {
       // A RESP3 null has no type, so turn it back into a null array.
       return { reply: theirs ?? NO_LIST };
     }
+    // The denial is read only once, so that a transaction that deletes its own user runs to its end.
+    const { denial } = exec;
     const parts: Buffer[] = [Buffer.from(`*${this.#plan.all.length}\r\n`)];
     const keyless = new KeylessReplies();
     for (const [place, command] of this.#plan.all.entries()) {
       noteProgress();
-      const reply = yield* this.#replyTo(command, place, theirs);
+      const reply = yield* this.#replyTo(command, place, theirs, denial);
       // Each reply is encoded in the version of RESP that the commands so far have chosen.
       const raw = 'raw' in reply ? reply.raw : encodeReply(reply.reply, connection.protocol);
       const failure = this.#plan.sources[place]?.kind === 'here' ? keyless.failureFor(raw.length) : undefined;
@@ -161,7 +163,7 @@ export class StepwiseExec {
     return 'raw' in reply ? withEncodedElements(reply.raw, ownersProtocol) : reply.reply;
   }
 
-  *#replyTo(command: Queued, place: number, theirs: readonly Reply[]): Steps<CapturedReply> {
+  *#replyTo(command: Queued, place: number, theirs: readonly Reply[], denial: Reply): Steps<CapturedReply> {
     const source = this.#plan.sources[place];
     if (source?.kind === 'owner') return { reply: theirs[source.index] };
     if (source?.kind === 'known') return { reply: source.reply };
@@ -170,7 +172,8 @@ export class StepwiseExec {
     const reply = yield () => {
       const before = connection.subscriptions;
       if (connection.isClosing && OF_CONNECTION.test(nameIn(command))) connection.reply(undefined);
-      else this.#deps.run(command);
+      else if (denial === undefined) this.#deps.run(command);
+      else connection.reply(denial);
       this.#early.passed(place, connection.subscriptions > before);
     };
     return 'raw' in reply ? reply : { reply: asQueued(command.spec.name, reply.reply) };

@@ -93,6 +93,15 @@ describe('a migration', () => {
       expectTalk('GET a → "secret"', model);
     });
 
+  it('sends nothing if its user is deleted during the handshake', () => {
+    const { sent, migrate, connection } = scene(() => {
+      connection.suspended.interrupt('user-revoked');
+      return true;
+    });
+    expect(migrate('a 5 0')).to.match(/^NOPERM/);
+    expect(sent).to.deep.equal([['SELECT 5']]);
+  });
+
   it('deletes its keys only when CLIENT PAUSE has ended', () => {
     const { model, migrate, replyAfter, server } = scene(() => {
       server.pausedUntil = 5_000;

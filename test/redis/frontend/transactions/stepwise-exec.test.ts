@@ -40,6 +40,13 @@ describe('a transaction that runs in steps', () => {
     expect([subscribers(), ...other.say('CONFIG GET hz')]).to.deep.equal([':0', '*2 $2 hz $2 20']);
   });
 
+  it('runs no keyless command of a user who is deleted while the owner works', () => {
+    slave.client.say('MULTI', 'RPUSH jobs one', 'CONFIG SET hz 20', 'EXEC');
+    slave.client.connection.suspended.interrupt('user-revoked');
+    expect(slave.say()[0]).to.match(/^\*2 :1 -NOPERM/);
+    expect(other.say('CONFIG GET hz')).to.deep.equal(['*2 $2 hz $2 10']);
+  });
+
   it('takes a setting back if the owner refuses it', () => {
     slave.client.say('MULTI', 'CONFIG SET set-max-intset-entries 1', 'SADD s 1 2');
     slave.commands.data.stop();
