@@ -123,7 +123,7 @@ function* send(first: readonly Dumped[], { copies }: MigrateOptions): Asking<Fai
   return failure ?? restless;
 }
 
-const inBothPlaces = ({ text }: Failure): Failure =>
+export const inBothPlaces = ({ text }: Failure): Failure =>
   echoing(`IOERR keys have reached the target, and may still be here: ${text}`);
 
 /** Keys that do not exist are left out. */

@@ -7,7 +7,13 @@ import type { CommandSpec } from '../../commands/registry.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 import { requestOf } from '../../resp/request.ts';
 import { decodeReply } from '../../resp/scanner.ts';
-import { type MigrationReplies, migration, type MigrationRequest, type Args } from './migration.ts';
+import {
+  inBothPlaces,
+  type MigrationReplies,
+  migration,
+  type MigrationRequest,
+  type Args,
+} from './migration.ts';
 import { type MigrateOptions, migrateOptionsOf } from '../../commands/migrate/options.ts';
 import { keptArgs } from '../../resp/kept-args.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
@@ -94,11 +100,15 @@ export class Migrations<C extends { readonly connection: BlockingClient; readonl
     const steps = migration(options, { database, clusterId: this.#deps.clusterId() });
     const ticket = connection.defer();
     const command = new SuspendedCommand(connection).guard(() => this.#deps.denialOf(client, spec, args));
+    let hasSentKeys = false;
     const ask = (question: MigrationRequest): void => {
-      if (question.to !== 'owner')
-        return command.denial === undefined
-          ? this.#askTarget(connection, options, question, go)
-          : go({ replies: [], failure: command.denial });
+      if (question.to !== 'owner') {
+        const { denial } = command;
+        if (denial !== undefined)
+          return go({ replies: [], failure: hasSentKeys ? inBothPlaces(denial) : denial });
+        hasSentKeys ||= question.to === 'target';
+        return this.#askTarget(connection, options, question, go);
+      }
       const answer = (reply: Reply): void => go({ replies: [reply] });
       const own = { answer, answerRaw: (raw: Buffer) => answer(decodeReply(raw)) };
       this.#whenAllowed(connection, command, (error) => {

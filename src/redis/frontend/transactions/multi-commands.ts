@@ -121,6 +121,7 @@ export class MultiCommands<C extends Client> {
       clock: this.#options.clock,
       indexWaiters: this.#dispatcher.indexWaiters,
       isPaused: () => this.#dispatcher.pause.concerns(commandsOf(step)),
+      isUserDeleted: () => this.#userNow(client) === undefined && client.connection.user !== undefined,
       watching: client.transaction.watching,
       subscribers: this.#dispatcher.subscribers,
       replyTo: (command) => this.#dispatcher.replyTo(client, command),
@@ -132,11 +133,17 @@ export class MultiCommands<C extends Client> {
     }).start();
   }
 
+  /** The dispatcher keeps the user of an open connection up to date, but not that of one that has closed. */
+  #userNow({ connection }: C): C['connection']['user'] {
+    return connection.isClosing ? this.#options.accounts.userNow(connection) : connection.user;
+  }
+
   /** Runs a queued command. Permissions are checked again, since earlier commands may have changed them. */
   #runQueued(client: C, { spec, args, database = 0 }: Queued): void {
     const { connection } = client;
     const place = { database, databases: this.#role.databases() };
-    const denial = connection.user && denialOf(connection.user, spec, args, place);
+    const user = this.#userNow(client) ?? connection.user;
+    const denial = user && denialOf(user, spec, args, place);
     if (denial === undefined) this.#dispatcher.answer(client, spec, requestOf(args));
     else connection.reply(noLongerAllowed(denial.reason));
   }

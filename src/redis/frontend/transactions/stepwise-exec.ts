@@ -27,7 +27,7 @@ import { notReady } from '../search/build-wait.ts';
 import { interimIn, isStepped } from '../../search/steps.ts';
 import type { ClientWatches } from './client-watches.ts';
 import type { Clock } from '../../../common/runner.ts';
-import { suspend, type SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
+import { suspend, type SuspendedCommand, userRevoked } from '../../resp/suspension/suspended-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 export interface StepwiseDeps extends EarlyDeps, Known {
@@ -35,6 +35,8 @@ export interface StepwiseDeps extends EarlyDeps, Known {
   readonly indexWaiters: RetryQueue;
   /** Whether CLIENT PAUSE holds the transaction. */
   isPaused(): boolean;
+  /** A transaction outlasts its connection, which then hears of no change of the users. */
+  isUserDeleted(): boolean;
   /**
    * `run` executes a command here, and `send` at the partition's owner. Both reply through the client's connection, now
    * or later, as if the client had sent the command.
@@ -58,6 +60,8 @@ const STEPWISE: ReadonlySet<string> = new Set(
 /** Commands that affect only their own connection, and so are skipped if it is closing. */
 const OF_CONNECTION = /^(p?subscribe|client\|tracking)$/;
 
+const DELETES_USERS = /^acl\|(deluser|load)$/;
+
 /** Decoding a queued command's arguments is costly, so that is done only for commands with subcommands. */
 const nameIn = (command: Queued): string =>
   command.spec.subcommands === undefined ? command.spec.name : nameOf(command.spec, command.args);
@@ -72,6 +76,7 @@ export class StepwiseExec {
   readonly #step: Step & { readonly kind: 'execute' | 'alone' };
   readonly #plan: ExecPlan;
   readonly #early: EarlyEffects;
+  #mayDeleteOwnUser = false;
 
   constructor(step: Step & { readonly kind: 'execute' | 'alone' }, deps: StepwiseDeps) {
     this.#deps = deps;
@@ -103,19 +108,17 @@ export class StepwiseExec {
         subscribers.confirm(connection);
         connection.reply(undefined);
       };
-    const theirs = yield* this.#atOwner();
+    const theirs = this.#denialOf(exec) ?? (yield* this.#atOwner());
     if (!isList(theirs)) {
       this.#early.takeBack();
       // A RESP3 null has no type, so turn it back into a null array.
       return { reply: theirs ?? NO_LIST };
     }
-    // The denial is read only once, so that a transaction that deletes its own user runs to its end.
-    const { denial } = exec;
     const parts: Buffer[] = [Buffer.from(`*${this.#plan.all.length}\r\n`)];
     const keyless = new KeylessReplies();
     for (const [place, command] of this.#plan.all.entries()) {
       noteProgress();
-      const reply = yield* this.#replyTo(command, place, theirs, denial);
+      const reply = yield* this.#replyTo(command, place, theirs, exec);
       // Each reply is encoded in the version of RESP that the commands so far have chosen.
       const raw = 'raw' in reply ? reply.raw : encodeReply(reply.reply, connection.protocol);
       const failure = this.#plan.sources[place]?.kind === 'here' ? keyless.failureFor(raw.length) : undefined;
@@ -123,6 +126,12 @@ export class StepwiseExec {
     }
     for (const text of this.#plan.textsBehindFlush) this.#deps.scriptCache.note(text);
     return { raw: Buffer.concat(parts) };
+  }
+
+  /** A deleted user's transaction takes no further step. As in Redis, one that deletes its own user runs to its end. */
+  #denialOf(exec: SuspendedCommand): Reply {
+    if (this.#mayDeleteOwnUser) return undefined;
+    return this.#deps.isUserDeleted() ? userRevoked : exec.denial;
   }
 
   *#atOwner(): Steps<Reply> {
@@ -163,7 +172,12 @@ export class StepwiseExec {
     return 'raw' in reply ? withEncodedElements(reply.raw, ownersProtocol) : reply.reply;
   }
 
-  *#replyTo(command: Queued, place: number, theirs: readonly Reply[], denial: Reply): Steps<CapturedReply> {
+  *#replyTo(
+    command: Queued,
+    place: number,
+    theirs: readonly Reply[],
+    exec: SuspendedCommand,
+  ): Steps<CapturedReply> {
     const source = this.#plan.sources[place];
     if (source?.kind === 'owner') return { reply: theirs[source.index] };
     if (source?.kind === 'known') return { reply: source.reply };
@@ -171,6 +185,8 @@ export class StepwiseExec {
     const { connection } = this.#deps;
     const reply = yield () => {
       const before = connection.subscriptions;
+      const denial = this.#denialOf(exec);
+      this.#mayDeleteOwnUser ||= denial === undefined && DELETES_USERS.test(nameIn(command));
       if (connection.isClosing && OF_CONNECTION.test(nameIn(command))) connection.reply(undefined);
       else if (denial === undefined) this.#deps.run(command);
       else connection.reply(denial);

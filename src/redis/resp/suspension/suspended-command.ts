@@ -35,7 +35,9 @@ export interface Suspendable {
   resume(): void;
 }
 
-const userRevoked = new Failure('NOPERM the user was deleted or restricted while the command was running');
+export const userRevoked = new Failure(
+  'NOPERM the user was deleted or restricted while the command was running',
+);
 
 export class SuspendedCommand {
   /** Whether the client has disconnected during the suspension. */

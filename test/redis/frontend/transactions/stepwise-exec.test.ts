@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { key } from '../../../../src/common/ids.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
+import { usersFrom } from '../../../../src/redis/acl/users.ts';
 
 const REQUEST = ['MULTI', 'SUBSCRIBE done', 'RPUSH jobs one', 'EXEC'];
 
@@ -46,6 +47,18 @@ describe('a transaction that runs in steps', () => {
     expect(slave.say()[0]).to.match(/^\*2 :1 -NOPERM/);
     expect(other.say('CONFIG GET hz')).to.deep.equal(['*2 $2 hz $2 10']);
   });
+
+  for (const lines of [[], ['user ann on nopass ~* +@all -config']])
+    it(`runs none of a client that has gone, if its user is ${lines.length > 0 ? 'restricted' : 'deleted'}`, () => {
+      const { accounts } = slave.commands.dispatcher;
+      accounts.replace(usersFrom(['user ann on nopass ~* +@all']));
+      slave.client.say('AUTH ann any', 'MULTI', 'RPUSH jobs one', 'CONFIG SET hz 20', 'EXEC');
+      Object.assign(slave.client.connection, { isClosing: true });
+      slave.client.leave();
+      accounts.replace(usersFrom(lines));
+      slave.say();
+      expect(other.say('LLEN jobs', 'CONFIG GET hz')).to.deep.equal([':1', '*2 $2 hz $2 10']);
+    });
 
   it('takes a setting back if the owner refuses it', () => {
     slave.client.say('MULTI', 'CONFIG SET set-max-intset-entries 1', 'SADD s 1 2');
