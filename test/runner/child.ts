@@ -9,6 +9,7 @@ import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { guardGroup } from '../support/processes/session.ts';
+import { BACKGROUND_SLOWNESS, moveToBackground } from './background.ts';
 import type { Duration } from './durations.ts';
 import { startMeter } from './processor-meter.ts';
 
@@ -23,6 +24,7 @@ export interface ChildOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** Without this, the processor time is given as 0. */
   readonly isMetered?: boolean;
+  readonly isInBackground?: boolean;
 }
 
 export interface End extends Duration {
@@ -42,13 +44,15 @@ const withoutOurs = (environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
 
 export async function runChild([program, ...args]: readonly string[], options: ChildOptions): Promise<End> {
   const began = performance.now();
+  const slowness = options.isInBackground ? BACKGROUND_SLOWNESS : 1;
   // Linux divides the processors among sessions first. In a session of its own, a job cannot crowd out the others.
   const child = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...withoutOurs(process.env), ...options.env },
+    env: { ...withoutOurs(process.env), ...options.env, TEST_SLOWNESS: `${slowness}` },
     detached: true,
   });
   guardGroup(child);
+  if (options.isInBackground && child.pid !== undefined) moveToBackground(child.pid);
   const stopMeter = options.isMetered && child.pid !== undefined ? startMeter(child.pid) : () => 0;
 
   let output = '';
@@ -56,7 +60,7 @@ export async function runChild([program, ...args]: readonly string[], options: C
   for (const stream of streams) stream.setEncoding('utf8').on('data', (text: string) => (output += text));
   const closed = new Promise((resolve) => child.once('close', resolve));
 
-  let leftMs = options.boundMs;
+  let leftMs = slowness * options.boundMs;
   const bound = setInterval(() => {
     leftMs -= LOOK_MS * Math.min(1, availableParallelism() / loadavg()[0]);
     if (leftMs <= 0) child.kill('SIGKILL');

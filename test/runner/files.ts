@@ -76,3 +76,7 @@ export const longUnitFiles: readonly string[] = [
 /** `npm test` runs these files, and `npm run test:long` all others. */
 export const isUsual = (file: string): boolean =>
   isUnit(file) ? !longUnitFiles.includes(file) && !file.includes('/long/') : smokeFiles.includes(file);
+
+/** A simulation has its own clock, so it comes to the same result however little processor time it gets. */
+export const isLongSimulation = (file: string): boolean =>
+  /^test\/(simulation|contract)\//.test(file) && !isUsual(file);

@@ -5,7 +5,7 @@
  * cluster run in one process, which starts the cluster once.
  */
 import { type Duration, durationOf, UNKNOWN } from './durations.ts';
-import { isUnit, runsAlone, sharesCluster } from './files.ts';
+import { isLongSimulation, isUnit, runsAlone, sharesCluster } from './files.ts';
 
 /** Long enough to pay for a process, and short enough to keep all processors busy until the end. */
 const BATCH_SECONDS_MAX = 40;
@@ -16,6 +16,8 @@ export interface Job extends Duration {
   /** A line for the shell that runs instead of files, and prints `N passed, N failed`. */
   readonly command?: string;
   readonly isAlone: boolean;
+  /** Whether it may run in the background, on the processor time that other jobs leave over. */
+  readonly mayYield?: boolean;
 }
 
 export const commandJob = (name: string, command: string): Job => ({
@@ -33,6 +35,7 @@ const jobOf = (files: readonly string[]): Job => ({
   name: files.length === 1 ? files[0] : `${files[0]} and ${files.length - 1} more`,
   files,
   isAlone: files.some(runsAlone),
+  mayYield: files.every(isLongSimulation),
   seconds: totalOf(files, 'seconds'),
   processorSeconds: totalOf(files, 'processorSeconds'),
 });
@@ -50,6 +53,8 @@ function batchesOf(files: readonly string[]): readonly (readonly string[])[] {
 
 export function jobsOf(files: readonly string[]): readonly Job[] {
   const singles = files.filter((file) => !isUnit(file) && !sharesCluster(file)).map((file) => [file]);
-  const groups = [...batchesOf(files.filter(isUnit)), files.filter(sharesCluster), ...singles];
+  const units = files.filter((file) => isUnit(file) && !isLongSimulation(file));
+  const batches = [units, files.filter(isLongSimulation)].flatMap(batchesOf);
+  const groups = [...batches, files.filter(sharesCluster), ...singles];
   return groups.filter((group) => group.length > 0).map(jobOf);
 }

@@ -12,7 +12,8 @@ async function companiesOf(jobs: readonly Job[], jobsMax = 8): Promise<readonly 
   const running = new Set<string>();
   const companies: string[] = [];
   let last = Promise.resolve();
-  await runQueue(jobs, { processors: 2, jobsMax }, ({ name }) => {
+  await runQueue(jobs, { processors: 2, jobsMax }, ({ name: own }, isInBackground) => {
+    const name = isInBackground ? `(${own})` : own;
     companies.push([...running.add(name)].join(''));
     last = last.then(() => new Promise(setImmediate)).then(() => void running.delete(name));
     return last;
@@ -33,6 +34,14 @@ describe('the queue of tests', () => {
 
   it('runs more jobs at once if they mostly wait, but leaves a reserve', async () => {
     expect(await companiesOf(waiting)).to.deep.equal(['a', 'ab', 'abc', 'abcd', 'bcde']);
+  });
+
+  it('runs one simulation in the background, but not beside a job that must be alone', async () => {
+    const simulations = ['s', 't'].map((name) => ({ ...job(name, 99, 1), mayYield: true }));
+    const jobs = [...simulations, { ...job('x', 1, 1), isAlone: true }, job('a', 2, 1), job('b', 1, 1)];
+    expect(await companiesOf(jobs)).to.deep.equal(['a', 'ab', 'ab(s)', 'b(s)t', 'x']);
+    expect(await companiesOf(jobs.slice(1))).to.deep.equal(['a', 'ab', 'ab(t)', 'x']);
+    expect(await companiesOf(jobs, 1)).to.deep.equal(['a', 'b', 's', 't', 'x']);
   });
 
   it('runs no more jobs than it is allowed', async () => {

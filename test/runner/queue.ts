@@ -2,7 +2,8 @@
  * The queue of jobs: the longest starts first, and those that must run alone come last.
  *
  * Each processor always has a job. Further jobs start only while the measured load of all leaves a reserve, because a
- * real server that waits for a processor is declared dead.
+ * real server that waits for a processor is declared dead. One long simulation at a time uses up that reserve, in the
+ * background, so the simulations come after the other jobs.
  */
 import type { Job } from './jobs.ts';
 
@@ -19,29 +20,37 @@ export interface Capacity {
 
 const loadOf = ({ seconds, processorSeconds }: Job): number => Math.max(LOAD_MIN, processorSeconds / seconds);
 
-function fits(jobs: readonly Job[], { processors, jobsMax }: Capacity): boolean {
+function fits(jobs: readonly Job[], { processors }: Capacity): boolean {
   if (jobs.length === 1) return true;
-  if (jobs.length > jobsMax || jobs.some(({ isAlone }) => isAlone)) return false;
+  if (jobs.some(({ isAlone }) => isAlone)) return false;
   const load = jobs.reduce((sum, job) => sum + loadOf(job), 0);
   return jobs.length <= processors || load <= processors * UTILIZATION_MAX;
 }
 
+const rankOf = ({ isAlone, mayYield = false }: Job): number => (isAlone ? 2 : Number(mayYield));
+
 export async function runQueue(
   jobs: readonly Job[],
   capacity: Capacity,
-  run: (job: Job) => Promise<void>,
+  run: (job: Job, isInBackground: boolean) => Promise<void>,
 ): Promise<void> {
-  const waiting = new Set(
-    jobs.toSorted((a, b) => Number(a.isAlone) - Number(b.isAlone) || b.seconds - a.seconds),
-  );
+  const waiting = new Set(jobs.toSorted((a, b) => rankOf(a) - rankOf(b) || b.seconds - a.seconds));
   const running = new Map<Job, Promise<Job>>();
+  let background: Job | undefined;
   while (waiting.size + running.size > 0) {
     for (const job of waiting) {
-      if (!fits([...running.keys(), job], capacity)) continue;
+      if (running.size >= capacity.jobsMax) break;
+      const others = [...running.keys()].filter((other) => other !== background || job.isAlone);
+      if (!fits([...others, job], capacity)) {
+        if (background !== undefined || job.mayYield !== true) continue;
+        background = job;
+      }
       waiting.delete(job);
-      const ended = run(job).then(() => job);
+      const ended = run(job, job === background).then(() => job);
       running.set(job, ended);
     }
-    running.delete(await Promise.race(running.values()));
+    const ended = await Promise.race(running.values());
+    running.delete(ended);
+    if (ended === background) background = undefined;
   }
 }

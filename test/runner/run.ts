@@ -48,10 +48,15 @@ let done = 0;
 
 const secondsSince = (began: number): string => `${((performance.now() - began) / 1_000).toFixed(0)} s`;
 
-async function run(job: Job): Promise<void> {
+async function run(job: Job, isInBackground: boolean): Promise<void> {
   const began = performance.now();
   running.add(job);
-  const result = await execute(job, { boundMs: boundMsOf(job), grep: values.grep, isMetered: values.record });
+  const result = await execute(job, {
+    boundMs: boundMsOf(job),
+    grep: values.grep,
+    isMetered: values.record,
+    isInBackground,
+  });
   running.delete(job);
   const counts = process.env['PIAZZA_CI'] === '1' ? withSkipsAsFailures(result.counts) : result.counts;
   const hasFailed = counts.failed > 0;
@@ -61,7 +66,9 @@ async function run(job: Job): Promise<void> {
   );
   done += 1;
   const progress = `[${done}/${jobs.length}] ${hasFailed ? '✗' : '✓'}`;
-  console.log(`${progress} ${job.name} (${closingLine(counts)}; ${secondsSince(began)})`);
+  console.log(
+    `${progress} ${job.name} (${closingLine(counts)}; ${secondsSince(began)}${isInBackground ? ' in the background' : ''})`,
+  );
   if (hasFailed || values.verbose) console.log(result.output.replace(/^(?=.)/gm, '    '));
 }
 

@@ -46,7 +46,7 @@ const SETS: Readonly<Record<string, Selection>> = {
   usual: { has: isUsual },
   long: {
     has: (file) => !isUsual(file),
-    commands: () => FRESH_SEEDS.map(freshSeeds),
+    commands: () => FRESH_SEEDS.map((options, at) => ({ ...freshSeeds(options, at), mayYield: true })),
   },
   unit: { has: isUnit },
   quick: {

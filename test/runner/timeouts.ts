@@ -11,6 +11,6 @@ function stretch(suite: Suite, times: number): void {
 
 export const mochaHooks = {
   beforeAll(this: Mocha.Context): void {
-    stretch(this.test.parent, slowness());
+    stretch(this.test.parent, Math.max(slowness(), Number(process.env['TEST_SLOWNESS'] ?? 1)));
   },
 };
