@@ -23,6 +23,9 @@ const REPORTER = 'test/runner/reporter.ts';
 /** For a test that sets no timeout of its own. */
 const TIMEOUT_MS = { unit: 30_000, system: 60_000 };
 
+/** Spares large buffers most of their page faults. Servers under test keep the allocator that users have. */
+const HUGE_PAGES = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
+
 export interface Options extends ChildOptions {
   /** Only the tests whose titles match are run. */
   readonly grep?: string | undefined;
@@ -56,7 +59,7 @@ async function runBundles(job: Job, folder: string, options: Options): Promise<R
   const path = join(folder, 'report.json');
   // The machine's certificates slow down each start of Node.
   const certificates = job.files.some(usesRegistry) ? {} : { NODE_EXTRA_CA_CERTS: undefined };
-  const env = { TEST_REPORT: path, ...certificates };
+  const env = { TEST_REPORT: path, ...certificates, ...(job.files.every(isUnit) && HUGE_PAGES) };
   const end = await runChild(mochaCommand(job, folder, options), { ...options, env });
   if (!existsSync(path)) return { counts: judge(job, end, undefined), output: end.output };
   const report = JSON.parse(readFileSync(path, 'utf8')) as Report; // Written by our own reporter.
