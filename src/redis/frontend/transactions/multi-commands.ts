@@ -22,6 +22,7 @@ import { needsSteps, StepwiseExec } from './stepwise-exec.ts';
 import { type OwnerStep, type Queued, type Step, commandsOf } from './transaction.ts';
 import { awaitsReplies, suspend } from '../../resp/suspension/suspended-command.ts';
 import type { RetryQueue } from '../../resp/suspension/retry-queue.ts';
+import { SERVER } from '../../acl/user.ts';
 
 /** What this file needs from `dispatcher.ts`. */
 interface QueueingDeps<C> {
@@ -135,7 +136,10 @@ export class MultiCommands<C extends Client> {
 
   /** The dispatcher keeps the user of an open connection up to date, but not that of one that has closed. */
   #userNow({ connection }: C): C['connection']['user'] {
-    return connection.isClosing ? this.#options.accounts.userNow(connection) : connection.user;
+    const { user, isClosing } = connection;
+    return isClosing && user !== undefined && user !== SERVER
+      ? this.#options.accounts.users.get(user.name)
+      : user;
   }
 
   /** Runs a queued command. Permissions are checked again, since earlier commands may have changed them. */

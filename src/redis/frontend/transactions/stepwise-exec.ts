@@ -27,7 +27,7 @@ import { notReady } from '../search/build-wait.ts';
 import { interimIn, isStepped } from '../../search/steps.ts';
 import type { ClientWatches } from './client-watches.ts';
 import type { Clock } from '../../../common/runner.ts';
-import { suspend, type SuspendedCommand, userRevoked } from '../../resp/suspension/suspended-command.ts';
+import { suspend, userRevoked } from '../../resp/suspension/suspended-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 export interface StepwiseDeps extends EarlyDeps, Known {
@@ -60,11 +60,14 @@ const STEPWISE: ReadonlySet<string> = new Set(
 /** Commands that affect only their own connection, and so are skipped if it is closing. */
 const OF_CONNECTION = /^(p?subscribe|client\|tracking)$/;
 
-const DELETES_USERS = /^acl\|(deluser|load)$/;
-
 /** Decoding a queued command's arguments is costly, so that is done only for commands with subcommands. */
 const nameIn = (command: Queued): string =>
   command.spec.subcommands === undefined ? command.spec.name : nameOf(command.spec, command.args);
+
+const mayDelete = (command: Queued, user: string | undefined): boolean =>
+  nameIn(command) === 'acl|load' ||
+  (nameIn(command) === 'acl|deluser' &&
+    command.args.slice(2).some((name) => name.toString('latin1') === user));
 
 const isBeside = ({ kind }: CommandSpec): boolean => kind !== 'read' && kind !== 'write';
 
@@ -92,7 +95,7 @@ export class StepwiseExec {
     const ticket = connection.defer();
     const exec = suspend(connection);
     const replyCapture = (connection.replyCapture = new ReplyCapture());
-    replyCapture.runAll(this.#steps(exec), (reply) => {
+    replyCapture.runAll(this.#steps(), (reply) => {
       connection.replyCapture = undefined;
       if ('raw' in reply) ticket.answerRaw(reply.raw);
       else ticket.answer(reply.reply);
@@ -101,14 +104,14 @@ export class StepwiseExec {
     });
   }
 
-  *#steps(exec: SuspendedCommand): Steps<CapturedReply> {
+  *#steps(): Steps<CapturedReply> {
     const { connection, subscribers } = this.#deps;
     if (this.#early.areShared)
       yield () => {
         subscribers.confirm(connection);
         connection.reply(undefined);
       };
-    const theirs = this.#denialOf(exec) ?? (yield* this.#atOwner());
+    const theirs = yield* this.#atOwner();
     if (!isList(theirs)) {
       this.#early.takeBack();
       // A RESP3 null has no type, so turn it back into a null array.
@@ -118,7 +121,7 @@ export class StepwiseExec {
     const keyless = new KeylessReplies();
     for (const [place, command] of this.#plan.all.entries()) {
       noteProgress();
-      const reply = yield* this.#replyTo(command, place, theirs, exec);
+      const reply = yield* this.#replyTo(command, place, theirs);
       // Each reply is encoded in the version of RESP that the commands so far have chosen.
       const raw = 'raw' in reply ? reply.raw : encodeReply(reply.reply, connection.protocol);
       const failure = this.#plan.sources[place]?.kind === 'here' ? keyless.failureFor(raw.length) : undefined;
@@ -126,12 +129,6 @@ export class StepwiseExec {
     }
     for (const text of this.#plan.textsBehindFlush) this.#deps.scriptCache.note(text);
     return { raw: Buffer.concat(parts) };
-  }
-
-  /** A deleted user's transaction takes no further step. As in Redis, one that deletes its own user runs to its end. */
-  #denialOf(exec: SuspendedCommand): Reply {
-    if (this.#mayDeleteOwnUser) return undefined;
-    return this.#deps.isUserDeleted() ? userRevoked : exec.denial;
   }
 
   *#atOwner(): Steps<Reply> {
@@ -147,7 +144,7 @@ export class StepwiseExec {
       // The commands were checked against the user's earlier permissions.
       denial: () => (connection.user?.line === rules ? undefined : notReady),
     };
-    for (;;) {
+    while (!this.#deps.isUserDeleted()) {
       const reply = yield* this.#attempt(step);
       if (interimIn(reply) === undefined) return reply;
       const pause = yield () => {
@@ -157,7 +154,7 @@ export class StepwiseExec {
       if ('reply' in pause && pause.reply === notReady) break;
     }
     if (step.watches.length > 0) watching.onUnwatched(step.slot, step.watches);
-    return notReady;
+    return this.#deps.isUserDeleted() ? userRevoked : notReady;
   }
 
   *#attempt(step: Step & { readonly kind: 'execute' }): Steps<Reply> {
@@ -172,12 +169,7 @@ export class StepwiseExec {
     return 'raw' in reply ? withEncodedElements(reply.raw, ownersProtocol) : reply.reply;
   }
 
-  *#replyTo(
-    command: Queued,
-    place: number,
-    theirs: readonly Reply[],
-    exec: SuspendedCommand,
-  ): Steps<CapturedReply> {
+  *#replyTo(command: Queued, place: number, theirs: readonly Reply[]): Steps<CapturedReply> {
     const source = this.#plan.sources[place];
     if (source?.kind === 'owner') return { reply: theirs[source.index] };
     if (source?.kind === 'known') return { reply: source.reply };
@@ -185,11 +177,12 @@ export class StepwiseExec {
     const { connection } = this.#deps;
     const reply = yield () => {
       const before = connection.subscriptions;
-      const denial = this.#denialOf(exec);
-      this.#mayDeleteOwnUser ||= denial === undefined && DELETES_USERS.test(nameIn(command));
+      // As in Redis, a transaction that deletes its own user runs to its end.
+      const isDenied = !this.#mayDeleteOwnUser && this.#deps.isUserDeleted();
+      this.#mayDeleteOwnUser ||= !isDenied && mayDelete(command, connection.user?.name);
       if (connection.isClosing && OF_CONNECTION.test(nameIn(command))) connection.reply(undefined);
-      else if (denial === undefined) this.#deps.run(command);
-      else connection.reply(denial);
+      else if (isDenied) connection.reply(userRevoked);
+      else this.#deps.run(command);
       this.#early.passed(place, connection.subscriptions > before);
     };
     return 'raw' in reply ? reply : { reply: asQueued(command.spec.name, reply.reply) };

@@ -41,23 +41,20 @@ describe('a transaction that runs in steps', () => {
     expect([subscribers(), ...other.say('CONFIG GET hz')]).to.deep.equal([':0', '*2 $2 hz $2 20']);
   });
 
-  it('runs no keyless command of a user who is deleted while the owner works', () => {
-    slave.client.say('MULTI', 'RPUSH jobs one', 'CONFIG SET hz 20', 'EXEC');
-    slave.client.connection.suspended.interrupt('user-revoked');
-    expect(slave.say()[0]).to.match(/^\*2 :1 -NOPERM/);
-    expect(other.say('CONFIG GET hz')).to.deep.equal(['*2 $2 hz $2 10']);
-  });
-
-  for (const lines of [[], ['user ann on nopass ~* +@all -config']])
-    it(`runs none of a client that has gone, if its user is ${lines.length > 0 ? 'restricted' : 'deleted'}`, () => {
+  const ANN = 'user ann on nopass ~* +@all';
+  for (const [change, lines, last] of [
+    ['unchanged', undefined, '+OK'],
+    ['restricted', [`${ANN} -config`], '-NOPERM'],
+    ['deleted', [], '-NOPERM'],
+  ] as const)
+    it(`ends with ${last} if its connection closes, and its user is ${change}`, () => {
       const { accounts } = slave.commands.dispatcher;
-      accounts.replace(usersFrom(['user ann on nopass ~* +@all']));
+      accounts.replace(usersFrom(['user default on >secret', ANN]));
       slave.client.say('AUTH ann any', 'MULTI', 'RPUSH jobs one', 'CONFIG SET hz 20', 'EXEC');
       Object.assign(slave.client.connection, { isClosing: true });
-      slave.client.leave();
-      accounts.replace(usersFrom(lines));
-      slave.say();
-      expect(other.say('LLEN jobs', 'CONFIG GET hz')).to.deep.equal([':1', '*2 $2 hz $2 10']);
+      if (lines !== undefined) accounts.replace(usersFrom(lines));
+      expect(slave.say()[0]).to.include(`*2 :1 ${last}`);
+      expect(other.say('CONFIG GET hz')).to.deep.equal([`*2 $2 hz $2 ${last === '+OK' ? 20 : 10}`]);
     });
 
   it('takes a setting back if the owner refuses it', () => {
