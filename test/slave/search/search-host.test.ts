@@ -309,7 +309,7 @@ describe('FT.DROPINDEX DD', () => {
     const slave = indexed(2_100, { sliceSteps: Infinity });
     const client = slave.client();
     client.say('FT.DROPINDEX i DD');
-    client.connection.suspended.interrupt('user-revoked');
+    client.connection.suspended.interrupt('user-deleted');
     expect([...slave.hear(client, 1), ...slave.say('DBSIZE')].join()).to.match(
       /^-ERR only some .*NOPERM.*,:52$/,
     );

@@ -10,7 +10,7 @@ export function reviewUser(client: Client, aclGuard: AclGuard, subscribers: Subs
   const user = aclGuard.userNow(connection);
   if (before !== undefined && (user === undefined || !subscribers.isFit(connection, user))) {
     subscribers.forget(connection);
-    connection.suspended?.interrupt('user-revoked');
+    connection.suspended?.interrupt(user === undefined ? 'user-deleted' : 'user-revoked');
     return connection.closeAfterReplies();
   }
   connection.user = user;

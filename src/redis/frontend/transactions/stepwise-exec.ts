@@ -80,6 +80,8 @@ export class StepwiseExec {
   readonly #plan: ExecPlan;
   readonly #early: EarlyEffects;
   #mayDeleteOwnUser = false;
+  /** Remembered, since a new user may get the same name. */
+  #wasUserDeleted = false;
 
   constructor(step: Step & { readonly kind: 'execute' | 'alone' }, deps: StepwiseDeps) {
     this.#deps = deps;
@@ -93,7 +95,9 @@ export class StepwiseExec {
     const { connection } = this.#deps;
     this.#early.begin(this.#step.kind === 'execute' && this.#step.watches.length > 0);
     const ticket = connection.defer();
-    const exec = suspend(connection);
+    const exec = suspend(connection, (why) => {
+      this.#wasUserDeleted ||= why === 'user-deleted';
+    });
     const replyCapture = (connection.replyCapture = new ReplyCapture());
     replyCapture.runAll(this.#steps(), (reply) => {
       connection.replyCapture = undefined;
@@ -131,6 +135,10 @@ export class StepwiseExec {
     return { raw: Buffer.concat(parts) };
   }
 
+  #isUserDeleted(): boolean {
+    return this.#wasUserDeleted || this.#deps.isUserDeleted();
+  }
+
   *#atOwner(): Steps<Reply> {
     const step = this.#step;
     if (step.kind === 'alone') return [];
@@ -144,7 +152,7 @@ export class StepwiseExec {
       // The commands were checked against the user's earlier permissions.
       denial: () => (connection.user?.line === rules ? undefined : notReady),
     };
-    while (!this.#deps.isUserDeleted()) {
+    while (!this.#isUserDeleted()) {
       const reply = yield* this.#attempt(step);
       if (interimIn(reply) === undefined) return reply;
       const pause = yield () => {
@@ -154,7 +162,7 @@ export class StepwiseExec {
       if ('reply' in pause && pause.reply === notReady) break;
     }
     if (step.watches.length > 0) watching.onUnwatched(step.slot, step.watches);
-    return this.#deps.isUserDeleted() ? userRevoked : notReady;
+    return this.#isUserDeleted() ? userRevoked : notReady;
   }
 
   *#attempt(step: Step & { readonly kind: 'execute' }): Steps<Reply> {
@@ -178,7 +186,7 @@ export class StepwiseExec {
     const reply = yield () => {
       const before = connection.subscriptions;
       // As in Redis, a transaction that deletes its own user runs to its end.
-      const isDenied = !this.#mayDeleteOwnUser && this.#deps.isUserDeleted();
+      const isDenied = !this.#mayDeleteOwnUser && this.#isUserDeleted();
       this.#mayDeleteOwnUser ||= !isDenied && mayDelete(command, connection.user?.name);
       if (connection.isClosing && OF_CONNECTION.test(nameIn(command))) connection.reply(undefined);
       else if (isDenied) connection.reply(userRevoked);

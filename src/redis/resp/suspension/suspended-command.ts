@@ -21,8 +21,10 @@ export type Interruption =
   | 'closing'
   | 'closed'
   | 'user-changed'
-  /** The connection is about to be closed, because its user is deleted or has lost a right that it needs. */
+  /** The connection is about to be closed, because its user has lost a right that it needs. */
   | 'user-revoked'
+  /** The connection is about to be closed, because its user is deleted, or its provisional login is refused. */
+  | 'user-deleted'
   /** All of the client's deferred commands have their replies. */
   | 'drained';
 
@@ -97,7 +99,7 @@ export class SuspendedCommand {
       this.isClosed = true;
       this.#cancelDeadline?.();
     } else if (why === 'user-changed') this.denial ??= this.#denialNow?.();
-    else if (why === 'user-revoked') this.denial = userRevoked;
+    else if (why === 'user-revoked' || why === 'user-deleted') this.denial = userRevoked;
     this.#outer?.interrupt(why);
     this.#onInterruption?.(why);
   }

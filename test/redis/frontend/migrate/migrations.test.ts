@@ -95,7 +95,7 @@ describe('a migration', () => {
 
   it('sends nothing if its user is deleted during the handshake', () => {
     const { sent, migrate, connection } = scene(() => {
-      connection.suspended.interrupt('user-revoked');
+      connection.suspended.interrupt('user-deleted');
       return true;
     });
     expect(migrate('a 5 0')).to.match(/^NOPERM/);

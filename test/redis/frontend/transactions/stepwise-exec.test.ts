@@ -57,6 +57,17 @@ describe('a transaction that runs in steps', () => {
       expect(other.say('CONFIG GET hz')).to.deep.equal([`*2 $2 hz $2 ${last === '+OK' ? 20 : 10}`]);
     });
 
+  it('stays stopped if the name of its deleted user is used again', () => {
+    const { dispatcher } = slave.commands;
+    dispatcher.accounts.replace(usersFrom([ANN]));
+    slave.client.say('AUTH ann any', 'MULTI', 'RPUSH jobs one', 'CONFIG SET hz 20', 'EXEC');
+    for (const lines of [[], [ANN]]) {
+      dispatcher.accounts.replace(usersFrom(lines));
+      dispatcher.usersChanged();
+    }
+    expect(slave.say()[0]).to.include('*2 :1 -NOPERM');
+  });
+
   it('takes a setting back if the owner refuses it', () => {
     slave.client.say('MULTI', 'CONFIG SET set-max-intset-entries 1', 'SADD s 1 2');
     slave.commands.data.stop();
