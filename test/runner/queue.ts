@@ -41,10 +41,9 @@ export async function runQueue(
     for (const job of waiting) {
       if (running.size >= capacity.jobsMax) break;
       const others = [...running.keys()].filter((other) => other !== background || job.isAlone);
-      if (!fits([...others, job], capacity)) {
-        if (background !== undefined || job.mayYield !== true) continue;
-        background = job;
-      }
+      const hasRoom = fits([...others, job], capacity);
+      if (!hasRoom && job.mayYield === true) background ??= job;
+      if (!hasRoom && job !== background) continue;
       waiting.delete(job);
       const ended = run(job, job === background).then(() => job);
       running.set(job, ended);
