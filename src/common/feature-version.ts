@@ -11,7 +11,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** The highest feature version that this build supports. */
-export const FEATURE_VERSION = 13;
+export const FEATURE_VERSION = 14;
 
 /** The feature version that introduces each feature. At version 0, the metadata log (journal) is not replicated. */
 const FEATURE_VERSIONS = {
@@ -120,6 +120,11 @@ const FEATURE_VERSIONS = {
 
   /** The metadata log has the cluster's configuration of users only in the form that records edits. */
   'saved-users': 13,
+
+  /** Transactions span partitions. Their locks and decisions are hidden records. */
+  'cross-partition-transactions': 14,
+  /** A new ring may have rules that give several keys one slot, as a hash tag does. */
+  'slot-rules': 14,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;
