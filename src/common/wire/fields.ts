@@ -3,6 +3,7 @@
  *
  *     u8 u16 u32 u48 f64      numbers; a double is always finite
  *     text                    u8 length (0 to 64) │ that many printable ASCII characters, no blanks
+ *     bytes, latin1           u32 length │ any bytes
  *     store                   16 bytes
  *     proof                   96 bytes: see `io/store-key.ts`
  *
@@ -21,7 +22,7 @@ import {
   storeId,
 } from '../ids.ts';
 import { invariant } from '../invariant.ts';
-import { roomFor } from '../util/short-copy.ts';
+import { putBytes, putText, roomFor } from '../util/short-copy.ts';
 import type { Stamp } from '../time.ts';
 
 /** The largest number of six bytes. Epochs and sequence numbers are limited to this. */
@@ -86,6 +87,16 @@ export class FieldWriter {
     invariant(isText(text), 'a text in a frame has up to 64 printable characters');
     this.u8(text.length);
     this.#at += this.#buffer.write(text, this.#at, 'latin1');
+  }
+
+  bytes(bytes: Buffer): void {
+    this.u32(bytes.length);
+    this.#at = putBytes(this.#buffer, this.#at, bytes);
+  }
+
+  latin1(text: string): void {
+    this.u32(text.length);
+    this.#at = putText(this.#buffer, this.#at, text);
   }
 
   store(store: StoreId): void {
@@ -179,6 +190,22 @@ export class FieldReader {
     const text = this.text();
     if (text === '') this.refuse();
     return text;
+  }
+
+  /** Returns a slice of the buffer, not a copy. */
+  bytes(): Buffer {
+    return this.#buffer.subarray(this.#skip(this.u32()), this.#at);
+  }
+
+  latin1(): string {
+    return this.#buffer.toString('latin1', this.#skip(this.u32()), this.#at);
+  }
+
+  /** Passes over bytes, and returns where they begin. */
+  #skip(length: number): number {
+    if (!this.#has(length)) return this.#at;
+    this.#at += length;
+    return this.#at - length;
   }
 
   partition(): Partition {

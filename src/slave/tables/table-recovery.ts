@@ -1,15 +1,20 @@
 /** Reads the tables back when a slave starts, and verifies them against their checksums. */
+import { EMPTY } from '../../common/util/empty.ts';
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../redis/keyspace/database-map.ts';
-import { type Partition, INDEXES } from '../../common/ids.ts';
+import { INDEXES, type Partition, TRANSACTIONS } from '../../common/ids.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { keyAbove, type OrderedStore, type StoredRecord } from '../../common/store/ordered-store.ts';
+import { LockTable } from '../log/lock-table.ts';
 import { type AllCounted, checkSum, TableAudit } from './audit.ts';
 import { decodeRecord } from './record.ts';
 import { START } from '../log/position.ts';
 import {
+  databaseSpan,
   dataKey,
   dataSpan,
+  keyOfData,
   partitionOfTable,
+  type Span,
   sumKey,
   type TableId,
   tableIdsOf,
@@ -108,12 +113,36 @@ function recoverRecords(store: Store, table: Table): void {
   table.bytes = bytes;
   table.expiring = expiring;
   table.elsewhere = new DatabaseCounts(elsewhere);
-  const catalogRecords = table.elsewhere.list.find(([database]) => database === INDEXES)?.[1].keys ?? 0;
+  const catalogRecords = recordsIn(table, INDEXES);
+  const transactionRecords = recordsIn(table, TRANSACTIONS);
   table.hasCatalog = catalogRecords > 0;
-  table.hasPages = table.elsewhere.hidden.keys > catalogRecords;
+  table.hasPages = table.elsewhere.hidden.keys > catalogRecords + transactionRecords;
+  if (transactionRecords > 0) recoverLocks(store, table, transactionRecords);
   if (totals === undefined) return;
   table.assumed = { count: table.count, digest: table.digest, bytes };
   table.paged.isPartial = table.hasPages;
+}
+
+const recordsIn = ({ elsewhere }: Table, wanted: number): number =>
+  elsewhere.list.find(([database]) => database === wanted)?.[1].keys ?? 0;
+
+function recoverLocks(store: OrderedStore, table: Table, expected: number): void {
+  const transactions = (table.transactions = new LockTable());
+  let found = 0;
+  forEachRecord(store, databaseSpan(table.id, TRANSACTIONS), ({ key, value }) => {
+    transactions.note(keyOfData(key, EMPTY), decodeRecord(key, value).value);
+    found += 1;
+  });
+  if (found !== expected) throw new BrokenStore(`partition ${table.partition} lacks records of transactions`);
+}
+
+function forEachRecord(store: OrderedStore, span: Span, take: (record: StoredRecord) => void): void {
+  for (let from: Buffer | undefined = span.from; from !== undefined;) {
+    const part: readonly StoredRecord[] = store.range(from, span.to, PART);
+    for (const record of part) take(record);
+    const last = part.at(-1);
+    from = last && keyAbove(last.key);
+  }
 }
 
 function storedTotals(store: OrderedStore, id: TableId): Totals | undefined {
@@ -123,13 +152,7 @@ function storedTotals(store: OrderedStore, id: TableId): Totals | undefined {
 
 function countRecords(store: OrderedStore, table: Table): Totals {
   const audit = new TableAudit();
-  const span = dataSpan(table.id);
-  for (let from: Buffer | undefined = span.from; from !== undefined;) {
-    const part: readonly StoredRecord[] = store.range(from, span.to, PART);
-    for (const record of part) audit.take(record);
-    const last = part.at(-1);
-    from = last && keyAbove(last.key);
-  }
+  forEachRecord(store, dataSpan(table.id), (record) => audit.take(record));
   checkSum(table.partition, audit, table);
   table.paged.complete(audit.paged.names);
   return { bytes: audit.bytes, expiring: audit.expiring, elsewhere: audit.elsewhere.list };

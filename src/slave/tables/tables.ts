@@ -33,6 +33,7 @@ import {
   type Partition,
   SWAPS,
   INDEXES,
+  TRANSACTIONS,
 } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { TableDigest } from '../../common/message/control.ts';
@@ -57,6 +58,7 @@ import type { StoredDedupEntries } from './long-dedup-entries.ts';
 import type { TableScrub } from './table-scrub.ts';
 import type { Prefetch, TableStore } from '../../storage/table-store.ts';
 import { noteWritten, type TableIndexes } from '../search/table-indexes.ts';
+import { LockTable } from '../log/lock-table.ts';
 
 /** The records of a wiped or flushed table that may still be in the store. */
 export interface Leftovers {
@@ -93,6 +95,8 @@ export interface Table {
   readonly paged: PagedKeys;
   /** Whether the table may have records of the search catalog. */
   hasCatalog: boolean;
+  /** The committed locks and decisions. Undefined if the table has no record of a cross-partition transaction. */
+  transactions: LockTable | undefined;
   /** Undefined until a tick or a search needs the table's indexes. */
   search: TableIndexes | undefined;
   /** The database map as of `applied`, or undefined if its record is damaged. */
@@ -152,6 +156,7 @@ export const emptyTable = (
   hasPages: false,
   paged: new PagedKeys(),
   hasCatalog: false,
+  transactions: undefined,
   search: undefined,
   databaseMap: UNSWAPPED,
   expiring: 0,
@@ -311,10 +316,15 @@ function hold(table: Table, written: Written, { records }: Memory): void {
 function holdHidden(table: Table, written: Written): void {
   const { database } = written;
   if (database === INDEXES) table.hasCatalog = true;
+  else if (database === TRANSACTIONS) holdOfTransaction(table, written);
   else table.hasPages ||= database !== APPLIED_OFFSETS;
   if (database !== SWAPS) return;
   table.databaseMap = mapIn(written);
   if (table.search?.database !== table.databaseMap.stored(0)) table.search = undefined;
+}
+
+function holdOfTransaction(table: Table, { key, isDeleted, buffer, from, to }: Written): void {
+  (table.transactions ??= new LockTable()).note(key, isDeleted ? undefined : buffer.subarray(from, to));
 }
 
 const mapIn = ({ isDeleted, buffer, from, to }: Written): DatabaseMap =>
