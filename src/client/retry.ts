@@ -80,5 +80,5 @@ export function backOffMs(waits: number, random: Prng): number {
   return base + below(random, base / 2 + 1);
 }
 
-/** The address in `MOVED slot host:port`; undefined for any other error. */
-export const movedTo = (text: string): string | undefined => /^MOVED \d+ (\S+)/.exec(text)?.[1];
+/** The address in `MOVED slot host:port`, or in such an `ASK`; undefined for any other error. */
+export const movedTo = (text: string): string | undefined => /^(?:MOVED|ASK) \d+ (\S+)/.exec(text)?.[1];

@@ -191,16 +191,17 @@ export function withCause(error: string): string {
  */
 export const noGoodReplicas = new Failure('NOREPLICAS Not enough good replicas to write.');
 
-const REFUSAL = /^(?:CLUSTERDOWN|TRYAGAIN|MOVED|NOREPLICAS(?! Not enough good))(?=[ \r]|$)/;
+const REFUSAL = /^(?:CLUSTERDOWN|TRYAGAIN|MOVED|ASK|NOREPLICAS(?! Not enough good))(?=[ \r]|$)/;
 
 export type RefusalCode = 'CLUSTERDOWN' | 'TRYAGAIN' | 'MOVED' | 'NOREPLICAS';
 
 /**
  * If the error is a refusal, returns its code. A refused command had no effect (protocol W2), and the gateway retries
  * it. Slaves use this function too: after a refusal they refuse the gateway's later commands for that partition.
+ * ASK, the redirect for a key under a slot rule, counts as MOVED.
  */
 export const refusalIn = (error: string): RefusalCode | undefined =>
-  REFUSAL.exec(error)?.[0] as RefusalCode | undefined; // The pattern matches only these words.
+  REFUSAL.exec(error)?.[0].replace('ASK', 'MOVED') as RefusalCode | undefined; // The pattern matches only these words.
 
 /**
  * The cause of a CLUSTERDOWN error after which no retry helps. Servers of all versions recognize its first words, so do

@@ -15,6 +15,7 @@ import type { Epoch, Partition, SlaveId, StoreId } from './ids.ts';
 import type { Replication } from './replication.ts';
 import type { ScriptErrors } from './script-errors.ts';
 import type { Sickness } from './message/health.ts';
+import type { SlotRules } from './slot-rules.ts';
 
 /** A replica's identity: the slave's name together with the id of its data directory (protocol N3). */
 export interface Member {
@@ -115,6 +116,8 @@ export interface SlaveRecord {
  */
 export interface ClusterSettings {
   readonly partitions: number;
+  /** The slot rules, if there are any. They are final once the cluster is founded. */
+  readonly together?: SlotRules | undefined;
   /** How many slaves hold each key, the owner included. 0 means 'all', because `Infinity` cannot be encoded. */
   readonly replicas: number;
   readonly minCopies: number;

@@ -15,12 +15,20 @@ import { partitionIn } from '../redis/resp/parse/partition-args.ts';
 import { type CommandSpec, isOnOnlyPartition } from '../redis/commands/registry.ts';
 import { refusalWithoutKeys } from '../redis/commands/run.ts';
 import { fault } from '../common/fault.ts';
-import { type Key, key, type Partition, partition, type SlaveId, slot as slotAt } from '../common/ids.ts';
+import {
+  type Key,
+  key,
+  type Partition,
+  partition,
+  type SlaveId,
+  slot as slotAt,
+  keysIn,
+} from '../common/ids.ts';
 import { Failure } from '../common/reply.ts';
 import type { NamedText } from '../redis/frontend/scripting/script-cache.ts';
 import { transactArgs } from '../redis/frontend/transactions/transact-args.ts';
 import type { OwnerStep } from '../redis/frontend/transactions/transaction.ts';
-import { areTogether, partitionOf, partitionOfKey, slotOf } from '../common/slot.ts';
+import { areTogether, partitionOf, partitionOfKey, type Sharding, slotOfKey } from '../common/slot.ts';
 import type { Request } from '../redis/resp/request.ts';
 import { encodeCommand } from '../redis/resp/writer.ts';
 import { headOf } from './resp-head.ts';
@@ -120,6 +128,13 @@ export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
     ? tooLargeYet
     : undefined;
 
+/** What a key's partition depends on, apart from its name. */
+export interface RoutingScope {
+  readonly sharding: Sharding;
+  /** The client's database. */
+  readonly database: number;
+}
+
 /**
  * Routes a command of kind `read` or `write` that has passed `checkCommand`. If given, `command.keys` decides where the
  * command runs; this serves commands that name no keys. The reply will carry the number `request`.
@@ -128,15 +143,18 @@ export function routeCommand(
   request: number,
   spec: CommandSpec,
   command: Request & { readonly keys?: readonly Key[] },
-  partitions: number,
+  { sharding, database }: RoutingScope,
 ): Routed | Failure {
+  const { partitions } = sharding;
   const only = command.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
-    return single(request, spec, command, partitionOfKey(key(only), partitions));
+    return single(request, spec, command, partitionOfKey(key(only), sharding, database));
   const slots =
     spec.splits === undefined
-      ? (command.keys ?? keysOf(spec, command.args)).map((name) => slotOf(name))
-      : slotsOfArgs(command.args, lastKeyOf(spec));
+      ? (command.keys ?? keysIn(database, keysOf(spec, command.args))).map((name) =>
+          slotOfKey(name, sharding),
+        )
+      : slotsOfArgs(command.args, sharding, database, lastKeyOf(spec));
   if (partitions === 1 && isOnOnlyPartition(spec))
     return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));
   const [slot] = slots;

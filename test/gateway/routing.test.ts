@@ -43,7 +43,14 @@ describe('routing of a command', () => {
     const args = ['MSET', k0, '1', k1, '2'].map((arg) => Buffer.from(arg));
     const checked = checkCommand(args);
     if (checked instanceof Failure) throw new Error(checked.text);
-    expect(routeCommand(1, checked.spec, { args, raw: encodeCommand(args) }, 1)).to.include({
+    expect(
+      routeCommand(
+        1,
+        checked.spec,
+        { args, raw: encodeCommand(args) },
+        { sharding: { partitions: 1 }, database: 0 },
+      ),
+    ).to.include({
       kind: 'single',
     });
   });
@@ -53,7 +60,12 @@ describe('routing of a command', () => {
     const args = [Buffer.from('DEL'), name, Buffer.from(k0)];
     const checked = checkCommand(args);
     if (checked instanceof Failure) throw new Error(checked.text);
-    const found = routeCommand(1, checked.spec, { args, raw: encodeCommand(args) }, settings.partitions);
+    const found = routeCommand(
+      1,
+      checked.spec,
+      { args, raw: encodeCommand(args) },
+      { sharding: settings, database: 0 },
+    );
     expect(found).to.include({ kind: 'split' });
     const parts = found instanceof Failure || found.kind !== 'split' ? [] : found.parts;
     expect(parts[0]?.bytes).to.deep.equal(encodeCommand(['DEL', name]));

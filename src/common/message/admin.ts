@@ -50,6 +50,8 @@ import { type UncertainCount, uncertainCounts } from './uncertain-count.ts';
 import { type Usage, usage } from './usage.ts';
 import { type Sickness, SICKNESSES } from './health.ts';
 import type { PhrasePart } from '../text/phrase.ts';
+import type { SlotRules } from '../slot-rules.ts';
+import { together } from './slot-rules.ts';
 
 export type ClusterState = 'healthy' | 'healing' | 'degraded' | 'unavailable';
 
@@ -208,6 +210,8 @@ export interface Status {
   /** How many slaves should hold each key, the owner included. */
   readonly replicas: number | 'all';
   readonly partitions: number;
+  /** The slot rules. Omitted if there are none. */
+  readonly together?: SlotRules | undefined;
   readonly state: ClusterState;
   readonly slaves: readonly SlaveStatus[];
   readonly healing: Healing;
@@ -464,6 +468,7 @@ const status = record<Status>({
   replication: phrase,
   replicas,
   partitions: count,
+  together,
   state: oneOf('healthy', 'healing', 'degraded', 'unavailable'),
   slaves: all(slaveStatus),
   healing: record<Healing>({

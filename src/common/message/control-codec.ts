@@ -64,6 +64,7 @@ import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer, Writte
 import { REVISIONS_MAX } from '../users-notes.ts';
 import { FROM_SERVER, TO_SERVER, TYPES } from './control-types.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
+import { together } from './slot-rules.ts';
 
 /** The maximum length of a text field. Reasons, host names and kernel boot ids are all shorter. */
 export const CONTROL_TEXT_MAX = 1_024;
@@ -151,6 +152,7 @@ const membersMin = optional(integer(1, MEMBERS_MAX));
 
 const settings = record<ClusterSettings>({
   partitions: integer(1, SLOTS),
+  together,
   replicas: integer(0, MEMBERS_MAX),
   minCopies: integer(0, MEMBERS_MAX),
   membersMin,

@@ -17,7 +17,7 @@ import { holdsOf } from '../reconfiguration/fence-holds.ts';
 import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
 import type { SlaveReport } from '../../common/message/control.ts';
 import { key, partition as partitionAt } from '../../common/ids.ts';
-import { partitionOf, slotOf } from '../../common/slot.ts';
+import { partitionOf, slotOfKey } from '../../common/slot.ts';
 import {
   type Configuration,
   replicasMinOf,
@@ -125,6 +125,7 @@ export function statusOf(state: State): Status {
     replication,
     replicas: replicas === 0 ? 'all' : replicas,
     partitions,
+    ...slotRulesOf(view),
     state: healthOf(state),
     slaves: inOrder(view).map((record) => slaveStatus(state, record, held.get(record.id))),
     healing: healingOf(state),
@@ -272,8 +273,11 @@ const reported = (report: SlaveReport): Partial<SlaveStatus> => {
   };
 };
 
+const slotRulesOf = ({ settings: { together } }: View): Pick<Status, 'together'> =>
+  together === undefined ? {} : { together };
+
 export function whereOf({ settings, configurations }: View, name: Buffer): Where {
-  const slot = slotOf(key(name));
+  const slot = slotOfKey(key(name), settings);
   const partition = partitionOf(slot, settings.partitions);
   const configuration = configurations[partition];
   const [owner, ...replicas] = configuration?.members ?? [];

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 
 import { isOneRedis } from '../../status/diagnosis/machines.ts';
-import { partitionOfKey } from '../../common/slot.ts';
+import { partitionOf, slotOf } from '../../common/slot.ts';
 import { Data } from '../data/parts/data.tsx';
 import { type Present, usePresent } from '../io/diagnosis.ts';
 import type { LiveUpdates } from '../io/live.ts';
@@ -43,7 +43,8 @@ export function App({ live }: { readonly live: LiveUpdates }) {
       </>
     );
   const { partitions } = scene.settings;
-  const found = key === '' ? undefined : { name: key, partition: partitionOfKey(bytesOf(key), partitions) };
+  const found =
+    key === '' ? undefined : { name: key, partition: partitionOf(slotOf(bytesOf(key)), partitions) };
   return (
     <>
       <Header page={page} onScheme={onScheme}>

@@ -33,16 +33,18 @@ import {
   type Routed,
   routedIn,
   routeStep,
+  type RoutingScope,
 } from '../routing.ts';
 import { type LongReplies } from '../long-replies.ts';
 import { allByName, byName, inNameOf, type Known, placeOf } from '../scripts.ts';
 import { type TicketWrapper, forTransaction, onlyReply, withNulls } from './tickets.ts';
 import { type Route } from '../direct/route.ts';
+import type { Sharding } from '../../common/slot.ts';
 
 export type Args = readonly (Buffer | string)[];
 
 interface ForwarderDeps {
-  readonly options: DispatcherOptions & { readonly partitions: number; readonly isStandalone?: boolean };
+  readonly options: DispatcherOptions & Sharding & { readonly isStandalone?: boolean };
   readonly dispatcher: Pick<Dispatcher<Client>, 'scripts' | 'accounts' | 'databases' | 'reserveMessages'>;
   readonly notificationOrder: NotificationOrder;
   readonly machine: HeldWrites;
@@ -148,6 +150,15 @@ export class Forwarder {
     );
   }
 
+  /** How the cluster divides its keys. Until the first view arrives, the gateway's options say that. */
+  get sharding(): Sharding {
+    return this.#deps.view()?.settings ?? this.#deps.options;
+  }
+
+  scopeOf({ database }: Pick<Asker, 'database'>): RoutingScope {
+    return { sharding: this.sharding, database };
+  }
+
   #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
     if (isScript(spec)) return this.script(connection, [], { spec, args: request.args }, AS_IT_IS);
     const command = this.encodedFor(connection, spec, request);
@@ -157,7 +168,7 @@ export class Forwarder {
       this.supports('cross-slot-commands') &&
       spec.splits !== undefined;
     const whole = isWhole ? { ...spec, splits: undefined } : spec;
-    const routed = routeCommand(this.#deps.tickets.next, whole, command, this.#deps.options.partitions);
+    const routed = routeCommand(this.#deps.tickets.next, whole, command, this.scopeOf(connection));
     const hasNulls = spec.splits === 'mget' && connection.protocol === 3;
     const isLong = spec.lists && !(routed instanceof Failure);
     const wrap = isLong ? this.#gathered(connection, routed) : undefined;
@@ -228,7 +239,7 @@ export class Forwarder {
       this.#deps.tickets.next,
       command.spec,
       { args, raw, keys: place.keys },
-      partitions,
+      this.scopeOf(connection),
     );
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
     this.forward(connection, isSplit ? split : naming(named.scripts, routed), wrap, true);

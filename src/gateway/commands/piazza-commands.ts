@@ -30,6 +30,7 @@ import { routeCommand, type Routed, routeScan, routeSnapshot } from '../routing.
 import type { TicketWrapper } from './tickets.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Request } from '../../redis/resp/request.ts';
+import type { Sharding } from '../../common/slot.ts';
 
 /**
  * The size limit of a command for the leader. The arguments are sent as JSON, on the link that also carries the
@@ -54,7 +55,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   changeLibraries(connection: Connection, args: readonly Buffer[]): void;
 }
 
-type Options = Pick<DispatcherOptions, 'clock' | 'dataset'> & { readonly partitions: number };
+type Options = Pick<DispatcherOptions, 'clock' | 'dataset'> & Sharding;
 
 export class GatewayPiazzaCommands {
   readonly #router: Router;
@@ -178,7 +179,8 @@ export class GatewayPiazzaCommands {
       return this.#router.onScript(connection, head, command, carried);
     }
     const { raw } = this.#router.encodedFor(connection, spec, { args: argv, raw: encodeCommand(argv) });
-    const routed = routeCommand(this.#router.nextRequest(), spec, { args, raw }, this.#options.partitions);
+    const scope = { sharding: this.#router.view()?.settings ?? this.#options, database: connection.database };
+    const routed = routeCommand(this.#router.nextRequest(), spec, { args, raw }, scope);
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
     this.#router.forward(connection, isSplit ? split : routed, wrap);
   }

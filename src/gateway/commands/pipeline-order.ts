@@ -5,19 +5,19 @@
  * Invariant: a connection's unanswered commands on data are all for one partition, or there is only one of them.
  */
 import type { Partition } from '../../common/ids.ts';
-import { partitionOfKey } from '../../common/slot.ts';
+import { partitionOfKey, type Sharding } from '../../common/slot.ts';
 import { keysOf } from '../../redis/commands/check.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Client, DispatcherConnection } from '../../redis/frontend/session/dispatcher.ts';
 import { awaitsReplies } from '../../redis/resp/suspension/suspended-command.ts';
 
 export class PipelineOrder {
-  readonly #partitions: number;
+  readonly #sharding: () => Sharding;
   /** The partition of each connection's latest command on data; undefined if it may concern several. */
   readonly #latest = new WeakMap<DispatcherConnection, Partition | undefined>();
 
-  constructor(partitions: number) {
-    this.#partitions = partitions;
+  constructor(sharding: () => Sharding) {
+    this.#sharding = sharding;
   }
 
   /** Suspends the command, and returns true, if it could overtake an earlier command of its client. */
@@ -26,7 +26,7 @@ export class PipelineOrder {
     // A message waits for the earlier replies by itself, and no later command may pass it meanwhile.
     if (spec.kind === 'pubsub') this.#latest.delete(connection);
     if (spec.kind === 'read' || spec.kind === 'write')
-      return this.holdsFor(connection, this.#partitionOf(spec, args));
+      return this.holdsFor(connection, this.#partitionOf(spec, args, connection.database));
     return (spec.kind === 'ring' || spec.name === 'watch') && this.holdsFor(connection, undefined);
   }
 
@@ -38,8 +38,8 @@ export class PipelineOrder {
     return false;
   }
 
-  #partitionOf(spec: CommandSpec, args: readonly Buffer[]): Partition | undefined {
-    const partitions = keysOf(spec, args).map((name) => partitionOfKey(name, this.#partitions));
+  #partitionOf(spec: CommandSpec, args: readonly Buffer[], database: number): Partition | undefined {
+    const partitions = keysOf(spec, args).map((name) => partitionOfKey(name, this.#sharding(), database));
     return partitions.every((other) => other === partitions[0]) ? partitions[0] : undefined;
   }
 }

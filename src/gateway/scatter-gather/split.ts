@@ -6,7 +6,7 @@
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { key, type Partition, type Slot } from '../../common/ids.ts';
-import { partitionOf, slotOf } from '../../common/slot.ts';
+import { partitionOf, type Sharding, slotOfKey } from '../../common/slot.ts';
 import { bulkBytes, headerBytes, putCount, putArg } from '../../redis/resp/writer.ts';
 
 export interface RoutedPart {
@@ -26,8 +26,13 @@ interface SlotPart {
 }
 
 /** The slot of each key. `args[0]` is the command's name, and `last` is the last key's index, counted from the end. */
-export const slotsOfArgs = (args: readonly Buffer[], last = -1): readonly Slot[] =>
-  args.slice(1, args.length + last + 1).map((arg) => slotOf(key(arg)));
+export const slotsOfArgs = (
+  args: readonly Buffer[],
+  sharding: Sharding,
+  database: number,
+  last = -1,
+): readonly Slot[] =>
+  args.slice(1, args.length + last + 1).map((arg) => slotOfKey(key(arg), sharding, database));
 
 /** Builds one command per slot. Arguments after the keys, such as the path of `JSON.MGET`, are repeated in each. */
 export function split(

@@ -11,7 +11,7 @@ import { fault } from '../../common/fault.ts';
 import { type Key, key, type Slot } from '../../common/ids.ts';
 import { noteProgress, noteSize } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';
-import { areTogether, slotOf } from '../../common/slot.ts';
+import { areTogether, type Sharding, slotOfKey } from '../../common/slot.ts';
 import { crossSlot, tooLarge, wrongArity } from '../resp/errors.ts';
 import { isNoKey, type KeySearch } from './command-metadata.ts';
 import { integerOf } from '../resp/parse/integer.ts';
@@ -166,16 +166,17 @@ function lastOf({ isCounted, last, step, limit }: KeySearch, start: number, args
 
 /**
  * The slot of the first key; undefined if there are no keys. CROSSSLOT if the keys span several partitions, since a
- * command runs on a single slave.
+ * command runs on a single slave. The keys must have their database prefix (`keysIn`).
  */
-export function slotOfKeys(keys: readonly Key[], partitions: number): Slot | undefined | Failure {
+export function slotOfKeys(keys: readonly Key[], sharding: Sharding): Slot | undefined | Failure {
   const first = keys[0];
   if (first === undefined) return undefined;
-  const slot = slotOf(first);
+  const { partitions } = sharding;
+  const slot = slotOfKey(first, sharding);
   if (partitions === 1) return slot;
   for (const other of keys) {
     noteProgress();
-    if (!areTogether(slotOf(other), slot, partitions)) return crossSlot;
+    if (!areTogether(slotOfKey(other, sharding), slot, partitions)) return crossSlot;
   }
   return slot;
 }

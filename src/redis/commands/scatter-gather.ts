@@ -13,7 +13,7 @@
 import { addAll, addTo } from '../../common/util/add-to.ts';
 import { type Key, key, type Partition } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
+import { partitionOf, slotsOf, nearestSlotIn } from '../../common/slot.ts';
 import { type ScanPosition, slotOfCursor } from '../keyspace/cursor-table.ts';
 
 /**
@@ -121,8 +121,10 @@ export interface KeysQuery {
   readonly isVisible?: ((key: string) => boolean) | undefined;
 }
 
-interface Round {
+export interface Round {
   readonly keys: readonly Buffer[];
+  /** The same keys, by the partition that has listed them. */
+  readonly pages: readonly { readonly partition: Partition; readonly keys: readonly Buffer[] }[];
   /** The number of keys that were looked at, whether they match or not. */
   readonly seen: number;
   /** Where to go on in the partitions that are not finished. */
@@ -148,19 +150,22 @@ export function* look(
   const left: ScanPosition[] = [];
   let seen = 0;
   let swaps: number | undefined;
-  for (const reply of yield questions) {
+  const pages: Round['pages'][number][] = [];
+  const replies = yield questions;
+  for (const [index, { partition }] of questions.entries()) {
+    const reply = replies[index];
     if (reply instanceof Failure) return reply;
     const page = pageOf(reply);
     if (page === undefined) return invalidReply;
-    addAll(
-      keys,
-      page.keys.filter((name) => isVisible(key(name))),
-    );
+    const visible = page.keys.filter((name) => isVisible(key(name)));
+    addAll(keys, visible);
+    pages.push({ partition, keys: visible });
     seen += page.seen;
     ({ swaps } = page);
-    if (page.next !== undefined) left.push({ slot: slotOf(page.next), after: page.next });
+    if (page.next !== undefined)
+      left.push({ slot: nearestSlotIn(partition, partitions, page.next), after: page.next });
   }
-  return { keys, seen, left, swaps };
+  return { keys, pages, seen, left, swaps };
 }
 
 /** A page of SCAN. */

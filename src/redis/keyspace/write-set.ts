@@ -305,7 +305,7 @@ export class WriteSet implements Data, ReadView {
     // No key can be this long, and the store could not look it up.
     if (name.length > KEY_BYTES_MAX) return undefined;
     const key = this.keyOf(name);
-    if (!this.holds(key)) throw ELSEWHERE;
+    if (!this.holds(keyIn(this.database, name))) throw ELSEWHERE;
     if (this.isInScript && this.timer()()) throw TOO_LONG;
     this.stray();
     return this.#lookUp(key);
@@ -444,6 +444,7 @@ export class WriteSet implements Data, ReadView {
     (this.#changes ??= []).push({ key: keyIn(this.database, name), events });
   }
 
+  /** Whether the key belongs to this partition. Its database has the number that clients select. */
   holds(key: Key): boolean {
     return this.#readView.holds?.(key) ?? true;
   }

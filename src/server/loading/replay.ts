@@ -17,6 +17,7 @@ import type { Part } from '../../redis/commands/part.ts';
 import { runOf } from '../../redis/commands/registry.ts';
 import { isFlush } from '../../redis/commands/generic/flush.ts';
 import { isOnIndex, translated } from '../../transfer/indexes/logged-commands.ts';
+import type { Sharding } from '../../common/slot.ts';
 
 export type ReplayStep =
   | { readonly kind: 'write'; readonly partition: number; readonly command: Part }
@@ -24,8 +25,7 @@ export type ReplayStep =
   | { readonly kind: 'flush'; readonly command: Part }
   | { readonly kind: 'function'; readonly args: readonly Buffer[] };
 
-export interface ReplayOptions {
-  readonly partitions: number;
+export interface ReplayOptions extends Sharding {
   readonly databases: number;
   /** Maps a logged name, which `rename-command` may have changed, to the real name. Both are in lower case. */
   readonly realNameOf: (name: string) => string;
@@ -53,7 +53,7 @@ export class AofReplay {
 
   constructor(options: ReplayOptions) {
     this.#options = options;
-    this.#routing = { partitions: options.partitions, isSkipped: () => false };
+    this.#routing = { partitions: options.partitions, together: options.together, isSkipped: () => false };
   }
 
   /** Each file begins in database 0. */

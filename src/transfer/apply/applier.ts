@@ -139,6 +139,7 @@ export class Applier {
       isSkipped: this.#isSkipped,
       isIndexSkipped: this.#isIndexSkipped,
       canSwap: api.canSwap,
+      together: api.together,
       onRefusal: this.#options.onRefusal,
     }));
     const tasks = [
@@ -182,6 +183,7 @@ export class Applier {
       isSkipped: this.#isSkipped,
       isIndexSkipped: this.#isIndexSkipped,
       partitions: api.partitions,
+      together: api.together,
       databases,
       sweepBytes,
       splitsHeavy,

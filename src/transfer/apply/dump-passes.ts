@@ -4,7 +4,7 @@
  */
 import { key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { slotOf } from '../../common/slot.ts';
+import { type Sharding, slotOfKey } from '../../common/slot.ts';
 import { commandOf } from '../../redis/commands/registry.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { DumpError } from '../../redis/rdb/dump-error.ts';
@@ -23,13 +23,12 @@ import type { SpoolReader } from './spool-reader.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped, obstacleIn } from '../indexes/compatibility.ts';
 
-export interface DumpDeps {
+export interface DumpDeps extends Sharding {
   readonly spool: SpoolReader;
   readonly signal: AbortSignal;
   readonly isSkipped: IsSkipped;
   /** Undefined if this dump's search indexes are ignored, because they are copied from another source server. */
   readonly isIndexSkipped: IsSkipped | undefined;
-  readonly partitions: number;
   /** The number of databases in the cluster. */
   readonly databases: number;
   readonly sweepBytes: number;
@@ -155,9 +154,9 @@ export class DumpPass {
   }
 }
 
-function addCommands(order: SlotOrder, record: DumpRecord, { splitsHeavy }: DumpDeps): void {
-  const slot = slotOf(key(record.key));
-  for (const args of commandsOf(record, splitsHeavy)) order.add(slot, partOf(args, record.database));
+function addCommands(order: SlotOrder, record: DumpRecord, deps: DumpDeps): void {
+  const slot = slotOfKey(key(record.key), deps, record.database);
+  for (const args of commandsOf(record, deps.splitsHeavy)) order.add(slot, partOf(args, record.database));
 }
 
 export function partOf(argv: Args, database: number): Part {

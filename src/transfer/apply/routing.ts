@@ -6,15 +6,14 @@
  */
 import { isSwapdb } from '../../redis/commands/generic/swap.ts';
 import { type Key, key } from '../../common/ids.ts';
-import { partitionOfKey } from '../../common/slot.ts';
+import { partitionOfKey, type Sharding } from '../../common/slot.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { foundBy, keysOf } from '../../redis/commands/check.ts';
 import type { Part } from '../../redis/commands/part.ts';
 import { specIn } from '../../redis/commands/registry.ts';
 import { ApplyError, commandText } from './apply-error.ts';
 
-export interface Routing {
-  readonly partitions: number;
+export interface Routing extends Sharding {
   readonly isSkipped: (key: Key) => boolean;
 }
 
@@ -39,14 +38,15 @@ export const ACROSS_PARTITIONS = 'move into a piazza-server, or give such keys t
  * @throws ApplyError if the command names no key.
  */
 export function routesOf(command: Part, routing: Routing): Routes | string {
-  const { partitions, isSkipped } = routing;
+  const { isSkipped } = routing;
   if (isSwapdb(command.spec)) return [[0, command]];
   const keys = keysOf(command.spec, command.args);
   const [first] = keys;
   if (first === undefined)
     throw new ApplyError(`Piazza cannot apply ${commandText(command)}: it names no key`);
-  const partition = partitionOfKey(first, partitions);
-  const isTogether = keys.length === 1 || keys.every((one) => partitionOfKey(one, partitions) === partition);
+  const partition = partitionOfKey(first, routing, command.database);
+  const isTogether =
+    keys.length === 1 || keys.every((one) => partitionOfKey(one, routing, command.database) === partition);
   const hasSkipped = keys.some(isSkipped);
   if (isTogether && !hasSkipped) return [[partition, command]];
   if (isDivisible(command)) return divided(command, keys.length, routing);
@@ -71,7 +71,7 @@ function divided({ spec, args, database = 0 }: Part, count: number, routing: Rou
   for (let at = from; at < to; at += width) {
     const name = key(args[at] as Buffer); // `keysOf` found a key here.
     if (routing.isSkipped(name)) continue;
-    const partition = partitionOfKey(name, routing.partitions);
+    const partition = partitionOfKey(name, routing, database);
     const share = shares.get(partition) ?? args.slice(0, from);
     addAll(share, args.slice(at, at + width));
     shares.set(partition, share);

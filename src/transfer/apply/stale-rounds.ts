@@ -7,7 +7,6 @@
  * kept until the key has been copied. So a restart cannot forget the key.
  */
 import type { Key } from '../../common/ids.ts';
-import { partitionOfKey } from '../../common/slot.ts';
 import type { World } from '../context.ts';
 import { ConditionVariable } from '../condition.ts';
 import { positionInStream } from './positions.ts';
@@ -98,7 +97,7 @@ export class StaleRounds {
     const { replicationId } = spool;
     const keys = stale.dueAt(offset);
     if (keys.length === 0) return;
-    const partitions = [...new Set(keys.map((key) => partitionOfKey(key, queues.partitions)))];
+    const partitions = [...new Set(keys.flatMap((key) => stream.partitionsOf(key)))];
     // Wait for earlier commands, which must not be applied on top of the copy.
     const areBehind = (): boolean =>
       partitions.filter((partition) => !queues.advanceTo(partition, positionInStream(offset))).length > 0;

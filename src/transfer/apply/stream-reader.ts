@@ -30,6 +30,8 @@ import { isDivisible, type Routes, routesOf, type Routing, writtenKeysOf } from 
 import type { StaleKeys } from './stale-keys.ts';
 import { SKIP_ADVICE } from '../indexes/compatibility.ts';
 import { isOnIndex, translated, type IndexRouting } from '../indexes/logged-commands.ts';
+import { partitionOfKey } from '../../common/slot.ts';
+import { type SlotRules, spreadDatabaseOf } from '../../common/slot-rules.ts';
 
 /** The reason why `read` has returned. */
 export type Pause =
@@ -54,6 +56,7 @@ export interface StreamDeps {
    */
   readonly isIndexSkipped: IsSkipped | undefined;
   readonly canSwap: boolean;
+  readonly together?: SlotRules | undefined;
   /** Called for each command that Piazza refuses, and whose keys are copied instead. */
   readonly onRefusal: (name: string, why: string) => void;
 }
@@ -100,13 +103,13 @@ export class ReplicationStreamReader {
 
   constructor(
     from: ResumePoint,
-    { queues, stale, isSkipped, isIndexSkipped, canSwap, onRefusal }: StreamDeps,
+    { queues, stale, isSkipped, isIndexSkipped, canSwap, together, onRefusal }: StreamDeps,
   ) {
     this.#canSwap = canSwap;
     this.#queues = queues;
     this.#stale = stale;
     this.#onRefusal = onRefusal;
-    this.#routing = { partitions: queues.partitions, isSkipped };
+    this.#routing = { partitions: queues.partitions, together, isSkipped };
     this.#indexRouting = isIndexSkipped && {
       partitions: queues.partitions,
       isIndexSkipped,
@@ -232,16 +235,23 @@ export class ReplicationStreamReader {
     }
   }
 
+  /** The partitions that hold a key of this name in any database. */
+  partitionsOf(name: Key): readonly number[] {
+    const routing = this.#routing;
+    const databases = [...(routing.together?.databases ?? []), spreadDatabaseOf(routing.together)];
+    return databases.map((database) => partitionOfKey(name, routing, database));
+  }
+
   /** Routes the part of a command that involves no stale key. */
   #routesBesideStale(command: Part): Routes | string {
     const stale = this.#stale;
-    const { partitions, isSkipped } = this.#routing;
+    const { isSkipped } = this.#routing;
     if (isSwapdb(command.spec)) this.#leaveOut(stale.names);
     const named = keysOf(command.spec, command.args).filter((name) => stale.has(name));
     if (named.length === 0) return routesOf(command, this.#routing);
     this.#leaveOut(isDivisible(command) ? named : writtenKeysOf(command));
     if (!isDivisible(command)) return [];
-    return routesOf(command, { partitions, isSkipped: (name) => isSkipped(name) || stale.has(name) });
+    return routesOf(command, { ...this.#routing, isSkipped: (name) => isSkipped(name) || stale.has(name) });
   }
 
   /**

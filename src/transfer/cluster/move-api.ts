@@ -25,6 +25,8 @@ import { judge } from '../../client/retry.ts';
 import type { Args } from '../../client/args.ts';
 import { REFUSED } from '../../common/wire/shape.ts';
 import { addAll } from '../../common/util/add-to.ts';
+import type { Sharding } from '../../common/slot.ts';
+import type { SlotRules } from '../../common/slot-rules.ts';
 
 export type { Move };
 
@@ -77,16 +79,18 @@ export const newMoveId = (): string => randomBytes(8).toString('hex');
 
 export class MoveApi {
   readonly partitions: number;
+  readonly together: SlotRules | undefined;
   /** Whether a batch may have SWAPDB. */
   readonly canSwap: boolean;
   readonly #deps: MoveApiDeps;
   /** Each partition's last known applied offset, used by `write`. */
   readonly #appliedOffsets = new Map<number, number>();
 
-  private constructor(deps: MoveApiDeps, partitions: number, canSwap: boolean) {
+  private constructor(deps: MoveApiDeps, { partitions, together }: Sharding, canSwap: boolean) {
     this.#deps = deps;
     this.canSwap = canSwap;
     this.partitions = partitions;
+    this.together = together;
   }
 
   /** @throws RefusedError if the cluster is not a Piazza, or its upgrade is not finished. */
@@ -98,7 +102,7 @@ export class MoveApi {
         'a move needs a finished upgrade: upgrade all servers of the cluster first',
       );
     const canSwap = status.partitions === 1 && versionHas(featureVersionOf(status), 'swapped-databases');
-    return new MoveApi(deps, status.partitions, canSwap);
+    return new MoveApi(deps, status, canSwap);
   }
 
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined if there never was a move. */

@@ -8,7 +8,7 @@
 import { type Key, key, keyIn } from '../../common/ids.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { copyOfPart } from '../../common/util/short-copy.ts';
-import { partitionOfKey } from '../../common/slot.ts';
+import { partitionOfKey, type Sharding } from '../../common/slot.ts';
 
 /** A key and its value, as read from a file. */
 export interface Item extends KeyRecord {
@@ -37,13 +37,13 @@ export const isShort = ({ value }: Item): boolean => value.length <= VALUE_BYTES
 const copyOf = (bytes: Buffer): Buffer => copyOfPart(bytes, 0, bytes.length);
 
 export class LoadBatches {
-  readonly #partitions: number;
+  readonly #sharding: Sharding;
   /** The open batches, by database and partition. */
   readonly #batches = new Map<number, Map<Key, Item>>();
   #count = 0;
 
-  constructor(partitions: number) {
-    this.#partitions = partitions;
+  constructor(sharding: Sharding) {
+    this.#sharding = sharding;
   }
 
   /** Adds a short value. Returns a batch that must be sent now, because it is full or already had this key. */
@@ -79,7 +79,7 @@ export class LoadBatches {
   }
 
   #placeOf(name: Key, database = 0): number {
-    return database * this.#partitions + partitionOfKey(name, this.#partitions);
+    return database * this.#sharding.partitions + partitionOfKey(name, this.#sharding, database);
   }
 
   #take(place: number, batch: Batch): Batch {

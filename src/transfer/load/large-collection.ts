@@ -68,6 +68,8 @@ export function isHeavy({ value, isCollection }: Pick<KeyRecord, 'value' | 'isCo
 }
 
 export interface Destination {
+  /** A key's slot at the destination; by default, Redis' slot. */
+  readonly slotOf?: typeof slotOf;
   readonly send: (args: Args) => Promise<Reply>;
   /** If true, an existing key is not overwritten. */
   readonly keeps: boolean;
@@ -92,7 +94,7 @@ export class LargeCollection {
   constructor(key: Buffer, to: Destination) {
     this.#key = key;
     this.#to = to;
-    this.#beside = keyBeside(key, randomBytes(8).toString('hex'));
+    this.#beside = keyBeside(key, randomBytes(8).toString('hex'), to.slotOf);
   }
 
   /**
@@ -202,11 +204,13 @@ export class LargeCollection {
 }
 
 /** A temporary key in the same slot as `key`, with a self-explanatory name. */
-export function keyBeside(key: Buffer, id: string): Buffer {
+export function keyBeside(key: Buffer, id: string, slotThere = slotOf): Buffer {
   const name = key.toString('latin1');
-  const slot = slotOf(name);
+  const slot = slotThere(name);
   for (let tries = 0; ; tries += 1) {
-    const beside = `${name.slice(0, NAME_BYTES_MAX)} (part of a restore: ${id} ${tries})`;
-    if (slotOf(beside) === slot) return Buffer.from(beside, 'latin1');
+    const plain = `${name.slice(0, NAME_BYTES_MAX)} (part of a restore: ${id} ${tries})`;
+    // A slot rule may give all such names one wrong slot. A tag overrides that rule.
+    const beside = [slot, slotOf(plain)].includes(slotThere(plain)) ? plain : `{${tries}}${plain}`;
+    if (slotThere(beside) === slot) return Buffer.from(beside, 'latin1');
   }
 }

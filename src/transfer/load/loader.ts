@@ -20,6 +20,8 @@ import type { Context } from '../context.ts';
 import { isHeavy, isPart, LargeCollection } from './large-collection.ts';
 import { isThere, restoring, restoringAll } from './restoring.ts';
 import { WriteWindow } from '../window.ts';
+import { type Sharding, slotOfKey, UNSHARDED } from '../../common/slot.ts';
+import type { Slot } from '../../common/ids.ts';
 
 /** Batching stops after this many refused batches. A single refusal may only mean that the server was busy. */
 const REFUSALS_MAX = 8;
@@ -51,6 +53,7 @@ export class Loader {
   readonly #keeps: boolean;
   readonly #window = new WriteWindow();
   #batches: LoadBatches | undefined;
+  #sharding: Sharding | undefined;
   #refusals = 0;
   #large: LargeCollection | undefined;
   #stored = 0;
@@ -87,7 +90,8 @@ export class Loader {
 
   /** Resolves when there is room for more, or with false if a write has failed and no more are accepted. */
   async put(item: Item): Promise<boolean> {
-    const batches = (this.#batches ??= new LoadBatches(await partitionsOf(this.#context)));
+    this.#sharding ??= await shardingOf(this.#context);
+    const batches = (this.#batches ??= new LoadBatches(this.#sharding));
     const name = nameOf(item);
     if (item.isRest !== true)
       this.#large = isPart(item) || isPagedString(item) ? this.#largeOf(item) : undefined;
@@ -181,7 +185,20 @@ export class Loader {
   #largeOf({ key, database }: Item): LargeCollection {
     const { world } = this.#context;
     const send = (args: Args): Promise<Reply> => this.#command(args, database);
-    return new LargeCollection(key, { send, keeps: this.#keeps, wallMs: () => world.wallMs() });
+    const slotOf = (name: string): Slot => slotOfKey(name, this.#sharding ?? UNSHARDED, database);
+    return new LargeCollection(key, { send, slotOf, keeps: this.#keeps, wallMs: () => world.wallMs() });
+  }
+}
+
+/** A user who may not ask for the status learns no slot rules. That only makes some writes span partitions. */
+async function shardingOf(context: Context): Promise<Sharding> {
+  const partitions = await partitionsOf(context);
+  if (partitions === 1) return UNSHARDED;
+  try {
+    return { partitions, together: (await context.cluster.status(context.call)).together };
+  } catch (error) {
+    if (error instanceof RefusedError) return { partitions };
+    throw error;
   }
 }
 

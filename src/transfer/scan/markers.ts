@@ -11,6 +11,7 @@ import { AnswerError, RefusedError, TimeoutError } from '../../client/errors.ts'
 import type { MoveApi } from '../cluster/move-api.ts';
 import { ConditionVariable } from '../condition.ts';
 import type { Listener } from '../remote/tracking.ts';
+import { spreadDatabaseOf } from '../../common/slot-rules.ts';
 
 /** How long to wait for the markers' reports. A gateway reports a lost link much sooner. */
 const REPORTS_MS_MAX = 10_000;
@@ -58,9 +59,11 @@ export class Markers implements Listener {
     const cluster = this.#cluster;
     this.#awaited.clear();
     const markers = new Map<number, Key>();
+    // Slot rules must not keep the markers together, so they have tags, and a database without a rule.
+    const database = spreadDatabaseOf(cluster.together);
     while (markers.size < cluster.partitions) {
-      const marker = keyOf(Buffer.from(`${this.#prefix}${(this.#serial += 1)}`));
-      markers.set(partitionOfKey(marker, cluster.partitions), marker);
+      const marker = keyOf(Buffer.from(`${this.#prefix}{${(this.#serial += 1)}}`));
+      markers.set(partitionOfKey(marker, cluster, database), marker);
     }
     for (const marker of markers.values()) this.#awaited.add(marker);
     await Promise.all(
@@ -68,7 +71,7 @@ export class Markers implements Listener {
         const commands = [
           ['SET', marker, ''],
           ['DEL', marker],
-        ].map((args) => ({ database: 0, args }));
+        ].map((args) => ({ database, args }));
         const written = await cluster.write({ id, partition, commands });
         if (written.kind !== 'done') throw new AnswerError(`a marker was refused: ${written.error}`);
       }),

@@ -40,7 +40,7 @@ export class PiazzaWriter implements Writer {
   async send(database: number, commands: readonly KeyCommand[]): Promise<void> {
     for (const command of commands) {
       const args = command.args.map((arg) => (typeof arg === 'string' ? Buffer.from(arg) : arg));
-      this.#batches.add(partitionOfKey(command.key, this.#api.partitions), partOf(args, database), command);
+      this.#batches.add(partitionOfKey(command.key, this.#api, database), partOf(args, database), command);
     }
     await this.#batches.untilCommitted();
   }

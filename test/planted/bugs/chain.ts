@@ -125,8 +125,8 @@ const bugs: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/reads/committed-reads.ts',
-        find: '  return isStrong ? redirect(state, partition, slot) : reply;\n',
-        replace: '  return state.host.protocol === undefined ? redirect(state, partition, slot) : reply;\n',
+        find: '  return isStrong ? redirect(state, reading) : reply;\n',
+        replace: '  return state.host.protocol === undefined ? redirect(state, reading) : reply;\n',
       },
     ],
   },

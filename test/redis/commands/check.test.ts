@@ -152,10 +152,10 @@ describe('keysOf', () => {
 describe('slotOfKeys', () => {
   it('is the first slot, if all keys are in one partition', () => {
     const keys = (...argv: readonly string[]) => argv.map((arg) => key(Buffer.from(arg)));
-    expect(slotOfKeys([], 256)).to.equal(undefined);
-    expect(slotOfKeys(keys('{user}1', '{user}2', 'user'), SLOTS)).to.equal(5474);
-    expect(slotOfKeys(keys('a', 'b'), 1)).to.equal(slotOf('a'));
-    expect(slotOfKeys(keys('a', 'b'), 256)).to.deep.equal(
+    expect(slotOfKeys([], { partitions: 256 })).to.equal(undefined);
+    expect(slotOfKeys(keys('{user}1', '{user}2', 'user'), { partitions: SLOTS })).to.equal(5474);
+    expect(slotOfKeys(keys('a', 'b'), { partitions: 1 })).to.equal(slotOf('a'));
+    expect(slotOfKeys(keys('a', 'b'), { partitions: 256 })).to.deep.equal(
       new Failure("CROSSSLOT Keys in request don't hash to the same slot"),
     );
   });

@@ -64,7 +64,12 @@ export function routed(...argv: readonly string[]): Routed | Failure {
   const args = argv.map((arg) => Buffer.from(arg));
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked;
-  return routeCommand(10, checked.spec, { args, raw: encodeCommand(args) }, settings.partitions);
+  return routeCommand(
+    10,
+    checked.spec,
+    { args, raw: encodeCommand(args) },
+    { sharding: settings, database: 0 },
+  );
 }
 
 /** The same, for commands that are known to be whole. */

@@ -72,7 +72,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       const world = { monotonicMs: () => performance.now(), sleep: (ms: number) => sleep(ms) };
       const call = { timeoutMs: 5_000, signal: new AbortController().signal };
       target = await MoveApi.open({ cluster, call, world });
-      batch = { source: 'old:6379', partition: partitionOfKey('{t}', target.partitions) };
+      batch = { source: 'old:6379', partition: partitionOfKey('{t}', target) };
     });
 
     after(async () => {

@@ -100,7 +100,7 @@ describe('the applier', () => {
       const all = [...names.map((key) => ({ key, line: `0 ${key} v`, offset: -1 })), ...writes];
       const inAnyOrder = (lines: readonly string[]) => lines.filter((line) => line.endsWith(' v')).sort();
       for (let partition = 0; partition < partitions; partition += 1) {
-        const wanted = all.filter(({ key }) => partitionOfKey(key, partitions) === partition);
+        const wanted = all.filter(({ key }) => partitionOfKey(key, { partitions }) === partition);
         const batches = scene.batches
           .filter((one) => one.partition === partition)
           .map(({ lines }) => lines.flatMap(pairsIn));

@@ -104,7 +104,7 @@ function Size({ located: { database, key }, facts }: Omit<ValueProps, 'onChanged
 }
 
 function Place({ scene, theme, name }: Pick<KeyPanelProps, 'scene' | 'theme'> & { readonly name: string }) {
-  const partition = partitionOfKey(name, scene.settings.partitions);
+  const partition = partitionOfKey(name, scene.settings);
   return (
     <>
       <i class="dot" style={{ background: hueOf(scene, theme, scene.rows[partition]?.members[0]) }} />{' '}

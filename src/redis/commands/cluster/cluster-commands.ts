@@ -24,7 +24,7 @@ import { addTo } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type SlaveId, type Slot, SLOTS } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply, Simple } from '../../../common/reply.ts';
-import { slotOf } from '../../../common/slot.ts';
+import { slotOfKey } from '../../../common/slot.ts';
 import type { SlaveRecord, View } from '../../../common/view.ts';
 import { ownedSpansOf, type Range, rangesOf, slotCountsOf, type SlotSpan } from './cluster-ranges.ts';
 import { echoing, notAnInteger, textOf } from '../../resp/errors.ts';
@@ -43,6 +43,8 @@ export type Answerer =
 export interface ClusterFacts {
   readonly view: View;
   readonly answerer: Answerer;
+  /** The client's database; 0 by default. */
+  readonly database?: number;
   /** The reply to COUNTKEYSINSLOT: the number of keys that the answering node holds, as in Redis. */
   countKeysInSlot(slot: Slot): Reply;
   /** The reply to GETKEYSINSLOT: up to `count` keys. Absent at a node that holds no keys. */
@@ -87,7 +89,7 @@ export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Re
     case 'info':
       return Buffer.from(info(facts));
     case 'keyslot':
-      return slotOf(key(argument));
+      return slotOfKey(key(argument), facts.view.settings, facts.database);
     default:
       return aboutNode(args, facts);
   }

@@ -3,10 +3,10 @@
  * deleted; a partition with more gets a new, empty table.
  */
 import { isUncertain, uncertain } from '../../../common/fault.ts';
-import { key, type Partition, partition, SLOTS } from '../../../common/ids.ts';
+import { key, type Partition, partition } from '../../../common/ids.ts';
 import { type Feature, supports } from '../../../common/feature-version.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
-import { partitionOf, partitionOfKey, slotsOf } from '../../../common/slot.ts';
+import { partitionOf, slotOf } from '../../../common/slot.ts';
 import { addAll, addTo } from '../../../common/util/add-to.ts';
 import type { View } from '../../../common/view.ts';
 import {
@@ -21,6 +21,7 @@ import {
   TOGETHER,
   type KeysQuery,
   WAS_SWAPPED,
+  type Round,
 } from '../scatter-gather.ts';
 import { noView } from '../../resp/errors.ts';
 import type { CommandSpec } from '../registry.ts';
@@ -191,7 +192,7 @@ function* deletePages(
   const round = yield* look(places, deps);
   if (round instanceof Failure) return round;
   if (round.swaps !== flushing.swaps) return uncertain('partial');
-  const replies = yield deletionsOf(round.keys, deps, isSlotBySlot ? SLOTS : partitions);
+  const replies = yield round.pages.flatMap((listed) => deletionsOf(listed, page.database, isSlotBySlot));
   return failureAmong(replies, flushing) ?? round.left;
 }
 
@@ -212,18 +213,13 @@ function* swapsNow(
   return round instanceof Failure ? round : round.swaps;
 }
 
-/** Divides the slots into `runs` equal ranges, and returns one delete request for each range that has keys. */
+/** The delete requests for a page of keys: one, or one for each slot. An empty page needs none. */
 function deletionsOf(
-  keys: readonly Buffer[],
-  { partitions, database }: Pick<KeysQuery, 'partitions' | 'database'>,
-  runs: number,
+  { partition, keys }: Round['pages'][number],
+  database: number,
+  isSlotBySlot: boolean,
 ): readonly Question[] {
-  const byRun = new Map<Partition, Buffer[]>();
-  for (const name of keys) addTo(byRun, partitionOfKey(key(name), runs), name);
-  return Array.from(byRun, ([run, theirs]) => ({
-    kind: 'delete',
-    partition: partitionOf(slotsOf(run, runs).first, partitions),
-    database,
-    keys: theirs,
-  }));
+  const groups = new Map<number, Buffer[]>();
+  for (const name of keys) addTo(groups, isSlotBySlot ? slotOf(key(name)) : 0, name);
+  return Array.from(groups.values(), (group) => ({ kind: 'delete', partition, database, keys: group }));
 }

@@ -1,14 +1,15 @@
 /**
  * RENAME, RENAMENX, COPY and MOVE: a value gets another key in the same partition, or the same key in another database,
- * and keeps its time to live.
+ * and keeps its time to live. Under `--together-database`, the key in the other database may be in another partition.
  */
-import { key, type Key, keyElsewhere } from '../../../common/ids.ts';
+import { key, type Key, keyElsewhere, keyIn } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../keyspace/database.ts';
 import { type Row, write } from '../../datatypes/row.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
+import { crossSlot } from '../../resp/errors.ts';
 
 const noSuchKey = new Failure('ERR no such key');
 const sameKey = new Failure('ERR source and destination objects are the same');
@@ -40,6 +41,7 @@ const copy: Write = (args, writeSet) => {
   const from = key(argument(args, 1));
   const to = keyFor(database, key(argument(args, 2)), writeSet);
   if (from === to) return sameKey;
+  if (!writeSet.holds(keyIn(writeSet.database, to))) return crossSlot;
   const existing = writeSet.entry(from);
   if (existing === undefined || (!replaces && writeSet.entry(to) !== undefined)) return 0;
   writeSet.put(to, writeSet.copyOf(existing));
@@ -52,6 +54,7 @@ const move: Write = (args, writeSet) => {
   const from = key(argument(args, 1));
   const to = keyFor(database, from, writeSet);
   if (from === to) return sameKey;
+  if (!writeSet.holds(keyIn(writeSet.database, to))) return crossSlot;
   const existing = writeSet.entry(from);
   if (existing === undefined || writeSet.entry(to) !== undefined) return 0;
   writeSet.delete(from);

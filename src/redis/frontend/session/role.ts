@@ -2,7 +2,7 @@
  * The interfaces that the dispatcher (`dispatcher.ts`) depends on: its clients, its options, and its "role", which is
  * the slave or gateway that it serves.
  */
-import type { Slot } from '../../../common/ids.ts';
+import type { Slot, Key } from '../../../common/ids.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import type { CommitGroupLimits } from '../../../common/commit-group.ts';
@@ -104,7 +104,7 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   /** Whether all servers take values of more than 16 MiB. Defaults to true. */
   takesLargeValues?(): boolean;
   /** An error if commands on this slot cannot be queued for a transaction here. */
-  refusalToQueue?(slot: Slot): Failure | undefined;
+  refusalToQueue?(slot: Slot, keys: readonly Key[]): Failure | undefined;
 
   /** Commands on keys. */
   onKeys(client: C, spec: CommandSpec, request: Request): void;

@@ -119,7 +119,7 @@ const readwrite: SessionCommand = (_, session) => {
   return OK;
 };
 
-/** We never redirect a client with ASK, so ASKING has no effect. */
+/** ASK always names the key's owner, which answers anyway, so ASKING has no effect. */
 const asking: SessionCommand = () => OK;
 
 const hello: SessionCommand = (args, session, deps) =>

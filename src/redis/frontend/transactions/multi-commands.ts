@@ -81,7 +81,7 @@ export class MultiCommands<C extends Client> {
     const taken = transaction.take(
       { spec, args, database, keys, selects: this.#selectedBy(command) },
       this.#watches,
-      (slot) => this.#role.refusalToQueue?.(slot),
+      (slot) => this.#role.refusalToQueue?.(slot, transaction.firstKeys),
     );
     this.weigh(client);
     if (taken === undefined) return false;

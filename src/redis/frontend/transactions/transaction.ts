@@ -20,7 +20,7 @@ import { keysOf, slotOfKeys } from '../../commands/check.ts';
 import { crossSlot } from '../../resp/errors.ts';
 import type { Part } from '../../commands/part.ts';
 import { type CommandSpec, isKeyless, nameOf, runOf, specIn } from '../../commands/registry.ts';
-import { areTogether, slotOf } from '../../../common/slot.ts';
+import { areTogether, slotOf, type Sharding } from '../../../common/slot.ts';
 import { notInTransaction } from './exec-errors.ts';
 import { packedBytesOf, CommandPacker } from './packed-commands.ts';
 import { ClientWatches } from './client-watches.ts';
@@ -117,7 +117,9 @@ export class Transaction {
   readonly watching = new ClientWatches();
   /** Whether the user has lost permission for a command since it was queued. */
   hasDenied = false;
-  readonly #partitions: () => number;
+  /** A list of the key that has given the transaction its slot. The key decides between MOVED and ASK. */
+  firstKeys: readonly Key[] = [];
+  readonly #sharding: () => Sharding;
   readonly #limits: () => TransactionLimits;
   #commands: Queued[] | undefined;
   #packer = new CommandPacker();
@@ -131,9 +133,12 @@ export class Transaction {
   #slot: Slot | undefined;
   #isWatchLost = false;
 
-  /** `partitions` returns the cluster's partition count, as far as it is known. */
-  constructor(partitions: () => number = () => SLOTS, limits = (): TransactionLimits => TRANSACTION_LIMITS) {
-    this.#partitions = partitions;
+  /** `sharding` returns how the cluster divides its keys, as far as that is known. */
+  constructor(
+    sharding = (): Sharding => ({ partitions: SLOTS }),
+    limits = (): TransactionLimits => TRANSACTION_LIMITS,
+  ) {
+    this.#sharding = sharding;
     this.#limits = limits;
   }
 
@@ -273,18 +278,21 @@ export class Transaction {
     this.watching.end();
   }
 
-  #refusalOf({ spec, args, keys }: Taken): Failure | undefined {
-    const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#partitions() > 1);
+  #refusalOf({ spec, args, keys, database = 0 }: Taken): Failure | undefined {
+    const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#sharding().partitions > 1);
     if (isSpread) return new Failure(`ERR '${spec.name}' cannot be part of a transaction`);
-    return isOnKeys({ spec, args }) ? this.#claim(keys ?? keysOf(spec, args)) : undefined;
+    return isOnKeys({ spec, args })
+      ? this.#claim(keysIn(this.#selected ?? database, keys ?? keysOf(spec, args)))
+      : undefined;
   }
 
   #claim(keys: readonly Key[]): Failure | undefined {
-    const partitions = this.#partitions();
-    const slot = slotOfKeys(keys, partitions);
+    const sharding = this.#sharding();
+    const slot = slotOfKeys(keys, sharding);
     if (slot === undefined || slot instanceof Failure) return slot;
+    if (this.#slot === undefined) this.firstKeys = keys.slice(0, 1);
     this.#slot ??= slot;
-    return areTogether(slot, this.#slot, partitions) ? undefined : crossSlot;
+    return areTogether(slot, this.#slot, sharding.partitions) ? undefined : crossSlot;
   }
 
   #watch({ spec, args, database = 0 }: Taken, number: number): Step {

@@ -62,7 +62,13 @@ export async function replayAppendOnly(
 ): Promise<number> {
   const api = await MoveApi.open(context);
   const databases = await numberSetting(context, 'databases');
-  const replay = new AofReplay({ partitions: api.partitions, databases, realNameOf, sha1 });
+  const replay = new AofReplay({
+    partitions: api.partitions,
+    together: api.together,
+    databases,
+    realNameOf,
+    sha1,
+  });
   const id = `${ID_PREFIX}${newMoveId()}`;
   await api.begin(id);
   const replayer = new Replayer(api, id, new RateLimitedLog(log));
@@ -112,7 +118,7 @@ class Replayer {
       yield { kind: 'function', args: [EMPTY, Buffer.from('LOAD'), record.value ?? EMPTY] };
       return;
     }
-    const partition = partitionOfKey(key(record.key), this.#api.partitions);
+    const partition = partitionOfKey(key(record.key), this.#api, record.database);
     for (const args of commandsOf(record))
       yield { kind: 'write', partition, command: partOf(args, record.database) };
   }

@@ -60,6 +60,7 @@ import { type PartRequest, StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 import { backupPageOf } from './backup-page.ts';
+import { scanStartOf, slotOf } from '../../../common/slot.ts';
 
 /**
  * The maximum number of open snapshots. Saving an RDB file also reads from a snapshot, so this lets all servers of a
@@ -411,10 +412,11 @@ export function placeIn(
   partition: Partition,
   partitions: number | undefined,
 ): StoredPlace | undefined {
-  const slot = slotIn(slotArg, partition, partitions);
+  // A key alone says where to go on. Under a slot rule, the slot that comes with it may be of another partition.
+  const slot = after === undefined ? slotIn(slotArg, partition, partitions) : slotOf(key(after));
   const element = elementArg === undefined ? 0 : countOf(elementArg, 0);
   if (slot === undefined || element === undefined || (after?.length ?? 0) > KEY_BYTES_MAX) return undefined;
-  return { slot, after: after && key(after), element };
+  return { slot: scanStartOf(slot, partitions), after: after && key(after), element };
 }
 
 const isCheckpointed = ({ table, seq }: Part): boolean =>

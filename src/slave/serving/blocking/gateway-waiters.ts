@@ -6,7 +6,7 @@
 import { type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
-import { partitionOfKey } from '../../../common/slot.ts';
+import { partitionOfKey, UNSHARDED } from '../../../common/slot.ts';
 import { encodeNotice, type Notice } from '../../../redis/frontend/blocking/link-messages.ts';
 import { checkCommand } from '../../../redis/commands/check.ts';
 import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
@@ -244,7 +244,7 @@ export class GatewayWaiters {
   #partitionOf({ keys: [key] }: Waiter): Partition {
     return key === undefined
       ? partitionAt(0)
-      : partitionOfKey(key, this.#host.state.view?.settings.partitions ?? 1);
+      : partitionOfKey(key, this.#host.state.view?.settings ?? UNSHARDED);
   }
 
   #dedupTableOf(partition: Partition): DedupTable | undefined {

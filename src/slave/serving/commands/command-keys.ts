@@ -10,7 +10,7 @@ import { ANYWHERE } from '../../../redis/frontend/scripting/calls.ts';
 import type { Beginning } from '../../../redis/frontend/scripting/interpreter.ts';
 import { type Key, keysIn, type Slot } from '../../../common/ids.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
-import { slotOf } from '../../../common/slot.ts';
+import { type Sharding, slotOfKey } from '../../../common/slot.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { type Client, whenIdle } from '../links/client.ts';
@@ -72,8 +72,8 @@ export class CommandKeys {
   }
 }
 
-export function slotFor(keys: readonly Key[], partitions: number): Slot | Failure {
+export function slotFor(keys: readonly Key[], sharding: Sharding): Slot | Failure {
   const first = keys.at(0);
   if (first === undefined) return CLUSTERDOWN;
-  return keys.length === 1 ? slotOf(first) : (slotOfKeys(keys, partitions) ?? CLUSTERDOWN);
+  return keys.length === 1 ? slotOfKey(first, sharding) : (slotOfKeys(keys, sharding) ?? CLUSTERDOWN);
 }

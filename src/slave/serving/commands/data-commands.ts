@@ -24,7 +24,7 @@ import { ANYWHERE } from '../../../redis/frontend/scripting/calls.ts';
 import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import type { Finish } from '../../../redis/frontend/session/dispatcher.ts';
 import { causeOf, fault, type Uncertainty, uncertain } from '../../../common/fault.ts';
-import type { Partition } from '../../../common/ids.ts';
+import { type Partition, keysIn } from '../../../common/ids.ts';
 import { SequenceBuffer } from '../../../common/util/sequence-buffer.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -149,13 +149,13 @@ export class DataCommands {
   }
 
   /** The reply to a write on the read-only port: a redirect to the owner's main port. */
-  writeRefusalOf(spec: CommandSpec, args: readonly Buffer[]): Failure {
+  writeRefusalOf(spec: CommandSpec, args: readonly Buffer[], database: number): Failure {
     const { view } = this.#state;
-    const slot =
-      view && slotOfKeys(isOnOnlyPartition(spec) ? [ANYWHERE] : keysOf(spec, args), view.settings.partitions);
+    const keys = isOnOnlyPartition(spec) ? [ANYWHERE] : keysIn(database, keysOf(spec, args));
+    const slot = view && slotOfKeys(keys, view.settings);
     if (slot === undefined || view === undefined) return CLUSTERDOWN;
     if (slot instanceof Failure) return slot;
-    return movedToOwner(this.#state, partitionOf(slot, view.settings.partitions), slot);
+    return movedToOwner(this.#state, { partition: partitionOf(slot, view.settings.partitions), slot, keys });
   }
 
   /** Answers a command of kind `read` or `write` that has passed `checkCommand`, now or later. */
@@ -172,7 +172,7 @@ export class DataCommands {
     if (keys === undefined) return;
     const { view } = this.#state;
     if (view === undefined) return refuse(client, CLUSTERDOWN, given);
-    const slot = slotFor(keys, view.settings.partitions);
+    const slot = slotFor(keys, view.settings);
     if (slot instanceof Failure) return refuse(client, slot, given);
     const partition = partitionOf(slot, view.settings.partitions);
     const run = runOf(spec);

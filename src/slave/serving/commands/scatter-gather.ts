@@ -6,7 +6,7 @@
 import { flush } from '../../../redis/commands/generic/flush-command.ts';
 import type { ScatterGather, Question } from '../../../redis/commands/scatter-gather.ts';
 import { commandOf, runOf } from '../../../redis/commands/registry.ts';
-import { beginsWith, fault } from '../../../common/fault.ts';
+import { fault, refusalIn } from '../../../common/fault.ts';
 import { key, keyIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -182,7 +182,7 @@ function deletionOf({ partition, database, keys }: Question & { readonly kind: '
   };
 }
 
-const isMoved = (reply: Reply): boolean => reply instanceof Failure && beginsWith(reply, 'MOVED ');
+const isMoved = (reply: Reply): boolean => reply instanceof Failure && refusalIn(reply.text) === 'MOVED';
 
 const DEL = Buffer.from('DEL');
 const spec = commandOf(DEL);

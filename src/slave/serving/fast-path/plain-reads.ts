@@ -17,7 +17,7 @@ import type { Key, Slot } from '../../../common/ids.ts';
 import type { Input, Output } from '../../../common/wire/in-place.ts';
 import { type CommandStats, placeOf } from '../../../redis/frontend/info/command-stats.ts';
 import { putBytes } from '../../../common/util/short-copy.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
+import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../../common/time.ts';
 import type { KeyUses } from '../../eviction/key-uses.ts';
 import { usesOf } from '../../eviction/owners-uses.ts';
@@ -30,6 +30,7 @@ import { ownersTime } from '../reads/committed-reads.ts';
 import { prefetch } from '../prefetch/cold-keys.ts';
 import { ArgsInPlace } from './args-in-place.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
+import { mayHaveRule } from '../../../common/slot-rules.ts';
 
 /** The output space needed for an array header, or for a reply without a value. */
 const SHORT_BYTES = 16;
@@ -70,7 +71,7 @@ export class PlainReads {
   #slot: Slot | undefined;
   /** The key usage statistics of the current command's partition. */
   #uses: KeyUses | undefined;
-  #partitions = 1;
+  #sharding = UNSHARDED;
   #now: Instant = instant(0);
   /** Until when this slave may answer for all partitions that it has read. */
   #until: Instant = FOREVER;
@@ -91,7 +92,7 @@ export class PlainReads {
     const { view, host } = this.#state;
     // In protocols with strong reads at followers, a read may have to ask other members first.
     if (view === undefined || host.protocol.strongReads !== undefined) return 0;
-    this.#partitions = view.settings.partitions;
+    this.#sharding = view.settings;
     this.#nothing = protocol === 3 ? NULL3 : NULL2;
     this.#args.open(input);
     this.#output = output.buffer;
@@ -196,10 +197,19 @@ export class PlainReads {
     const { cache } = this.#state.host;
     const entry = cache.find(bytes, from, to);
     if (entry === NONE) return this.#load(from, to);
-    const replica = this.#replicaFor(cache.slotOf(entry));
+    const replica = this.#replicaFor(this.#slotOf(entry));
     if (replica === undefined) return NONE;
     if (!cache.isOf(entry, replica.table)) return this.#load(from, to);
     return this.#checked(entry, replica);
+  }
+
+  /** The slot of the key just parsed. The slot in its cache entry ignores the slot rules. */
+  #slotOf(entry: number): Slot {
+    const { bytes, from, to } = this.#args;
+    const { together } = this.#sharding;
+    return together !== undefined && mayHaveRule(bytes, from, together)
+      ? slotOfKey(bytes.toString('latin1', from, to), this.#sharding)
+      : this.#state.host.cache.slotOf(entry);
   }
 
   #checked(entry: number, replica: Replica): number {
@@ -212,7 +222,7 @@ export class PlainReads {
   #load(from: number, to: number): number {
     const { cache, tables } = this.#state.host;
     const name = this.#args.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
-    const replica = this.#replicaFor(slotOf(name));
+    const replica = this.#replicaFor(slotOfKey(name, this.#sharding));
     if (replica === undefined) return NONE;
     if (tables.isCold && prefetch(this.#state, name) !== undefined) return NONE;
     try {
@@ -229,7 +239,7 @@ export class PlainReads {
    */
   #replicaFor(slot: Slot): Replica | undefined {
     this.#slot ??= slot;
-    const replica = this.#state.replicas[partitionOf(slot, this.#partitions)];
+    const replica = this.#state.replicas[partitionOf(slot, this.#sharding.partitions)];
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
     // The read cache covers only physical database 0, so it is unusable if SWAPDB has remapped that.
     if (replica.table.isDamaged || replica.table.databaseMap?.stored(0) !== 0) return undefined;

@@ -16,6 +16,7 @@ import { type Line, PendingCommands } from './pending.ts';
 import type { Request } from '../requests/request.ts';
 import { Watches } from '../transactions/watches.ts';
 import type { CommandNames } from '../../../redis/commands/command-names.ts';
+import type { Sharding } from '../../../common/slot.ts';
 
 /** A connection's state for commands on keys. */
 export class Client<Connection extends Answering = Answering> {
@@ -42,10 +43,10 @@ export class Client<Connection extends Answering = Answering> {
   watches = new Watches();
   readonly scripts = new LinkScripts();
 
-  /** `partitions` returns the cluster's partition count, which transactions need. */
-  constructor(connection: Connection, partitions?: () => number) {
+  /** `sharding` returns how the cluster divides its keys, which transactions need. */
+  constructor(connection: Connection, sharding?: () => Sharding) {
     this.connection = connection;
-    this.transaction = new Transaction(partitions);
+    this.transaction = new Transaction(sharding);
     this.transaction.watching.onUnwatched = (_, numbers) => this.watches.forget(numbers);
   }
 

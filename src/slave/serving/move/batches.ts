@@ -11,7 +11,7 @@
  *   3. Exception: a batch of one FLUSHDB or FLUSHALL deletes only some keys per call, and advances the offset once
  *      no key is left.
  */
-import { key, type Key, keyElsewhere, APPLIED_OFFSETS } from '../../../common/ids.ts';
+import { key, type Key, keyElsewhere, APPLIED_OFFSETS, keyIn } from '../../../common/ids.ts';
 import { failedInBatch, mismatchText, type MoveStage } from '../../../common/move.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
@@ -137,7 +137,8 @@ function run(writeSet: WriteSet, { args, database }: Unchecked, holdsAll: boolea
   const { spec } = checked;
   if (!isOnKeys(spec)) return notOnKeys;
   if (database > 0 && database >= (writeSet.databases ?? 0)) return noDatabase;
-  if (!holdsAll && !keysOf(spec, args).every((name) => writeSet.holds(name))) return elsewhere;
+  if (!holdsAll && !keysOf(spec, args).every((name) => writeSet.holds(keyIn(database, name))))
+    return elsewhere;
   try {
     return runLogged(writeSet, { spec, args, database });
   } catch (error) {

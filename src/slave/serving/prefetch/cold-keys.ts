@@ -1,7 +1,7 @@
 /** Predicts from a command's arguments which records it will read, for prefetching. A wrong guess costs only time. */
 import { DATABASES_MAX, type Key, keysIn } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
+import { partitionOfKey } from '../../../common/slot.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
@@ -67,7 +67,7 @@ export const readsReplaced = ({ share, replicas }: State): boolean =>
 
 /** Undefined if the key can be read without the disk. */
 export function prefetch({ view, replicas, host }: State, selected: Key): Prefetch | undefined {
-  const table = view && replicas[partitionOf(slotOf(selected), view.settings.partitions)]?.table;
+  const table = view && replicas[partitionOfKey(selected, view.settings)]?.table;
   const key = table?.databaseMap?.storedKey(selected);
   return table === undefined || key === undefined ? undefined : prefetchRecord(host.tables, table, key);
 }

@@ -4,7 +4,7 @@
  */
 import type { Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
+import { slotOf, UNSHARDED, partitionOfKey } from '../../../common/slot.ts';
 import type { Prng } from '../../../common/util/prng.ts';
 import { slotOfKeys } from '../../../redis/commands/check.ts';
 import { type Run, runOf } from '../../../redis/commands/registry.ts';
@@ -42,10 +42,10 @@ export function prefetchPages(state: State, command: ReadingCommand): Prefetch |
   const first = keys[0];
   if (run === undefined || first === undefined || spec.group === 'scripting' || args.length > ARGS_MAX)
     return undefined;
-  const replica = state.view && state.replicas[partitionOf(slotOf(first), state.view.settings.partitions)];
+  const replica = state.view && state.replicas[partitionOfKey(first, state.view.settings)];
   if (replica === undefined || !keys.some((key) => mayHavePages(replica, key))) return undefined;
   // The command will be refused with CROSSSLOT.
-  if (slotOfKeys(keys, state.view?.settings.partitions ?? 1) instanceof Failure) return undefined;
+  if (slotOfKeys(keys, state.view?.settings ?? UNSHARDED) instanceof Failure) return undefined;
   let awaited = dryRun(state, replica, command, run);
   return (
     awaited && {

@@ -50,7 +50,10 @@ export function prefetchPage(state: State, page: Page | KeysPage): Prefetch | un
   const database = replica?.table.databaseMap?.stored(page.database);
   if (replica?.role.kind !== 'owner' || database === undefined) return undefined;
   const { id } = replica.table;
-  const after = 'place' in page ? before(id, database, page.place) : placeOf(page, database);
+  const after =
+    'place' in page
+      ? before(id, database, page.place, state.view?.settings.partitions)
+      : placeOf(page, database);
   if (after instanceof Failure) return undefined;
   const { from, to } = databaseSpan(id, database);
   const start = after === undefined ? from : keyAbove(placeInTable(id, after));

@@ -83,7 +83,7 @@ function readTable(
   reading: ReadCommand,
   { now, wall }: Timed,
 ): Reply | 'later' {
-  const { partition, slot, database, user } = reading;
+  const { database, user } = reading;
   const isOwner = replica.role.kind === 'owner';
   const at = isOwner ? ownersTime(replica, { now, wall }) : clockOf(replica, now);
   const readView = new PartitionReadView(state, replica, timeOf(at, wall), 'committed');
@@ -102,7 +102,7 @@ function readTable(
   }
   if (isAnswered) return isLong(writeSet) ? announceParts(state, reading, readView, now) : reply;
   if (isOwner) return 'later';
-  return isStrong ? redirect(state, partition, slot) : reply;
+  return isStrong ? redirect(state, reading) : reply;
 }
 
 function noteNotifications({ host }: State, { partition, args }: ReadCommand, writeSet: WriteSet): void {

@@ -1,7 +1,7 @@
 /** Reads SCAN pages by cursor. The owner maps each cursor to a key position (`redis/keyspace/cursor-table.ts`). */
 import { key } from '../../../common/ids.ts';
 import { isList, type Reply } from '../../../common/reply.ts';
-import { slotOf } from '../../../common/slot.ts';
+import { nearestSlotIn } from '../../../common/slot.ts';
 import type { CursorQuestion } from '../../../redis/commands/scatter-gather.ts';
 import type { Time } from '../../../redis/keyspace/time.ts';
 import type { State } from '../../state.ts';
@@ -20,6 +20,8 @@ export function cursorPageOf(state: State, page: KeysPage, time: Pick<Time, 'now
   const reply = keysPageOf(state, page, time);
   if (!isList(reply)) return reply;
   const [last, ...rest] = reply;
-  const after = Buffer.isBuffer(last) ? key(last) : undefined;
-  return [after === undefined ? undefined : state.cursorTable.note({ slot: slotOf(after), after }), ...rest];
+  if (!Buffer.isBuffer(last)) return [undefined, ...rest];
+  const after = key(last);
+  const slot = nearestSlotIn(page.partition, state.view?.settings.partitions ?? 1, after);
+  return [state.cursorTable.note({ slot, after }), ...rest];
 }

@@ -63,6 +63,7 @@ import type { SnapshotCheck } from '../../tables/snapshot-check.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import type { StoreSnapshot } from '../../../storage/table-store.ts';
 import { indexedPartOf } from '../../search/indexed-keys.ts';
+import { scanStartOf } from '../../../common/slot.ts';
 
 /** The most keys in one page. More would hold up all other clients. */
 export const PAGE_KEYS_MAX = 10_000;
@@ -202,7 +203,7 @@ function candidatesOf(
   const database = storedIn(replica, selected);
   const within = databaseSpan(replica.table.id, database);
   const limit = { ...limitOfPage(count), within };
-  const from = before(replica.table.id, database, place);
+  const from = before(replica.table.id, database, place, state.view?.settings.partitions);
   const indexed =
     selected === 0 && from === undefined
       ? indexedPartOf(state.host.tables, replica.table, match, limit.records)
@@ -402,9 +403,14 @@ export function storedPageAt(part: Pick<StoredPart, 'store' | 'id'>, page: Key):
 }
 
 /** The place in the store after which a page begins. Undefined: the start of the partition's database. */
-export function before(id: TableId, database: number, { slot, after }: ScanPosition): Buffer | undefined {
+export function before(
+  id: TableId,
+  database: number,
+  { slot, after }: ScanPosition,
+  partitions = 1,
+): Buffer | undefined {
   if (after !== undefined) return dataKey(id, keyIn(database, after));
-  return slot === 0 ? undefined : slotSpan(id, slot, database).from;
+  return scanStartOf(slot, partitions) === 0 ? undefined : slotSpan(id, slot, database).from;
 }
 
 const isInside = (place: Buffer, { from, to }: Span): boolean =>

@@ -9,7 +9,7 @@
  *     its members in sync                     came, confirms that there is no other owner (P7)
  *     it does not own it                      it redirects to the owner
  */
-import type { Partition, Slot } from '../../../common/ids.ts';
+import type { Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
 import { ownerOf } from '../../../common/view.ts';
@@ -24,6 +24,7 @@ import {
 } from '../../replication/replica.ts';
 import type { KeyLocation } from './request.ts';
 import type { State } from '../../state.ts';
+import { slotOf, slotOfKey } from '../../../common/slot.ts';
 
 /** The properties of a request that determine which replicas may answer it. */
 export interface Access {
@@ -35,17 +36,12 @@ export interface Access {
 export const WRITE: Access = { isRead: false, isReadOnly: false };
 
 /** The error if this slave may not answer for the slot as its owner. `since` is when the request arrived. */
-export function refusalOf(
-  state: State,
-  { partition, slot }: KeyLocation,
-  now: Instant,
-  since = now,
-): Failure | undefined {
-  const replica = state.replicas[partition];
+export function refusalOf(state: State, place: KeyLocation, now: Instant, since = now): Failure | undefined {
+  const replica = state.replicas[place.partition];
   if (replica !== undefined && isOwnerNow(replica, now, since)) return undefined;
   // An owner that cannot serve yet answers TRYAGAIN, not MOVED: being sent back and forth between slaves would exhaust
   // a client's limit on redirections (F2).
-  return replica?.role.kind === 'owner' ? TRYAGAIN : redirect(state, partition, slot);
+  return replica?.role.kind === 'owner' ? TRYAGAIN : redirect(state, place);
 }
 
 /** Like `refusalOf`, for a read, which this slave may answer as long as nobody else owns the partition (P7). */
@@ -91,21 +87,28 @@ export function lacksMembers({ view }: State, { role, configuration }: Replica):
   return alive.length < view.settings.membersMin;
 }
 
-export function redirect(state: State, index: Partition, slot: Slot): Failure {
-  const moved = movedToOwner(state, index, slot);
-  const owner = state.view && ownerOf(state.view, index);
+export function redirect(state: State, place: KeyLocation): Failure {
+  const moved = movedToOwner(state, place);
+  const owner = state.view && ownerOf(state.view, place.partition);
   if (moved === CLUSTERDOWN || owner?.slave !== state.host.self.slave) return moved;
   // The view names this slave, but the configuration has not arrived yet, or this slave is fenced.
   return owner.store === state.host.self.store ? TRYAGAIN : CLUSTERDOWN;
 }
 
-/** A MOVED redirect to the owner's main client port, even if the owner is this slave. */
-export function movedToOwner({ view }: State, index: Partition, slot: Slot): Failure {
-  const owner = view && ownerOf(view, index);
+/**
+ * A redirect to the owner's main client port, even if the owner is this slave. A key under a slot rule gets ASK: after
+ * MOVED, a cluster client would compute Redis' slot again, and come back.
+ */
+export function movedToOwner({ view }: State, { partition, slot, keys: [first] = [] }: KeyLocation): Failure {
+  const owner = view && ownerOf(view, partition);
   const record = owner && view.slaves.get(owner.slave);
   // A client that is sent to a dead slave would only lose time.
   if (record === undefined || record.stage === 'dead') return CLUSTERDOWN;
-  return new Failure(`MOVED ${slot} ${record.host}:${record.port}`);
+  const code =
+    first !== undefined && view !== undefined && slotOfKey(first, view.settings) !== slotOf(first)
+      ? 'ASK'
+      : 'MOVED';
+  return new Failure(`${code} ${slot} ${record.host}:${record.port}`);
 }
 
 /** The coordination server confirms that this slave still owns these partitions (P7). */

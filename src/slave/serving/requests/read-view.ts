@@ -19,7 +19,7 @@ import { isHidden, type Key, databaseOf, INDEXES } from '../../../common/ids.ts'
 import { noteProgress } from '../../../common/progress.ts';
 import type { Prng } from '../../../common/util/prng.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
+import { UNSHARDED, partitionOfKey } from '../../../common/slot.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { typeOfRecord } from '../../../redis/datatypes/table.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
@@ -255,8 +255,8 @@ export class PartitionReadView implements ReadView {
   }
 
   holds(key: Key): boolean {
-    const partitions = this.#state.view?.settings.partitions ?? 1;
-    return partitions === 1 || partitionOf(slotOf(key), partitions) === this.#replica.partition;
+    const sharding = this.#state.view?.settings ?? UNSHARDED;
+    return sharding.partitions === 1 || partitionOfKey(key, sharding) === this.#replica.partition;
   }
 }
 

@@ -20,6 +20,8 @@ export type Look = (time: Time) => Reply;
 export interface KeyLocation {
   readonly partition: Partition;
   readonly slot: Slot;
+  /** The keys, of which the first has given the slot. */
+  readonly keys?: readonly Key[];
 }
 
 /** Identifies a write that the client itself has numbered (`PIAZZA ONCE`), so that a retry is recognised. */

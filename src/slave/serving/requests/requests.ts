@@ -106,7 +106,7 @@ function onRequest(state: State, batch: WriteBatch, request: Request): void {
   const { host } = state;
   const { partition } = request;
   const replica = state.replicas[partition];
-  if (replica === undefined) return host.out.answer(request.ticket, redirect(state, partition, request.slot));
+  if (replica === undefined) return host.out.answer(request.ticket, redirect(state, request));
   if (parksForCooldown(state, replica, request)) return;
   try {
     take(state, batch, replica, request);

@@ -9,10 +9,13 @@ import { librariesOrderIn } from '../../../redis/frontend/session/functions.ts';
 import type { Queued } from '../../../redis/frontend/transactions/transaction.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
-import type { Write } from '../../../redis/keyspace/write-set.ts';
+import type { Write, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { CommandError, TOO_SLOW } from '../../../redis/keyspace/command-error.ts';
 import { runPart } from '../../../redis/commands/part.ts';
 import { repliesTo } from '../../../redis/keyspace/reply-size.ts';
+import { keysOf } from '../../../redis/commands/check.ts';
+import { keyIn } from '../../../common/ids.ts';
+import { crossSlot } from '../../../redis/resp/errors.ts';
 
 interface Functions {
   libraries: Libraries;
@@ -28,6 +31,7 @@ export const transactionOf =
     try {
       return repliesTo(commands, (command) => {
         noteProgress();
+        if (writeSet.holdsAll === false) checkHeld(writeSet, command);
         const reply =
           command.spec.name === 'function' ? change(scripts, command) : runPart(writeSet, command);
         checkOutcome(reply, isLate);
@@ -56,4 +60,10 @@ function checkOutcome(reply: Reply, isLate: () => boolean): void {
   // Abort on a Piazza-specific limit, since later commands assume that this one ran as in Redis. For example, a DEL
   // after a failed LRANGE would lose the data.
   if (reply instanceof Failure && isLimit(reply)) throw new CommandError(reply);
+}
+
+/** The gateway has chosen the partition, perhaps before it knew the slot rules. A key must never be stored elsewhere. */
+function checkHeld(writeSet: WriteSet, { spec, args, database = 0 }: Queued): void {
+  if (!keysOf(spec, args).every((name) => writeSet.holds(keyIn(database, name))))
+    throw new CommandError(crossSlot);
 }

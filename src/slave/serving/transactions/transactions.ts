@@ -16,7 +16,7 @@ import { type Key, key, keyIn, type Partition, type Slot } from '../../../common
 import { supports } from '../../../common/feature-version.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
+import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
 import type { Data, Read } from '../../../redis/keyspace/data.ts';
 import { UNNOTICED } from '../../../redis/keyspace/lookups.ts';
@@ -90,7 +90,8 @@ export class Transactions {
     if (number === undefined || first === undefined) return client.connection.reply(malformed);
     const watch = Number(number.toString('latin1'));
     const { database } = client.connection;
-    this.#watch(client, { kind: 'watch', watch, slot: slotOf(key(first)), database, keys });
+    const slot = slotOfKey(key(first), this.#state.view?.settings ?? UNSHARDED, database);
+    this.#watch(client, { kind: 'watch', watch, slot, database, keys });
   }
 
   /** Handles `PIAZZA UNWATCH number …`, given its arguments. */
@@ -100,8 +101,8 @@ export class Transactions {
   }
 
   /** The error if commands for this slot cannot be queued here. */
-  refusalOf(slot: Slot, now: Instant): Failure | undefined {
-    const place = this.#placeOf(slot);
+  refusalOf(slot: Slot, keys: readonly Key[], now: Instant): Failure | undefined {
+    const place = { keys, ...this.#placeOf(slot) };
     const isHere = isWorthAsking(this.#state, place.partition, WRITE, now);
     return isHere ? undefined : refusalOf(this.#state, place, now);
   }

@@ -91,8 +91,11 @@ describe('a transaction over several slots', () => {
   const lines = ['WATCH a', 'MULTI', 'SET b 1', 'RENAME b c', 'EXEC'];
 
   it('is one if they are in one partition, and none otherwise', () => {
-    expect(said(new Transaction(() => 1), ...lines)).to.include({ kind: 'execute', slot: slotOf('a') });
-    expect(textOf(said(new Transaction(() => 256), ...lines))).to.match(/^EXECABORT /);
+    expect(said(new Transaction(() => ({ partitions: 1 })), ...lines)).to.include({
+      kind: 'execute',
+      slot: slotOf('a'),
+    });
+    expect(textOf(said(new Transaction(() => ({ partitions: 256 })), ...lines))).to.match(/^EXECABORT /);
   });
 });
 
