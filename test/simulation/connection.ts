@@ -65,6 +65,9 @@ export class Connection implements DispatcherConnection {
   /** What was taken out of the bytes is in hand already. */
   readonly accept = nothing;
   isSuspended = false;
+  suspended: DispatcherConnection['suspended'];
+  /** How many deferred commands have no reply yet. */
+  pending = 0;
   /** When it was last let go, by the world's clock. */
   resumedAt = 0;
   /** The command that its server has in hand, and who is shown the reply to it. */
@@ -181,13 +184,16 @@ export class Connection implements DispatcherConnection {
     const { inHand } = this;
     const cameAt = this.#world.now;
     this.nextReply += 1;
+    this.pending += 1;
     this.#owed.push(owed);
     const answer = (reply: Reply, raw?: Buffer): void => {
       this.answered(inHand, reply, cameAt, raw !== undefined);
+      if (!owed.isKnown) this.pending -= 1;
       owed.isKnown = true;
       owed.reply = reply;
       owed.raw = raw;
       this.#flush();
+      if (this.pending === 0) this.suspended?.interrupt('drained');
     };
     return { answer, answerRaw: (raw) => answer(decodeReply(raw), raw) };
   }
