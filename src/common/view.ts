@@ -195,8 +195,10 @@ export interface WireView {
 export interface ViewChange {
   readonly epoch: Epoch;
   readonly level?: number;
-  /** The only setting that can change while the leader stays the same. */
+  /** The only setting of a founded cluster that can change while the leader stays the same. */
   readonly membersMin?: number | undefined;
+  /** Set if the cluster has given up its slot rules before its founding. */
+  readonly dropsSlotRules?: boolean | undefined;
   readonly slaves: readonly SlaveRecord[];
   readonly gone: readonly SlaveId[];
   readonly configurations: readonly {
@@ -220,11 +222,24 @@ export const wireOf = ({ clusterId: _, ...view }: View): WireView => ({
 export const isFounded = ({ configurations }: Pick<View, 'configurations'>): boolean =>
   configurations.some(({ epoch: number }) => number > 0);
 
+export function withSlotRules(settings: ClusterSettings, together: SlotRules | undefined): ClusterSettings {
+  const { together: _, ...others } = settings;
+  return together === undefined ? others : { ...others, together };
+}
+
+export const settingsChangeBetween = (
+  before: View,
+  after: View,
+): Pick<ViewChange, 'membersMin' | 'dropsSlotRules'> => ({
+  ...(after.settings.membersMin && { membersMin: after.settings.membersMin }),
+  ...(before.settings.together && after.settings.together === undefined && { dropsSlotRules: true }),
+});
+
 /** Compares two views of one cluster. Unchanged parts must be the same object in both. */
 export const changeBetween = (before: View, after: View): ViewChange => ({
   epoch: after.epoch,
   ...(after.level && { level: after.level }),
-  ...(after.settings.membersMin && { membersMin: after.settings.membersMin }),
+  ...settingsChangeBetween(before, after),
   slaves: [...after.slaves.values()].filter((record) => before.slaves.get(record.id) !== record),
   gone: [...before.slaves.keys()].filter((id) => !after.slaves.has(id)),
   configurations: after.configurations.flatMap((configuration, partition) =>
@@ -241,6 +256,7 @@ export function changeView(view: View, change: ViewChange): View {
   const configurations = [...view.configurations];
   for (const { partition, configuration } of change.configurations) configurations[partition] = configuration;
   const { epoch, level, membersMin = view.settings.membersMin } = change;
-  const settings = membersMin === view.settings.membersMin ? view.settings : { ...view.settings, membersMin };
+  const kept = change.dropsSlotRules === true ? withSlotRules(view.settings, undefined) : view.settings;
+  const settings = membersMin === kept.membersMin ? kept : { ...kept, membersMin };
   return { ...view, epoch, settings, ...(level && { level }), slaves, configurations };
 }

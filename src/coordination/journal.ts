@@ -16,12 +16,12 @@ import type { DumpLoad } from '../common/dump-load.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
 import type { ArchiveStatus } from '../common/message/archive.ts';
-import { FEATURE_VERSION } from '../common/feature-version.ts';
+import { FEATURE_VERSION, versionHas } from '../common/feature-version.ts';
 import { checkFormat } from '../storage/format.ts';
 import type { Change, OrderedStore } from '../common/store/ordered-store.ts';
 import { seal, unseal } from '../common/store/sealed.ts';
 import type { Stamp } from '../common/time.ts';
-import type { ClusterSettings, Configuration, SlaveRecord } from '../common/view.ts';
+import { type ClusterSettings, type Configuration, type SlaveRecord, withSlotRules } from '../common/view.ts';
 import type { Maxmemory } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
 import type { Removals } from './reconfiguration/removals.ts';
@@ -234,7 +234,8 @@ export const headChange = (head: Head): Change => ({
   value: seal({
     format: formatOf(head.level),
     clusterId: head.clusterId,
-    settings: head.settings,
+    // Provisional slot rules are not stored (`settings/slot-rules.ts`).
+    settings: versionHas(head.level, 'slot-rules') ? head.settings : withSlotRules(head.settings, undefined),
     lastNumber: head.lastNumber,
     lostEpochs: head.lostEpochs,
     failedStores: head.failedStores,

@@ -14,6 +14,7 @@
  */
 import type { Condition } from './diagnosis/finding.ts';
 import type { ClusterEvent, ClusterState } from '../common/message/admin.ts';
+import type { Sharding } from '../common/slot.ts';
 
 export interface ClusterSnapshot {
   readonly at: number;
@@ -26,8 +27,7 @@ export interface ClusterSnapshot {
   readonly events: readonly ClusterEvent[];
 }
 
-export interface PictureSettings {
-  readonly partitions: number;
+export interface PictureSettings extends Sharding {
   /** The number of replicas per partition; 0 means a replica on every slave. */
   readonly replicas: number;
   readonly replication: string;

@@ -9,6 +9,7 @@ import { isAnyHost, isLoopback, PORT_MAX } from '../address.ts';
 import { traits } from '../replication.ts';
 import type { CoordinationConfig, SlaveConfig } from './schema.ts';
 import { portsOf } from './value.ts';
+import { NO_PATTERN } from './division-settings.ts';
 
 interface Relation<Config> {
   readonly kind: 'complaint' | 'warning';
@@ -106,6 +107,30 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
     otherwise: ({ windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
       `--lease ${leaseMs} is too long: leases are renewed every third of it, and a slave without one for the failure timeout counts as cut off: ` +
       `with --failure-timeout ${failureTimeoutMs}, choose less than ${LEASE_RENEWALS * failureTimeoutMs}`,
+  },
+  {
+    kind: 'complaint',
+    holds: ({ together = [] }) => together.length === 1 || !together.includes(NO_PATTERN),
+    otherwise: () => `--together ${NO_PATTERN} cannot be combined with a pattern`,
+  },
+  {
+    kind: 'complaint',
+    holds: ({ togetherDatabase = [], databases }) => togetherDatabase.every((one) => Number(one) < databases),
+    otherwise: ({ databases }) => `--together-database must be below --databases ${databases}`,
+  },
+  {
+    kind: 'complaint',
+    // A move out writes a marker into each partition, for which one database must spread.
+    holds: ({ togetherDatabase = [], databases }) => new Set(togetherDatabase.map(Number)).size !== databases,
+    otherwise: () =>
+      '--together-database must leave out one database: raise --databases, or use --partitions 1',
+  },
+  {
+    kind: 'warning',
+    holds: ({ partitions, together, togetherDatabase }) =>
+      partitions > 1 || (together ?? togetherDatabase) === undefined,
+    otherwise: () =>
+      '--together and --together-database have no effect with --partitions 1: all keys are together',
   },
   {
     kind: 'complaint',

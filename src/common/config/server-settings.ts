@@ -105,6 +105,8 @@ export const serverSettings = {
     preset: 1,
     why: 'With 1, the cluster is one Redis. With more it is a ring, which spreads the keys as Redis Cluster does.',
   },
+  together: divisionSettings.together,
+  togetherDatabase: divisionSettings.togetherDatabase,
   replicas: {
     kind: 'integer',
     option: 'replicas',

@@ -113,8 +113,24 @@ export interface NamesSetting extends Common {
   readonly max: number;
 }
 
+/** A list of short texts of one form. */
+interface WordsSetting extends Common {
+  readonly kind: 'words';
+  readonly preset?: undefined;
+  readonly isOptional: true;
+  readonly max: number;
+  readonly syntax: RegExp;
+  /** What one word looks like, as in "must be …". */
+  readonly wanted: string;
+  /** The default that users are shown, if the program applies one itself. */
+  readonly shownPreset?: string;
+}
+
 /** Settings that may be given several times. */
-export type ListSetting = AddressesSetting | HostsSetting | NamesSetting;
+export type ListSetting = AddressesSetting | HostsSetting | NamesSetting | WordsSetting;
+
+export const isListSetting = (setting: Setting): setting is ListSetting =>
+  ['addresses', 'hosts', 'names', 'words'].includes(setting.kind);
 
 export type Setting =
   IntegerSetting | IntegerOrAllSetting | TextSetting | ChoiceSetting | FlagSetting | ListSetting;
@@ -129,6 +145,7 @@ interface Values {
   addresses: readonly Address[];
   hosts: readonly string[];
   names: readonly string[];
+  words: readonly string[];
 }
 
 type ValueOf<S extends Setting> =

@@ -8,22 +8,22 @@ import { isName, NAME_WANTED } from '../ids.ts';
 import { unreachable } from '../invariant.ts';
 import { type Address, isHost, parseAddress, parseRedisAddress, PORT_MAX } from '../address.ts';
 import { memoryValueOf } from '../maxmemory.ts';
-import type {
-  ChoiceSetting,
-  FlagSetting,
-  IntegerSetting,
-  ListSetting,
-  Setting,
-  TextForm,
-  Value,
+import {
+  type ChoiceSetting,
+  type FlagSetting,
+  type IntegerSetting,
+  type ListSetting,
+  type Setting,
+  type TextForm,
+  type Value,
+  isListSetting,
 } from './setting.ts';
 
 export type Parsed =
   { readonly kind: 'value'; readonly value: Value } | { readonly kind: 'complaint'; readonly text: string };
 
 export function parseValue(setting: Setting, raw: unknown): Parsed {
-  if (setting.kind === 'addresses' || setting.kind === 'hosts' || setting.kind === 'names')
-    return parseList(setting, raw);
+  if (isListSetting(setting)) return parseList(setting, raw);
   if (setting.kind === 'flag') return parseFlag(raw);
   if (Array.isArray(raw)) return complaint('must be given only once');
   if (typeof raw !== 'string' && typeof raw !== 'number') return complaint(`must be ${wanted(setting)}`);
@@ -50,6 +50,8 @@ export function wanted(setting: Setting): string {
       return `a host name, at most ${setting.max} of them`;
     case 'names':
       return `${NAME_WANTED}; at most ${setting.max} names`;
+    case 'words':
+      return `${setting.wanted}; at most ${setting.max} of them`;
     default:
       return unreachable(setting);
   }
@@ -134,7 +136,8 @@ function parseList(setting: ListSetting, raw: unknown): Parsed {
   const parse = itemParser(setting);
   // Items may be separated by commas. Environment variables need this, since they cannot be repeated.
   for (const text of texts.flatMap((one) => (typeof one === 'string' ? one.split(',') : [one]))) {
-    const item = typeof text === 'string' ? parse(text.trim()) : undefined;
+    const isText = typeof text === 'string' || (typeof text === 'number' && setting.kind === 'words');
+    const item = isText ? parse(String(text).trim()) : undefined;
     if (item === undefined) return complaint(`must be ${wanted(setting)}`);
     items.push(item);
   }
@@ -145,6 +148,7 @@ function parseList(setting: ListSetting, raw: unknown): Parsed {
 function itemParser(setting: ListSetting): (text: string) => Address | string | undefined {
   if (setting.kind === 'hosts') return (text) => (isHost(text) ? text : undefined);
   if (setting.kind === 'names') return (text) => (isName(text) ? text : undefined);
+  if (setting.kind === 'words') return (text) => (setting.syntax.test(text) ? text : undefined);
   if (setting.isPortOptional === true) return (text) => parseAddress(text) ?? hostAlone(text);
   return setting.isAsRedis === true ? parseRedisAddress : parseAddress;
 }

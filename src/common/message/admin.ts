@@ -401,6 +401,7 @@ export type EventKind =
   | 'veto'
   | 'forfeited'
   | 'upgraded'
+  | 'slot-rules'
   | 'server-down'
   | 'server-up'
   | 'login-refused'

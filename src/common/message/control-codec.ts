@@ -367,6 +367,7 @@ const toSlave = union<ToSlave>({
     epoch,
     level,
     membersMin,
+    dropsSlotRules: optional(flag),
     slaves: perSlave(slaveRecord),
     gone: perSlave(slave),
     configurations: perPartition(adopted),

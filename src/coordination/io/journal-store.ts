@@ -31,7 +31,7 @@ import { LaterFormat } from '../../storage/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { type ClusterSettings, isSymmetric } from '../../common/view.ts';
+import { type ClusterSettings, isSymmetric, withSlotRules } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import {
   isSameMaxmemory,
@@ -57,6 +57,7 @@ import {
 } from '../journal.ts';
 import { beyondAllVersions, beyondLostEpochs } from '../election/forced-journal.ts';
 import { withMembersMin } from '../membership/members-min.ts';
+import { slotRulesOfStart } from '../settings/slot-rules.ts';
 
 /** 32 hex digits: enough for two clusters never to have the same id. */
 const CLUSTER_ID_BYTES = 16;
@@ -157,7 +158,8 @@ export function journalOfStart(
   // never edited (J14).
   const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
-  const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
+  const ruled = withSlotRules(current.settings, slotRulesOfStart(current, config, warn));
+  const settings = withMembersMin({ ...ruled, replicas }, { wanted: config.membersMin, isMet });
   const started = startedAt(isForced ? beyondLostEpochs(current, wallNow()) : current, wallNow());
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
 }
@@ -316,10 +318,10 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
 });
 
 /**
- * Applies the `wanted` settings, except `partitions` and `replication`, which are fixed when the cluster is created.
+ * Applies the `wanted` settings, except those that are fixed when the cluster is created.
  */
 function withSettings(journal: Journal, wanted: ClusterSettings, warn: JournalStoreDeps['warn']): Journal {
-  const { partitions, replication } = journal.settings;
+  const { partitions, replication, together } = journal.settings;
   for (const [option, fixed, given] of [
     ['--partitions', partitions, wanted.partitions],
     ['--replication', replication, wanted.replication],
@@ -327,5 +329,5 @@ function withSettings(journal: Journal, wanted: ClusterSettings, warn: JournalSt
     if (fixed !== given)
       warn(`this cluster was created with ${option} ${fixed}, which cannot be changed: ${given} is ignored`);
   }
-  return { ...journal, settings: { ...wanted, partitions, replication } };
+  return { ...journal, settings: withSlotRules({ ...wanted, partitions, replication }, together) };
 }

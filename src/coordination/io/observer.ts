@@ -45,6 +45,7 @@ import { CROSS_SLOT, TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
 import { PROBE, type Probe, Probes } from './probes.ts';
 import { partsOf, ringText } from '../../common/text/phrase.ts';
+import type { SlotRules } from '../../common/slot-rules.ts';
 
 export class Observer {
   readonly #runner: CoordinatorRunner;
@@ -223,7 +224,7 @@ export class Observer {
   info(): readonly InfoSection[] {
     const { elsewhere } = this.#leader;
     if (elsewhere?.info !== undefined) return elsewhere.info;
-    const { epoch, state, slaves, healing, waiting, lost } = this.#status.at(this.#runner.version);
+    const { epoch, state, slaves, healing, waiting, lost, together } = this.#status.at(this.#runner.version);
     const { maxmemory = NO_MAXMEMORY } = this.#runner.state.users.durable;
     const contacts = this.#leader.roster.contacts(this.#runner.state).slaves;
     const alive = slaves.filter((slave) => slave.state !== 'dead');
@@ -241,6 +242,7 @@ export class Observer {
           ['piazza_partitions_waiting', waiting?.partitions ?? 0],
           ['piazza_partitions_lost', lost?.length ?? 0],
           ['piazza_records_applied', sumOf('appliedRecords')],
+          ...slotRulesFields(together),
         ],
       ],
       // INFO's key counts are summed from the slaves' last reports, so they may lag. DBSIZE gives the exact count.
@@ -269,3 +271,12 @@ const alone = (args: readonly Buffer[], answer: () => Buffer): Reply =>
 const utcTimeOf = (at: number): string => new Date(at).toISOString().replace(/.*T(\d+:\d+).*/, '$1 UTC');
 
 const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
+
+/** Blanks separate the rules, since clients split the values of INFO at commas. */
+const slotRulesFields = (rules: SlotRules | undefined): InfoSection[1] =>
+  rules === undefined
+    ? []
+    : [
+        ['piazza_together', rules.patterns.join(' ')],
+        ['piazza_together_databases', rules.databases.join(' ')],
+      ];

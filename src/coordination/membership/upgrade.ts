@@ -19,6 +19,7 @@ import type { Status } from '../../common/message/admin.ts';
 import { after } from '../../common/time.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import { note, sendTo, type State } from '../state.ts';
+import { dropProvisionalRules } from '../settings/slot-rules.ts';
 
 /** The upgrade finishes when all servers have run the new version for this long. Until then operators can downgrade. */
 const UPGRADE_MS = 600_000;
@@ -58,6 +59,7 @@ export function lookForLaggards(state: State): void {
   if (state.level >= FEATURE_VERSION) return;
   const { upgrade, now } = state;
   const laggards = laggardsOf(state);
+  if (laggards.length > 0 || isFounded(state.view)) dropProvisionalRules(state);
   if (laggards.length > 0) {
     upgrade.since = now;
     upgrade.isFinishing = false;

@@ -32,10 +32,18 @@ const KEYS_MS_PER_SLAVE = 50;
 
 /** `at`: the time in milliseconds since 1970. */
 export function pictureOf(state: State, at: number): ClusterSnapshot {
-  const { partitions, replicas, replication, heartbeatMs, windowMs, promiseMs } = settingsOf(state);
+  const { partitions, replicas, replication, heartbeatMs, windowMs, promiseMs, together } = settingsOf(state);
   return {
     at,
-    settings: { partitions, replicas, replication, heartbeatMs, windowMs, promiseMs },
+    settings: {
+      partitions,
+      replicas,
+      replication,
+      heartbeatMs,
+      windowMs,
+      promiseMs,
+      ...(together && { together }),
+    },
     head: headOf(state),
     slaves: [...state.view.slaves.values()].map((record) => slaveOf(state, record, at)),
     rows: state.view.configurations.map((_, partition) => rowAt(state, partition as Partition)), // Index = partition.

@@ -2,7 +2,6 @@
 import { useEffect, useState } from 'preact/hooks';
 
 import { isOneRedis } from '../../status/diagnosis/machines.ts';
-import { partitionOf, slotOf } from '../../common/slot.ts';
 import { Data } from '../data/parts/data.tsx';
 import { type Present, usePresent } from '../io/diagnosis.ts';
 import type { LiveUpdates } from '../io/live.ts';
@@ -21,6 +20,7 @@ import type { RingProps } from './ring.tsx';
 import { Statistics } from './statistics.tsx';
 import { VisitorNote } from './visitor.tsx';
 import { DatabaseChoice } from './widgets.tsx';
+import { useKeyPartition } from '../io/key-partition.ts';
 
 const hasOneList = ({ lastStatus }: ToolsProps['present']): boolean =>
   lastStatus !== undefined && isOneRedis(lastStatus);
@@ -35,6 +35,7 @@ export function App({ live }: { readonly live: LiveUpdates }) {
   const { sceneHistory, trouble } = live;
   const scene =
     (playing.isLive ? sceneHistory.latest : sceneHistory.sceneAt(playing.at)) ?? sceneHistory.latest;
+  const partition = useKeyPartition(key === '' ? undefined : bytesOf(key), scene?.settings);
   if (scene === undefined)
     return (
       <>
@@ -43,8 +44,7 @@ export function App({ live }: { readonly live: LiveUpdates }) {
       </>
     );
   const { partitions } = scene.settings;
-  const found =
-    key === '' ? undefined : { name: key, partition: partitionOf(slotOf(bytesOf(key)), partitions) };
+  const found = partition === undefined ? undefined : { name: key, partition };
   return (
     <>
       <Header page={page} onScheme={onScheme}>

@@ -12,7 +12,7 @@ import { nearest } from '../../common/config/nearest.ts';
 import type { FoundValue } from '../../common/config/resolve.ts';
 import { CONFIG_OPTION } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
-import { namesOf, type Setting } from '../../common/config/setting.ts';
+import { namesOf, type Setting, isListSetting } from '../../common/config/setting.ts';
 import { zoneSetting } from '../../common/config/zone-setting.ts';
 import { isName } from '../../common/ids.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
@@ -117,7 +117,7 @@ function passOverZone(classified: Classified, directive: Directive): undefined {
 
 function takeOption(classified: Classified, directive: Directive, setting: Setting): Complaint | undefined {
   const { name, args, line } = directive;
-  const isList = ['addresses', 'hosts', 'names'].includes(setting.kind);
+  const isList = isListSetting(setting);
   if (hasComment(directive) || (args.length !== 1 && !isList && name !== 'bind'))
     return wrongCount(directive);
   const typed = valueOf(directive);

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { keyBeside, LargeCollection } from '../../../src/transfer/load/large-collection.ts';
 import { RefusedError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
-import { slotOf } from '../../../src/common/slot.ts';
+import { slotOf, slotOfKey } from '../../../src/common/slot.ts';
 import { KEY_BYTES_MAX } from '../../../src/common/limits.ts';
 import { recordOf } from '../../../src/redis/datatypes/stream/dumps/contents.ts';
 import { encodeHead, FIRST_HEAD, HEAD_KEY } from '../../../src/redis/datatypes/stream/layout.ts';
@@ -181,6 +181,13 @@ describe('a collection that is too large for one write', () => {
       'restored 1 key; 0 refused; 1 left out',
     ]);
     expect([...held.keys()]).to.deep.equal(['a']);
+  });
+
+  it('is put together in the same slot under a slot rule', () => {
+    const sharding = { partitions: 256, together: { patterns: ['bull:*:'], databases: [] } };
+    const slotThere = (name: string) => slotOfKey(name, sharding);
+    for (const name of ['bull:mail:wait', 'bull:mail', `bull:${'x'.repeat(70)}:wait`])
+      expect(slotThere(keyBeside(Buffer.from(name), 'id', slotThere).toString())).to.equal(slotThere(name));
   });
 
   it('is put together in the same slot, under a name that is not too long', () => {

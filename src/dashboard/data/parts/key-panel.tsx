@@ -5,7 +5,6 @@ import { bytesText } from '../../../common/text/amounts.ts';
 import { hueOf, type Theme } from '../../hues.ts';
 import { useAction, useAsked, useRefresh } from '../../io/requests.ts';
 import { runOne } from '../../io/commands.ts';
-import { partitionOfKey } from '../../../common/slot.ts';
 import { shown } from '../../keys.ts';
 import { Form, ErrorMessage } from '../../parts/widgets.tsx';
 import type { Scene } from '../../scene.ts';
@@ -17,6 +16,7 @@ import { Elements } from './elements.tsx';
 import { Delete, Seconds, Type, type ValueProps } from './fields.tsx';
 import { Groups } from './groups.tsx';
 import { StringValue } from './string-value.tsx';
+import { useKeyPartition } from '../../io/key-partition.ts';
 
 interface KeyPanelProps {
   readonly scene: Scene;
@@ -47,7 +47,9 @@ export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPane
         <>
           <p class="place soft">
             <Size located={located} facts={facts} />
-            {scene.settings.partitions > 1 ? <Place scene={scene} theme={theme} name={key} /> : undefined}
+            {scene.settings.partitions > 1 ? (
+              <Place scene={scene} theme={theme} located={located} />
+            ) : undefined}
           </p>
           <Lifetime located={located} facts={facts} onChanged={reload} onDeleted={onDeleted} />
           {facts.type === 'stream' ? <Groups located={located} facts={facts} /> : undefined}
@@ -103,8 +105,9 @@ function Size({ located: { database, key }, facts }: Omit<ValueProps, 'onChanged
   );
 }
 
-function Place({ scene, theme, name }: Pick<KeyPanelProps, 'scene' | 'theme'> & { readonly name: string }) {
-  const partition = partitionOfKey(name, scene.settings);
+function Place({ scene, theme, located }: Pick<KeyPanelProps, 'scene' | 'theme' | 'located'>) {
+  const partition = useKeyPartition(located.key, scene.settings, located.database);
+  if (partition === undefined) return null;
   return (
     <>
       <i class="dot" style={{ background: hueOf(scene, theme, scene.rows[partition]?.members[0]) }} />{' '}

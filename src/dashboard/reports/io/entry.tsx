@@ -1,12 +1,14 @@
 /**
  * The entry point of the separately loaded bundle with the Search and Slow log pages. The bundle has its own copy of
- * Preact, and its pages need no unmounting.
+ * Preact, and its pages need no unmounting. It also finds the partitions of keys.
  */
 import { render } from 'preact';
 
 import type { Status } from '../../../common/message/admin.ts';
 import { SlowLog } from '../../parts/slow-log.tsx';
 import { Indexes } from '../../search/parts/indexes.tsx';
+
+export { partitionOfKey } from '../../../common/slot.ts';
 
 export interface ReportProps {
   readonly page: 'search' | 'slowlog';
