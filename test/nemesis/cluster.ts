@@ -15,6 +15,8 @@ import { type End, type ServerSpec, Server } from './server.ts';
 export interface ClusterPlan extends ServersPlan {
   /** What a server's data lie on; where nothing is said, in a plain directory. */
   readonly disks: ReadonlyMap<string, DiskKind>;
+  /** Those of the slaves that join later and leave again (`visitor.ts`). */
+  readonly visitors: readonly string[];
   finding(text: string): void;
   tell(text: string): void;
 }
@@ -26,6 +28,8 @@ const STATUS_MS = 2_000;
 export class Cluster implements World {
   readonly coordination: ReadonlyMap<string, Server>;
   readonly slaves: ReadonlyMap<string, Server>;
+  /** They are not among `slaves` and `servers`, so no fault strikes them. */
+  readonly visitors: readonly Server[];
   readonly network: Network | undefined;
   readonly names: NameService | undefined;
   readonly disks: ReadonlyMap<string, Disk>;
@@ -46,7 +50,8 @@ export class Cluster implements World {
     const serversOf = (ids: readonly string[]): ReadonlyMap<string, Server> =>
       new Map(specs.filter(({ id }) => ids.includes(id)).map((spec) => [spec.id, new Server(spec, ended)]));
     this.coordination = serversOf(plan.coordination);
-    this.slaves = serversOf(plan.slaves);
+    this.slaves = serversOf(plan.slaves.filter((id) => !plan.visitors.includes(id)));
+    this.visitors = [...serversOf(plan.visitors).values()];
   }
 
   static async prepare(plan: ClusterPlan): Promise<Cluster> {
@@ -65,6 +70,14 @@ export class Cluster implements World {
 
   get gateways(): readonly ServerSpec[] {
     return this.servers.map(({ spec }) => spec).filter(({ program }) => program !== 'slave-server');
+  }
+
+  get addresses(): readonly string[] {
+    return this.gateways.map(({ host, port }) => `${host}:${port}`);
+  }
+
+  status(): Promise<Status> {
+    return Promise.any(this.gateways.map((spec) => this.#statusAt(spec)));
   }
 
   start(): void {
@@ -91,7 +104,7 @@ export class Cluster implements World {
     const holds = async (): Promise<boolean> => {
       for (const spec of this.gateways) {
         const { state, slaves, journal } = await this.#statusAt(spec);
-        const alive = slaves.filter((slave) => slave.state === 'alive');
+        const alive = slaves.filter((slave) => slave.state === 'alive' && this.slaves.has(slave.id));
         if (state !== 'healthy' || alive.length !== this.slaves.size || !isSafe(journal)) return false;
       }
       return true;
@@ -100,7 +113,7 @@ export class Cluster implements World {
   }
 
   async end(): Promise<void> {
-    await Promise.all(this.servers.map((server) => server.kill()));
+    await Promise.all([...this.servers, ...this.visitors].map((server) => server.kill()));
   }
 }
 

@@ -4,13 +4,9 @@
  * The text of each document follows from the number of its steps. A step is a script that changes five places, and does nothing
  * unless the document is at the step before. So an unknown outcome is simply tried again, and every read must be exact.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
-import { DumpReader } from '../../src/redis/dumps/reader.ts';
 import { decodeCollection } from '../../src/redis/datatypes/collection.ts';
-import { archiveOutput, intervalsOf, startArchiver } from '../support/archive/programs.ts';
-import { pause, type Program, until } from '../support/processes/program.ts';
+import { pause } from '../support/processes/program.ts';
+import { type Dump, RunningArchive } from './archive.ts';
 import type { Cluster } from './cluster.ts';
 import { RespClient } from './resp-client.ts';
 import type { Story } from './story.ts';
@@ -50,20 +46,16 @@ const stepsIn = (text: string): number => Number(/^\{"steps":(\d+)/.exec(text)?.
 export class Documents {
   readonly #cluster: Cluster;
   readonly #story: Story;
-  readonly #dir: string;
-  readonly #archiver: Program;
+  readonly #archive: RunningArchive;
   /** The acknowledged steps of each document. */
   readonly #steps = new Map<number, number>();
   readonly #writers: readonly Promise<void>[];
   #isOver = false;
 
-  constructor(cluster: Cluster, story: Story, dir: string) {
+  constructor(cluster: Cluster, story: Story) {
     this.#cluster = cluster;
     this.#story = story;
-    this.#dir = dir;
-    const addresses = cluster.gateways.map(({ host, port }) => `${host}:${port}`).join();
-    const places = ['--dir', join(dir, 'spool'), '--to', join(dir, 'archive')];
-    this.#archiver = startArchiver('--connect', addresses, '--base-every=3m', ...places);
+    this.#archive = new RunningArchive(cluster);
     this.#writers = WIDTHS.map((width, index) => this.#write(width, index));
   }
 
@@ -71,22 +63,11 @@ export class Documents {
   async finish(): Promise<void> {
     this.#isOver = true;
     await Promise.all(this.#writers);
-    const from = ['--from', join(this.#dir, 'archive')];
-    const isLatest = async (): Promise<boolean> => {
-      const found = await this.#dumped(from);
+    await this.#archive.finish((dump) => {
+      const found = this.#stepsIn(dump, 'the latest state');
       return WIDTHS.every((width) => found.get(width) === this.#steps.get(width));
-    };
-    await until('archived', isLatest, { withinMs: END_MS, now: () => this.#archiver.tail });
-    await this.#archiver.kill();
-    const intervals = await intervalsOf(from);
-    for (let count = 0; count < DUMPS; count += 1) {
-      const { from: first, to } = intervals[count % intervals.length];
-      await this.#dumped([
-        '--at',
-        new Date(first + ((to - first) * (count + 1)) / DUMPS).toISOString(),
-        ...from,
-      ]);
-    }
+    });
+    for (const time of await this.#archive.times(DUMPS)) this.#stepsIn(await this.#archive.dump(time), time);
     this.#story.tell(
       `documents have made ${[...this.#steps.values()].join(', ')} steps; ${DUMPS + 1} dumps were read`,
     );
@@ -127,17 +108,14 @@ export class Documents {
   }
 
   /** The steps of each document in a dump of the archive. Each must be exact. */
-  async #dumped(options: readonly string[]): Promise<ReadonlyMap<number, number>> {
-    const file = join(this.#dir, 'dump.rdb');
-    await archiveOutput('dump', file, ...options);
-    const records = [...new DumpReader({ bytesMax: 1 << 24 }).push(readFileSync(file))];
+  #stepsIn(dump: Dump, time: string): ReadonlyMap<number, number> {
     const found = new Map<number, number>();
     for (const width of WIDTHS) {
-      const value = records.find(({ key }) => key.toString() === keyOf(width))?.value;
+      const value = dump.get(keyOf(width));
       if (value === undefined) continue;
       const text = Buffer.concat(decodeCollection(value)?.texts.slice(1) ?? []).toString();
       if (text !== textOf(width, stepsIn(text)))
-        this.#story.finding(`${keyOf(width)} is wrong in the dump ${options.join(' ')}`);
+        this.#story.finding(`${keyOf(width)} is wrong in the dump of ${time}`);
       found.set(width, stepsIn(text));
     }
     return found;

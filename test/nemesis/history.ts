@@ -46,21 +46,18 @@ export class History {
     const began = performance.now();
     const heard = await ask(asked.command);
     const operation = { id, ...asked, client: asked.client(), began };
-    switch (heard.kind) {
-      case 'answer':
-        this.counts.answered += 1;
-        this.operations.push({ ...operation, ended: performance.now(), reply: heard.answer });
-        break;
-      case 'refused':
-        this.counts.refused += 1;
-        this.#explain(operation, heard);
-        break;
-      default:
-        this.counts.unknown += 1;
-        this.#explain(operation, heard);
-        if (!isRead(asked.command)) this.operations.push({ ...operation, ended: Infinity, reply: undefined });
-    }
+    this.tally(operation, heard);
+    if (heard.kind === 'answer')
+      this.operations.push({ ...operation, ended: performance.now(), reply: heard.answer });
+    else if (heard.kind === 'unknown' && !isRead(asked.command))
+      this.operations.push({ ...operation, ended: Infinity, reply: undefined });
     return heard;
+  }
+
+  /** Counts an outcome for the report, without showing it to the judge. */
+  tally(operation: Omit<Trouble, 'ended' | 'heard'>, heard: Heard): void {
+    this.counts[heard.kind === 'answer' ? 'answered' : heard.kind] += 1;
+    if (heard.kind !== 'answer') this.#explain(operation, heard);
   }
 
   get lines(): string {

@@ -25,6 +25,8 @@ export interface RunPlan {
   readonly maxmemory?: string;
   /** Further clients keep a ledger in JSON documents, which is archived. */
   readonly hasDocuments?: true;
+  /** Instead of the usual clients, tellers make transfers over partitions, while a slave joins and is drained. */
+  readonly hasTransfers?: true;
   /** Names or families; empty: the usual ones. */
   readonly faults: readonly string[];
   /** Keep history and logs also when all is well. */
@@ -52,6 +54,7 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
       durability: { type: 'string', default: 'fsync' },
       maxmemory: { type: 'string' },
       documents: { type: 'boolean', default: false },
+      transfers: { type: 'boolean', default: false },
       faults: { type: 'string', default: '' },
       keep: { type: 'boolean', default: false },
     },
@@ -72,13 +75,21 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
     replication,
     durability: oneOf('durability', values.durability, ['fsync', 'os'] as const),
     ...(values.maxmemory !== undefined && { maxmemory: memoryValue(values.maxmemory) }),
-    ...(values.documents && { hasDocuments: true as const }),
+    ...ledgerOf(values),
     faults: values.faults.split(',').filter((name) => name !== ''),
     keep: values.keep,
   };
   if (plan.slaves < plan.replicas)
     throw new Error(`--replicas ${plan.replicas} needs as many slaves, not ${plan.slaves}`);
   return plan;
+}
+
+function ledgerOf({
+  documents,
+  transfers,
+}: Readonly<Record<'documents' | 'transfers', boolean>>): Pick<RunPlan, 'hasDocuments' | 'hasTransfers'> {
+  if (documents && transfers) throw new Error('--documents and --transfers each need a run of their own');
+  return { ...(documents && { hasDocuments: true }), ...(transfers && { hasTransfers: true }) };
 }
 
 type Counts = Pick<RunPlan, 'servers' | 'slaves'>;

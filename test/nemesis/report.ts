@@ -34,7 +34,7 @@ export async function conclude(ending: Ending): Promise<boolean> {
   for (const [reason, times] of history.reasons)
     if (STRANGE.test(reason)) story.finding(`an answer that no fault explains, ${times} times: ${reason}`);
   story.tell(`judging ${history.operations.length} operations`);
-  const said = trouble(cluster.servers);
+  const said = trouble([...cluster.servers, ...cluster.visitors]);
   for (const { server, text } of said.filter((line) => isDefect(line, ending)))
     story.finding(`${server} said: ${text}`);
   const verdict = verdictOn(

@@ -73,6 +73,11 @@ export class RespClient {
     this.#socket = undefined;
   }
 
+  /** Ends the connection, if there is one, and makes the next one to the next address. */
+  leave(): void {
+    if (this.#socket !== undefined) this.#over(this.#socket, 'the client has left');
+  }
+
   async #connect(withinMs: number): Promise<Socket | undefined> {
     const { host, port } = this.#addresses[this.#moves % this.#addresses.length] as Address; // It has one at least.
     const socket = connect(port, host);

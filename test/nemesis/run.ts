@@ -1,5 +1,5 @@
 /**
- * `npm run nemesis -- [--seconds 120] [--seed N] [--servers 1|2|3] [--slaves 5] [--replicas 2|3] [--replication chain] [--durability os] [--partitions 64] [--maxmemory 4mb] [--documents] [--faults kill,pause,…] [--keep]`
+ * `npm run nemesis -- [--seconds 120] [--seed N] [--servers 1|2|3] [--slaves 5] [--replicas 2|3] [--replication chain] [--durability os] [--partitions 64] [--maxmemory 4mb] [--documents | --transfers] [--faults kill,pause,…] [--keep]`
  * `npm run nemesis -- --program piazza-server [--servers 3|4|5] …`: each server is a machine of that program.
  *
  * Real servers, real sockets, real disks, and everything that can be made to go wrong with them on one machine, while

@@ -20,10 +20,12 @@ import { disksOf } from './faults/power.ts';
 import { diskForEachSlave } from './faults/sick.ts';
 import { History } from './history.ts';
 import type { RunPlan } from './plan.ts';
-import { conclude, keep } from './report.ts';
+import { conclude, type Ending, keep } from './report.ts';
 import { RespClient } from './resp-client.ts';
 import { scheduleOf, type Strike } from './schedule.ts';
 import { Story } from './story.ts';
+import { Transfers } from './transfers/transfers.ts';
+import { joinAndDrain } from './visitor.ts';
 import { Workload } from './workload.ts';
 
 export interface Trial {
@@ -71,28 +73,23 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
   tellSkipped(story, skipped);
   const cluster = await clusterOf({ plan, dir, noRoom }, { faults: had, deps, story });
   const history = new History();
-  const workload = new Workload(prng(plan.seed));
   try {
     cluster.start();
     await cluster.isWhole(START_MS);
     story.tell('healthy; clients begin');
-    const clients = new Clients({
-      cluster,
-      history,
-      workload,
-      seed: plan.seed,
-      replication: plan.replication,
-      isCache: plan.maxmemory !== undefined,
-    });
-    clients.start();
-    const documents = plan.hasDocuments && new Documents(cluster, story, dir);
+    const load = plan.hasTransfers
+      ? new Transfers(cluster, history, plan.seed)
+      : usualLoad({ plan, cluster, history, story });
+    const visits = cluster.visitors.map((visitor) =>
+      joinAndDrain(cluster, visitor, plan.seconds * 1_000).catch((error: unknown) =>
+        story.finding(String(error)),
+      ),
+    );
     const outcome = await attacked({ plan, story, cluster, had, deps });
+    await Promise.all(visits);
     await recovers(cluster, story);
     await pause(AFTERMATH_MS);
-    await clients.stop();
-    await documents?.finish();
-    story.tell('clients have ended; every key is read');
-    for (const unread of await clients.readAll()) story.finding(`could not be read in the end: ${unread}`);
+    await load.finish();
     if (plan.maxmemory !== undefined) await tellEvictions(cluster, story);
     await cluster.end();
     return await conclude({ plan, dir, story, cluster, history, skipped, outcome });
@@ -103,6 +100,32 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
   } finally {
     await cluster.end();
   }
+}
+
+function usualLoad({
+  plan,
+  cluster,
+  history,
+  story,
+}: Pick<Ending, 'plan' | 'cluster' | 'history' | 'story'>): { finish(): Promise<void> } {
+  const clients = new Clients({
+    cluster,
+    history,
+    workload: new Workload(prng(plan.seed)),
+    seed: plan.seed,
+    replication: plan.replication,
+    isCache: plan.maxmemory !== undefined,
+  });
+  clients.start();
+  const documents = plan.hasDocuments && new Documents(cluster, story);
+  return {
+    async finish() {
+      await clients.stop();
+      await documents?.finish();
+      story.tell('clients have ended; every key is read');
+      for (const unread of await clients.readAll()) story.finding(`could not be read in the end: ${unread}`);
+    },
+  };
 }
 
 async function tellEvictions({ gateways }: Cluster, story: Story): Promise<void> {
@@ -127,11 +150,13 @@ async function clusterOf(
 ): Promise<Cluster> {
   const names = faults.map(nameOf);
   const hasPower = names.some((name) => name.startsWith('power'));
+  const visitors = plan.hasTransfers && plan.program !== 'piazza-server' ? [`s${plan.slaves + 1}`] : [];
   const cluster = await Cluster.prepare({
     ...plan,
     dir,
     coordination: deps.coordination,
-    slaves: deps.slaves,
+    slaves: [...deps.slaves, ...visitors],
+    visitors,
     hasNetwork: noRoom === undefined,
     hasNames: faults.some(({ takes }) => takes === 'names'),
     hasSlowFlushes: faults.some(({ takes }) => takes === 'flushes'),
