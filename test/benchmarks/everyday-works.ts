@@ -1,5 +1,5 @@
 /** What `everyday.ts` measures: the commands of `redis-benchmark`, small collections as applications have them, and a queue. */
-import { Queue, Worker } from 'bullmq';
+import { Queue, type QueueOptions, Worker } from 'bullmq';
 
 import type { Contender } from './everyday-contenders.ts';
 import { redisBenchmark } from './redis-benchmark.ts';
@@ -34,26 +34,31 @@ function command(name: string, count: number, args: string, load = {}): Work {
 }
 
 /** Jobs are added and done, with so many under way. */
+export async function runJobs(
+  options: Pick<QueueOptions, 'connection' | 'prefix'>,
+  jobs: number,
+  concurrency: number,
+): Promise<Done> {
+  const queue = new Queue('everyday', options);
+  const worker = new Worker('everyday', () => Promise.resolve(), { concurrency, ...options });
+  await Promise.all([queue.waitUntilReady(), worker.waitUntilReady()]);
+  const began = performance.now();
+  let [added, done] = [0, 0];
+  await new Promise((resolve, reject) => {
+    const add = (): void => {
+      if (added < jobs) queue.add('job', { number: (added += 1) }, { removeOnComplete: true }).catch(reject);
+    };
+    worker.on('error', reject).on('completed', () => ((done += 1) === jobs ? resolve(undefined) : add()));
+    for (let first = 0; first < concurrency; first += 1) add();
+  });
+  const tookMs = performance.now() - began;
+  await Promise.all([worker.close(), queue.close()]);
+  return { perSecond: (1_000 * jobs) / tookMs };
+}
+
 function bullmq(name: string, count: number, concurrency: number): Work {
-  const run = async ({ host, port }: Contender, jobs: number): Promise<Done> => {
-    const options = { connection: { host, port }, prefix: `{bull${concurrency}}` };
-    const queue = new Queue('everyday', options);
-    const worker = new Worker('everyday', () => Promise.resolve(), { concurrency, ...options });
-    await Promise.all([queue.waitUntilReady(), worker.waitUntilReady()]);
-    const began = performance.now();
-    let [added, done] = [0, 0];
-    await new Promise((resolve, reject) => {
-      const add = (): void => {
-        if (added < jobs)
-          queue.add('job', { number: (added += 1) }, { removeOnComplete: true }).catch(reject);
-      };
-      worker.on('error', reject).on('completed', () => ((done += 1) === jobs ? resolve(undefined) : add()));
-      for (let first = 0; first < concurrency; first += 1) add();
-    });
-    const tookMs = performance.now() - began;
-    await Promise.all([worker.close(), queue.close()]);
-    return { perSecond: (1_000 * jobs) / tookMs };
-  };
+  const run = ({ host, port }: Contender, jobs: number): Promise<Done> =>
+    runJobs({ connection: { host, port }, prefix: `{bull${concurrency}}` }, jobs, concurrency);
   return { name, count, isQueue: true, run };
 }
 

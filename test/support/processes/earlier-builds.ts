@@ -37,7 +37,7 @@ export function describeWithRelease(
 }
 
 /** Resolves with the folder of the release's programs. They run on this checkout's packages. */
-export async function buildOf({ commit }: Release): Promise<string> {
+export async function buildOf({ commit }: Pick<Release, 'commit'>): Promise<string> {
   const packages = resolve('node_modules');
   const dir = join(CACHE, `${commit}-${createHash('sha256').update(packages).digest('hex').slice(0, 12)}`);
   if (existsSync(dir)) return join(dir, 'dist');
