@@ -21,6 +21,7 @@ import { Statistics } from './statistics.tsx';
 import { VisitorNote } from './visitor.tsx';
 import { DatabaseChoice } from './widgets.tsx';
 import { useKeyPartition } from '../io/key-partition.ts';
+import type { Sharding } from '../../common/slot.ts';
 
 const hasOneList = ({ lastStatus }: ToolsProps['present']): boolean =>
   lastStatus !== undefined && isOneRedis(lastStatus);
@@ -35,7 +36,7 @@ export function App({ live }: { readonly live: LiveUpdates }) {
   const { sceneHistory, trouble } = live;
   const scene =
     (playing.isLive ? sceneHistory.latest : sceneHistory.sceneAt(playing.at)) ?? sceneHistory.latest;
-  const partition = useKeyPartition(key === '' ? undefined : bytesOf(key), scene?.settings);
+  const found = useFound(key, scene?.settings);
   if (scene === undefined)
     return (
       <>
@@ -44,7 +45,6 @@ export function App({ live }: { readonly live: LiveUpdates }) {
       </>
     );
   const { partitions } = scene.settings;
-  const found = partition === undefined ? undefined : { name: key, partition };
   return (
     <>
       <Header page={page} onScheme={onScheme}>
@@ -116,6 +116,11 @@ const Lookup = ({ onLook }: { readonly onLook: (key: string) => void }) => (
     />
   </form>
 );
+
+function useFound(name: string, sharding: Sharding | undefined) {
+  const partition = useKeyPartition(name === '' ? undefined : bytesOf(name), sharding);
+  return partition === undefined ? undefined : { name, partition };
+}
 
 function usePage(): Page {
   const pageNow = (): Page => PAGES.find(({ address }) => address === `./${location.hash}`)?.page ?? 'ring';

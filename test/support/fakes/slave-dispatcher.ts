@@ -6,6 +6,7 @@ import { dispatcherOptionsOf } from './dispatcher-options.ts';
 import { HandClock } from './hand-clock.ts';
 import { configuration, SETTINGS, SlaveBench, type Take, WALL_AT_START, wireView } from './slave-bench.ts';
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
+import type { SlotRules } from '../../../src/common/slot-rules.ts';
 
 interface Options {
   readonly partitions?: number;
@@ -13,6 +14,7 @@ interface Options {
   readonly level?: number;
   readonly minCopies?: number;
   readonly membersMin?: number;
+  readonly together?: SlotRules;
   readonly manyDatabases?: number;
   readonly scriptTimeLimitMs?: number;
 }

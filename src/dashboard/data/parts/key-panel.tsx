@@ -107,7 +107,7 @@ function Size({ located: { database, key }, facts }: Omit<ValueProps, 'onChanged
 
 function Place({ scene, theme, located }: Pick<KeyPanelProps, 'scene' | 'theme' | 'located'>) {
   const partition = useKeyPartition(located.key, scene.settings, located.database);
-  if (partition === undefined) return null;
+  if (partition === undefined) return undefined;
   return (
     <>
       <i class="dot" style={{ background: hueOf(scene, theme, scene.rows[partition]?.members[0]) }} />{' '}
