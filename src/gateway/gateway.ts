@@ -23,7 +23,8 @@
  * Invariants
  *   1. Everything that a lane has in flight is on one link, in the order of the lane.
  *   2. An open lane has nothing queued, and its link is open.
- *   3. A blocked lane with queued commands has commands in flight, or a retry time, or no link to its owner. So it
+ *   3. A blocked lane with queued commands has commands in flight, or a retry time, or no link to its owner, or a
+ *      transaction holds it. So it
  *      is never stuck: a tick, an opened link or a new view retries it.
  *   4. At most `commandsMax` commands are unanswered.
  *   5. No unanswered command has a deadline before `deadlineAt`.
@@ -44,14 +45,16 @@ import {
   epochOf,
   giveUp,
   lostPartition,
-  ownerLink,
   onReply,
+  ownerLink,
+  releaseLane,
   tellHeard,
   tellOwner,
   tryOpen,
 } from './lane.ts';
 import { tellAgain } from './reply-acks.ts';
 import { newMerge } from './scatter-gather/merge.ts';
+import { askForSteps } from './step-links.ts';
 import { expireOverdue } from './timeouts.ts';
 import { breakReadLink, enterOrAsk, forgetReaders, onReadLinkOpened, onReadReplies } from './readers.ts';
 import { failure, TOO_MANY } from './refusal.ts';
@@ -91,6 +94,8 @@ export type Input =
   | { readonly kind: 'client-closed'; readonly client: number; readonly isStillReading?: boolean }
   /** A fire-and-forget command for the partition's owner. It bypasses the lane, and is dropped if no link is open. */
   | { readonly kind: 'tell'; readonly partition: Partition; readonly bytes: Buffer; readonly now: Instant }
+  /** The cross-partition transaction that has held the partition's lane has ended. */
+  | { readonly kind: 'lane-released'; readonly partition: Partition; readonly now: Instant }
   /** Complete replies as bytes, in the order in which the slave sent them. */
   | {
       readonly kind: 'replies';
@@ -174,6 +179,8 @@ function dispatch(state: State, input: Input): void {
       return onClientClosed(state, input.client, input.isStillReading === true);
     case 'tell':
       return tellOwner(state, input.partition, input.bytes, input.now);
+    case 'lane-released':
+      return releaseLane(state, laneOf(state, input.partition), input.now);
     case 'replies':
       return onReplies(state, input.slave, input.replies, input.now);
     case 'link-opened':
@@ -222,7 +229,9 @@ function onCommands(state: State, client: number, commands: readonly Routed[], n
   state.deadlineAt ??= deadline;
   for (const command of commands) {
     const room = state.config.commandsMax - state.live;
-    if (room < (command.kind === 'split' ? command.parts.length : 1)) refuseMore(state, command, client);
+    // Steps are always taken, since they end transactions that were admitted.
+    if (command.kind !== 'steps' && room < (command.kind === 'split' ? command.parts.length : 1))
+      refuseMore(state, command, client);
     else admit(state, command, { client, deadline, now });
   }
 }
@@ -237,8 +246,28 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
   const { request } = command;
   switch (command.kind) {
     case 'single': {
-      const { write, isWatch, isWait = false, isTransaction = isWait, isForOwner, bytes, scripts } = command;
-      const order = { request, client, write, isWatch, isTransaction, isForOwner, deadline, bytes, scripts };
+      const {
+        write,
+        isWatch,
+        isWait = false,
+        isTransaction = isWait,
+        isForOwner,
+        bytes,
+        scripts,
+        job,
+      } = command;
+      const order = {
+        request,
+        client,
+        write,
+        isWatch,
+        isTransaction,
+        isForOwner,
+        deadline,
+        bytes,
+        scripts,
+        job,
+      };
       const lane = laneOf(state, command.partition);
       lane.hasWaits ||= isWait;
       const forward = newForward(order, lane, undefined);
@@ -251,6 +280,8 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
       return enterDbsize(state, { ...command, client, deadline }, now);
     case 'snapshot':
       return askOwner(state, command.partition, { request, client, deadline, bytes: command.bytes });
+    case 'steps':
+      return askForSteps(state, command, { client, deadline, now });
     case 'part':
       return askAside(state, command.slave, { request, client, deadline, bytes: command.bytes });
     default:

@@ -42,9 +42,11 @@ import { heardUpTo, noteHeard, takeUntold, tellAgain } from './reply-acks.ts';
 import { mergePart } from './scatter-gather/merge.ts';
 import {
   causeIn,
+  CROSS_SLOT,
   failure,
   isError,
   isOpenQuestion,
+  isSpanning,
   isUncertain,
   refusalForClient,
   refusalOf,
@@ -54,7 +56,6 @@ import { textsFor } from './sent-scripts.ts';
 import {
   earlier,
   type Forward,
-  isLargeLink,
   type Lane,
   largeLinkOf,
   type Link,
@@ -195,7 +196,7 @@ export const ownerLink = (state: State, lane: Lane): Link | undefined => {
 
 /** Opens a blocked lane if nothing prevents it, and sends its queued commands in order. */
 export function tryOpen(state: State, lane: Lane, now: Instant): void {
-  if (lane.open || lane.lost || lane.sent > 0 || queuedOf(lane) === 0) return;
+  if (lane.open || lane.lost || lane.heldBy !== undefined || lane.sent > 0 || queuedOf(lane) === 0) return;
   if (lane.retryAt !== undefined && now < lane.retryAt) return;
   lane.retryAt = undefined;
   const front = lane.returned.at(0) ?? lane.waiting.at(0);
@@ -293,11 +294,30 @@ export function onReply(state: State, forward: Forward, raw: Buffer, now: Instan
   } else {
     lane.refused = true;
     block(state, lane);
-    if (!isDoubtful(forward)) forward.refusal = raw;
-    if (!forward.answered) comeBack(state, lane, forward, now);
+    onRefusal(state, forward, raw, now);
   }
   noteShortage(lane, forward, raw, now);
   if (!lane.open && lane.sent === 0) onDrained(state, lane, now);
+}
+
+function onRefusal(state: State, forward: Forward, raw: Buffer, now: Instant): void {
+  const { lane, job } = forward;
+  if (!isDoubtful(forward)) forward.refusal = raw;
+  if (forward.answered || lane === undefined) return;
+  // A command that needs other partitions leaves its lane only when no earlier one has to be sent again (Y15).
+  if (!isSpanning(raw) || lane.returned.length > 0 || lane.heldBy !== undefined)
+    return comeBack(state, lane, forward, now);
+  if (isDoubtful(forward)) return giveUp(state, forward);
+  if (job !== undefined) lane.heldBy = forward;
+  answer(state, forward, CROSS_SLOT);
+}
+
+/** Lets a lane go on after the transaction that has held it. The time of its commands begins anew. */
+export function releaseLane(state: State, lane: Lane, now: Instant): void {
+  lane.heldBy = lane.retryAt = undefined;
+  lane.pauses = 0;
+  lane.drainingAt = now;
+  tryOpen(state, lane, now);
 }
 
 function noteShortage(lane: Lane, { number }: Forward, raw: Buffer, now: Instant): void {
@@ -395,7 +415,7 @@ export function breakLink(state: State, link: Link, unsent: number, now: Instant
  * Records that a link broke with this command in flight. Returns whether that has happened before, at another slave.
  */
 function noteLoss(forward: Forward, link: Link): boolean {
-  const slave = isLargeLink(link.slave) ? slaveOf(link.slave) : link.slave;
+  const slave = slaveOf(link.slave);
   forward.lostAt ??= slave;
   return forward.lostAt !== slave;
 }

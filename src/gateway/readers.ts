@@ -87,7 +87,14 @@ function readerOf(state: State, client: number, lane: Lane, now: Instant): Reade
   return reader;
 }
 
-/** Makes the client read only from owners from now on. Called when the limit on readers is reached. */
+/** Call this when a client reaches owners outside the lanes. A follower that lags could then take it back in time. */
+export function stayAtOwners(state: State, client: number, now: Instant): void {
+  if (state.config.readFrom === 'owner' || state.config.areFollowersStrong || client < 0) return;
+  const places = state.readers.get(client) ?? new Map<Partition, Reader>();
+  if (places !== AT_OWNERS) crowdOut(state, client, places, now);
+}
+
+/** Makes the client read only from owners from now on, as when the limit on readers is reached. */
 function crowdOut(state: State, client: number, places: ReadonlyMap<Partition, Reader>, now: Instant): void {
   for (const reader of places.values()) moveToOwner(state, reader, now);
   state.readersCount -= places.size;

@@ -16,6 +16,8 @@ import {
   withCause,
 } from '../common/fault.ts';
 import type { Failure } from '../common/reply.ts';
+import { spansPartitions } from '../redis/keyspace/locks/steps.ts';
+import { crossSlot } from '../redis/resp/errors.ts';
 
 const MINUS = 0x2d;
 const LONGEST_WORD = 'CLUSTERDOWN'.length;
@@ -38,6 +40,13 @@ const errorReply = ({ text }: Failure): Buffer => Buffer.from(`-${text}\r\n`, 'l
  * Encodes an error that guarantees that the command had no effect. Without a cause, the code's default text is used.
  */
 export const failure = (...of: Parameters<typeof fault>): Buffer => errorReply(fault(...of));
+
+export const CROSS_SLOT = errorReply(crossSlot);
+
+const SPANNING = errorReply(spansPartitions);
+
+/** Whether the command was refused because it needs keys of other partitions (Y15). */
+export const isSpanning = (raw: Buffer): boolean => raw.equals(SPANNING);
 
 /** The error reply to a write whose outcome is not known. */
 export const unknown = (cause: UncertainCause): Buffer => errorReply(uncertain(cause));

@@ -42,3 +42,12 @@ export function countOf(raw: Buffer): number | undefined {
   const digits = /^:(\d{1,15})\r\n$/.exec(raw.toString('latin1', 0, 19))?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
+
+const BULK = 0x24;
+const LIST = 0x2a;
+const NULL = 0x5f;
+const NULL_BYTES = '$-1\r\n'.length;
+
+/** Whether a reply is null, in RESP2 or RESP3. */
+export const isNull = (raw: Buffer): boolean =>
+  raw[0] === NULL || (raw.length === NULL_BYTES && raw[1] === 0x2d && (raw[0] === BULK || raw[0] === LIST));

@@ -3,7 +3,7 @@
  *
  *    GET k            ► one partition; the bytes are forwarded unchanged
  *    MGET a b c       ► one part for each slot, newly encoded; `merge.ts` combines the replies
- *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, since the write could not be atomic
+ *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, for which `transactions/` takes over
  *
  * Commands are split by slot rather than by partition, because a slave of the previous version accepts only one slot
  * per command. Finding each partition's owner is left to the gateway's state machine.
@@ -35,6 +35,7 @@ import { headOf } from './resp-head.ts';
 import { decodeCursor } from './scatter-gather/scan.ts';
 import { type RoutedPart, slotsOfArgs, split } from './scatter-gather/split.ts';
 import type { Form } from './state.ts';
+import type { Job } from './transactions/job.ts';
 
 /** A client's command, ready for the state machine. `request` is its number at the dispatcher. */
 export type Routed =
@@ -54,6 +55,8 @@ export type Routed =
       readonly bytes: Buffer;
       /** The scripts that the command refers to by SHA-1. */
       readonly scripts?: readonly NamedText[];
+      /** The command as a cross-partition transaction, if it may turn out to need one. */
+      readonly job?: Job | undefined;
     }
   | {
       readonly kind: 'split';
@@ -68,6 +71,15 @@ export type Routed =
       readonly request: number;
       readonly bytes: Buffer;
       readonly database?: number;
+    }
+  /** Steps of a cross-partition transaction, for the slave that owns these partitions. */
+  | {
+      readonly kind: 'steps';
+      readonly request: number;
+      readonly slave: SlaveId | undefined;
+      readonly partitions: readonly Partition[];
+      readonly bytes: Buffer;
+      readonly scripts: readonly NamedText[] | undefined;
     }
   /** A `PIAZZA SNAPSHOT` command, which a backup sends. */
   | {
@@ -86,9 +98,13 @@ export type Routed =
 
 export const isWrite = (routed: Routed): boolean => 'write' in routed && routed.write;
 
-/** Attaches the scripts that a routed command refers to. */
-export const naming = (scripts: readonly NamedText[], routed: Routed | Failure): Routed | Failure =>
-  routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, ...routed };
+/** Attaches the scripts that a routed command refers to, and its job. */
+export const naming = (
+  scripts: readonly NamedText[],
+  routed: Routed | Failure,
+  job?: Job,
+): Routed | Failure =>
+  routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, job, ...routed };
 
 /**
  * Restricts a command to the partition's owner. A blocked client's retry needs this: the client is woken by a change at
@@ -133,6 +149,8 @@ export interface RoutingScope {
   readonly sharding: Sharding;
   /** The client's database. */
   readonly database: number;
+  /** Whether even a command that could be split, such as MGET, must take effect at one instant. */
+  readonly isWhole?: boolean;
 }
 
 /**
@@ -143,7 +161,7 @@ export function routeCommand(
   request: number,
   spec: CommandSpec,
   command: Request & { readonly keys?: readonly Key[] },
-  { sharding, database }: RoutingScope,
+  { sharding, database, isWhole }: RoutingScope,
 ): Routed | Failure {
   const { partitions } = sharding;
   const only = command.args[spec.onlyKey];
@@ -161,7 +179,7 @@ export function routeCommand(
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);
   if (slots.every((other) => other === slot))
     return single(request, spec, command, partitionOf(slot, partitions));
-  if (spec.splits === undefined)
+  if (spec.splits === undefined || isWhole === true)
     return slots.every((other) => areTogether(other, slot, partitions))
       ? single(request, spec, command, partitionOf(slot, partitions))
       : crossSlot;

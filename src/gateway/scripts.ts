@@ -77,6 +77,8 @@ export interface Caller {
   /** The number of databases. */
   readonly databases?: number | undefined;
   readonly partitions?: number;
+  /** If set, a script without declared keys begins at its first key's partition, behind the commands there (Y15). */
+  readonly maySpan?: boolean;
 }
 
 /**
@@ -86,13 +88,14 @@ export interface Caller {
 export function placeOf(
   { spec, args }: Part,
   scripts: Interpreter,
-  { database, user, wall, databases, partitions }: Caller,
+  { database, user, wall, databases, partitions, maySpan }: Caller,
 ): { readonly keys: readonly Key[] } | { readonly reply: Reply; readonly messages: readonly Message[] } {
   const named = keysOf(spec, args);
   if (named.length > 0) return { keys: keysIn(database, named) };
   const writeSet = new WriteSet(nowhere(wall, databases), database, user);
   const begun = scripts.begin(args, writeSet, partitions);
-  return begun.kind === 'keys' ? begun : { reply: begun.reply, messages: writeSet.messages };
+  if (begun.kind === 'done') return { reply: begun.reply, messages: writeSet.messages };
+  return maySpan === true ? { keys: begun.keys.slice(0, 1) } : begun;
 }
 
 /**

@@ -20,6 +20,7 @@ import type { Reply } from '../common/reply.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
 import type { NamedText } from '../redis/frontend/scripting/script-cache.ts';
+import type { Job } from './transactions/job.ts';
 
 export interface Config {
   readonly partitions: number;
@@ -62,8 +63,11 @@ export const LARGE_BYTES = 256 * 1_024;
 /** The name of a slave's link for large commands. */
 export type LargeLink = Brand<string, 'LargeLink'>;
 
+/** The name of a slave's link for the steps of cross-partition transactions. */
+export type StepLink = Brand<string, 'StepLink'>;
+
 /** The name of a command link. A slave's normal link is named by the slave's id. */
-export type LinkName = SlaveId | LargeLink;
+export type LinkName = SlaveId | LargeLink | StepLink;
 
 /** The suffix of a `LargeLink`. It cannot collide with a slave id, since ids contain no spaces. */
 const LARGE = ' large';
@@ -72,7 +76,13 @@ export const largeLinkOf = (slave: SlaveId): LargeLink => `${slave}${LARGE}` as 
 
 export const isLargeLink = (name: LinkName): name is LargeLink => name.endsWith(LARGE);
 
-export const slaveOf = (link: LargeLink): SlaveId => link.slice(0, -LARGE.length) as SlaveId; // Made from an id.
+const STEPS = ' steps';
+
+export const stepLinkOf = (slave: SlaveId): StepLink => `${slave}${STEPS}` as StepLink; // Made only here.
+
+export const isStepLink = (name: LinkName): name is StepLink => name.endsWith(STEPS);
+
+export const slaveOf = (link: LinkName): SlaveId => link.split(' ', 1)[0] as SlaveId; // Made from an id.
 
 /**
  * The limit on `Reader` records, which take about 100 bytes each. It allows 2,000 clients that each read from 256
@@ -113,6 +123,8 @@ export interface Forward {
   bytes: Buffer;
   /** The scripts that the command refers to. */
   scripts: readonly NamedText[];
+  /** The command as a cross-partition transaction, if it may turn out to need one (Y15). */
+  readonly job: Job | undefined;
   /** The reply on a timeout: the last refusal, or UNCERTAIN once the command may have taken effect (E9). */
   refusal: Buffer | undefined;
   /** The first slave whose link broke while this command was in flight. */
@@ -196,6 +208,8 @@ export interface Lane {
   epoch: number;
   /** No live slave has all data of the partition, so waiting is useless. */
   lost: boolean;
+  /** The command that has become a cross-partition transaction. The lane stays blocked until that ends (Y15). */
+  heldBy: Forward | undefined;
   /** Whether blocked clients have ever waited at the partition's owner. */
   hasWaits: boolean;
   /** A command was refused since the lane was last opened. */
@@ -376,6 +390,7 @@ const newLane = (place: Partition): Lane => ({
   waiting: new Deque(),
   epoch: 0,
   lost: false,
+  heldBy: undefined,
   hasWaits: false,
   refused: false,
   shortage: undefined,
@@ -414,6 +429,7 @@ interface ForwardSpec {
   readonly deadline: Instant;
   readonly bytes: Buffer;
   readonly scripts?: readonly NamedText[] | undefined;
+  readonly job?: Job | undefined;
 }
 
 export const NO_SCRIPTS: readonly NamedText[] = [];
@@ -434,6 +450,7 @@ export function newForward(spec: ForwardSpec, lane: Lane | undefined, merge: Mer
     deadline: spec.deadline,
     bytes: spec.bytes,
     scripts: spec.scripts ?? NO_SCRIPTS,
+    job: spec.job,
     refusal: undefined,
     lostAt: undefined,
     isAbandoned: false,

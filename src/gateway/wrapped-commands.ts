@@ -10,10 +10,13 @@ import { notNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
 import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
 import type { Queued } from '../redis/frontend/transactions/transaction.ts';
 import { type TicketWrapper, completed, numbered } from './commands/tickets.ts';
+import type { Job } from './transactions/job.ts';
 
 export interface PassingOn {
   /** The error to return if the command would have to be split. */
   readonly split: Failure;
+  /** The command's form as a cross-partition transaction; undefined if it cannot be one. */
+  readonly form: Job['form'] | undefined;
   /** Changes the slave's reply. */
   readonly wrap: TicketWrapper;
 }
@@ -28,14 +31,24 @@ export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried 
   if (spec instanceof Failure) return spec;
   const since = clock.now();
   const finish = (reply: Reply): Reply => withOurs(reply, rounded(clock.now() - since));
-  return { command: { spec, args }, split: crossSlot, wrap: (ticket) => completed(finish, ticket) };
+  return {
+    command: { spec, args },
+    split: crossSlot,
+    form: 'traced',
+    wrap: (ticket) => completed(finish, ticket),
+  };
 }
 
 /** Parses the arguments that follow `PIAZZA ONCE`: `writer number until command …`. */
 export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
   const write = numberedWriteIn(args);
   if (write instanceof Failure) return write;
-  return { command: { spec: write.spec, args: write.args }, split: notNumbered, wrap: numbered };
+  return {
+    command: { spec: write.spec, args: write.args },
+    split: notNumbered,
+    form: undefined,
+    wrap: numbered,
+  };
 }
 
 /** Adds the gateway's own span around the slave's trace. */

@@ -8,6 +8,7 @@
 import { ABANDONED, databaseOf, hashOfNote, isFieldNote, type Key, keyIn, nameOf } from '../common/ids.ts';
 import { noteProgress } from '../common/progress.ts';
 import { keepsExpired } from '../common/move.ts';
+import { lockOn, mayHaveLocks } from './replication/locks.ts';
 import { prefetchRecord, type Table } from './tables/tables.ts';
 import { stamp, type Stamp } from '../common/time.ts';
 import { WriteSet } from '../redis/keyspace/write-set.ts';
@@ -119,7 +120,7 @@ function removeFrom(state: State, batch: WriteBatch, replica: Replica, budget: n
 function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget: number): number {
   const { host, sweep } = state;
   const due = expiredKeys(host.tables, replica.table, dueBefore(state, stampNow(replica, host)), budget);
-  const all = removesPagesOnly(state) ? due.filter(isAbandoned) : due;
+  const all = removesPagesOnly(state) ? due.filter(isAbandoned) : withoutLocked(replica, due);
   const keys = inMemory(host.tables, replica.table, all);
   // If some keys are still being prefetched, charge the whole budget, so that the next sweep follows soon.
   const awaitedCost = keys.length < all.length ? budget : 0;
@@ -145,6 +146,12 @@ function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget
   sweep.logged.set(replica.partition, batch.seqOf(pendingEntry));
   return Math.max(cost, awaitedCost);
 }
+
+/** A locked key keeps its fields, too (Y10). */
+const withoutLocked = (replica: Replica, keys: readonly Key[]): readonly Key[] =>
+  mayHaveLocks(replica)
+    ? keys.filter((key) => lockOn(replica, isFieldNote(key) ? keyIn(0, hashOfNote(key)) : key) === undefined)
+    : keys;
 
 /** The keys that can be removed without a disk read. Starts to prefetch some of the others. */
 function inMemory(store: TableStore, table: Table, keys: readonly Key[]): readonly Key[] {

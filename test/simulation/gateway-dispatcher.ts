@@ -23,7 +23,7 @@ import type { Routed } from '../../src/gateway/routing.ts';
 import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
 import { CHANGES_GREETING } from '../../src/gateway/change-subscription.ts';
-import { largeLinkOf, type LinkName } from '../../src/gateway/state.ts';
+import { largeLinkOf, stepLinkOf, type LinkName } from '../../src/gateway/state.ts';
 import {
   checkInvariants,
   COMMANDS_MAX,
@@ -49,9 +49,9 @@ const LARGE_BYTES = 33;
 /** A slave that has not answered a greeting for so long is dialled again, as in production. */
 const GREETING_MS = 1_000;
 
-type Purpose = 'usual' | 'large' | 'changes' | 'reads';
+type Purpose = 'usual' | 'large' | 'steps' | 'changes' | 'reads';
 
-const PURPOSES: readonly Purpose[] = ['usual', 'large', 'changes', 'reads'];
+const PURPOSES: readonly Purpose[] = ['usual', 'large', 'steps', 'changes', 'reads'];
 
 interface SlaveLink {
   readonly slave: SlaveProcess;
@@ -181,6 +181,7 @@ export class GatewayDispatcher {
   }
 
   #needs(slave: SlaveId, purpose: Purpose): boolean {
+    if (purpose === 'steps' && this.#settings.partitions === 1) return false;
     if (purpose === 'changes') return slave !== this.#within?.slave;
     return purpose !== 'reads' || this.#readFrom === 'any';
   }
@@ -297,6 +298,8 @@ export class GatewayDispatcher {
     return new GatewayCommands(host, {
       ...dispatcherOptionsIn(this.process),
       partitions,
+      name: { id: this.#id(), start: this.#starts },
+      requestTimeoutMs: this.#settings.requestTimeoutMs,
       allowFlush: this.isStandalone,
       isStandalone: this.isStandalone,
       local: this.#within?.local(),
@@ -430,4 +433,4 @@ const nameOf = (slave: SlaveId, purpose: Purpose): string =>
   purpose === 'reads' || purpose === 'changes' ? `${slave} ${purpose}` : commandLinkOf(slave, purpose);
 
 const commandLinkOf = (slave: SlaveId, purpose: Purpose): LinkName =>
-  purpose === 'large' ? largeLinkOf(slave) : slave;
+  purpose === 'large' ? largeLinkOf(slave) : purpose === 'steps' ? stepLinkOf(slave) : slave;

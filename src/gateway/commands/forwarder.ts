@@ -2,6 +2,7 @@
  * Encodes commands on keys, scripts and transactions for their slaves, and hands them to the gateway's state machine,
  * batch by batch.
  */
+import { traits } from '../../common/replication.ts';
 import { crossSlot } from '../../redis/resp/errors.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { fault } from '../../common/fault.ts';
@@ -21,11 +22,15 @@ import {
 } from '../../redis/frontend/session/dispatcher.ts';
 import type { OwnerStep, Queued } from '../../redis/frontend/transactions/transaction.ts';
 import type { View } from '../../common/view.ts';
+import { NO_SCRIPTS } from '../state.ts';
+import { type Job, mayStray } from '../transactions/job.ts';
 import type { PassingOn } from '../wrapped-commands.ts';
-import type { Asker } from '../direct/direct.ts';
+import { type Asker, askerWith } from '../direct/direct.ts';
+import { CrossPartition } from './cross-partition.ts';
 import { type NotificationOrder } from './notification-order.ts';
 import { type HeldWrites } from './held-writes.ts';
 import {
+  atOwner,
   isWrite,
   naming,
   refusalOfEarlier,
@@ -44,7 +49,8 @@ import type { Sharding } from '../../common/slot.ts';
 export type Args = readonly (Buffer | string)[];
 
 interface ForwarderDeps {
-  readonly options: DispatcherOptions & Sharding & { readonly isStandalone?: boolean };
+  readonly options: DispatcherOptions &
+    Sharding & { readonly isStandalone?: boolean; readonly readFrom?: 'owner' | 'any' | undefined };
   readonly dispatcher: Pick<Dispatcher<Client>, 'scripts' | 'accounts' | 'databases' | 'reserveMessages'>;
   readonly notificationOrder: NotificationOrder;
   readonly machine: HeldWrites;
@@ -52,6 +58,7 @@ interface ForwarderDeps {
   /** Each client's command path (direct or forwarded), by client id. */
   readonly routes: ReadonlyMap<number, Route>;
   readonly longReplies: LongReplies;
+  readonly crossPartition: CrossPartition;
   view(): View | undefined;
 }
 
@@ -59,7 +66,12 @@ export const stopping = fault('CLUSTERDOWN', 'the gateway is stopping');
 
 const NOTHING: readonly Queued[] = [];
 
-const AS_IT_IS: PassingOn = { split: crossSlot, wrap: (ticket) => ticket };
+const AS_IT_IS: PassingOn = { split: crossSlot, form: 'command', wrap: (ticket) => ticket };
+
+const NO_WATCHES: Job['watches'] = [];
+
+const hasNulls = ({ splits }: CommandSpec, { protocol }: Asker): boolean =>
+  splits === 'mget' && protocol === 3;
 
 export class Forwarder {
   /** Once this is set, commands are refused. */
@@ -155,24 +167,143 @@ export class Forwarder {
     return this.#deps.view()?.settings ?? this.#deps.options;
   }
 
-  scopeOf({ database }: Pick<Asker, 'database'>): RoutingScope {
-    return { sharding: this.sharding, database };
+  scopeOf({ database }: Pick<Asker, 'database'>, isWhole = false): RoutingScope {
+    return { sharding: this.sharding, database, isWhole };
+  }
+
+  /** Whether commands may use keys of several partitions. True until the first cluster view says otherwise. */
+  get maySpan(): boolean {
+    return this.#deps.options.partitions > 1 && !this.lacks('cross-partition-transactions');
+  }
+
+  /** Followers that lag show no single instant anyway, so MGET and the like stay split for them. */
+  get #keepsReadsWhole(): boolean {
+    const view = this.#deps.view();
+    const mayLag = view === undefined || !traits[view.settings.replication].isReadAnywhere;
+    return this.maySpan && !(this.#deps.options.readFrom === 'any' && mayLag);
+  }
+
+  #jobOf(
+    connection: Asker,
+    work: Pick<Job, 'commands' | 'form'> & Partial<Pick<Job, 'scripts' | 'watches'>>,
+  ): Job {
+    const { id: client, protocol, user, isNoTouch, mark } = connection;
+    const { commands, form, scripts = NO_SCRIPTS, watches = NO_WATCHES } = work;
+    const as = inNameOf(user, this.#deps.dispatcher.accounts.names);
+    return { client, commands, scripts, watches, form, protocol, as, isNoTouch, mark };
+  }
+
+  /** The job for one command, if the command needs one or may turn out to. */
+  #jobFor(
+    connection: Asker,
+    { spec, args }: Queued,
+    routed: Routed | Failure,
+    more: { readonly form: PassingOn['form']; readonly scripts?: Job['scripts'] },
+  ): Job | undefined {
+    const { form, scripts = NO_SCRIPTS } = more;
+    if (form === undefined || !(routed === crossSlot || mayStray(spec)) || !this.maySpan) return undefined;
+    return this.#jobOf(connection, {
+      commands: [{ spec, args, database: connection.database }],
+      form,
+      scripts,
+    });
+  }
+
+  /** Runs a cross-partition transaction. Each of its steps is reported, so its reply waits for all reports (M11). */
+  #span(job: Job, ticket: Ticket, instead?: (request: number) => Routed | Failure): void {
+    if (this.isStopping) return ticket.answer(stopping);
+    const { crossPartition, notificationOrder, tickets } = this.#deps;
+    const reported =
+      job.mark === undefined
+        ? ticket
+        : notificationOrder.reported({ mark: job.mark, reports: 1 }, false, ticket);
+    crossPartition.order.began(job);
+    crossPartition.run(
+      tickets.add(notificationOrder.reported({ mark: undefined, reports: 1 }, true, reported)),
+      job,
+      instead,
+    );
+  }
+
+  /** Forwards a command that is not split, or runs it as a cross-partition transaction. */
+  whole(
+    connection: Asker,
+    command: Queued,
+    routed: Routed | Failure,
+    passing: PassingOn & { readonly scripts?: Job['scripts'] },
+  ): void {
+    const { split, wrap, scripts = NO_SCRIPTS } = passing;
+    const job = this.#jobFor(connection, command, routed, passing);
+    if (routed === crossSlot && job !== undefined) return this.#span(job, wrap(connection.defer()));
+    const isSplit =
+      routed instanceof Failure ? routed === crossSlot && this.maySpan : routed.kind === 'split';
+    this.forward(connection, isSplit ? split : naming(scripts, routed, job), wrap, isScript(command.spec));
+  }
+
+  /** Sends a command to the owners for one that takes several steps, such as a blocking command. */
+  ask(connection: Asker, spec: CommandSpec, request: Request, ticket: Ticket): void {
+    const { tickets, notificationOrder, routes, machine } = this.#deps;
+    const routed = routeCommand(
+      tickets.next,
+      spec,
+      this.encodedFor(connection, spec, request),
+      this.scopeOf(connection),
+    );
+    const job =
+      routed === crossSlot
+        ? this.#jobFor(connection, { spec, args: request.args }, routed, AS_IT_IS)
+        : undefined;
+    if (job !== undefined) return this.#span(job, ticket);
+    if (routed instanceof Failure) return ticket.answer(routed);
+    if (this.isStopping) return ticket.answer(stopping);
+    const expected = { mark: connection.mark, reports: 1, isBlocking: true } as const;
+    tickets.add(
+      notificationOrder.reported(
+        expected,
+        isWrite(routed),
+        routes.get(connection.id)?.forwarded(routed, ticket) ?? ticket,
+      ),
+    );
+    machine.feed({
+      kind: 'commands',
+      client: connection.id,
+      commands: [this.routedFor(connection, atOwner(routed))],
+    });
   }
 
   #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
     if (isScript(spec)) return this.script(connection, [], { spec, args: request.args }, AS_IT_IS);
     const command = this.encodedFor(connection, spec, request);
-    // A standalone Redis runs MGET and DEL atomically, so they are not split.
-    const isWhole =
-      this.#deps.options.isStandalone === true &&
-      this.supports('cross-slot-commands') &&
-      spec.splits !== undefined;
-    const whole = isWhole ? { ...spec, splits: undefined } : spec;
-    const routed = routeCommand(this.#deps.tickets.next, whole, command, this.scopeOf(connection));
-    const hasNulls = spec.splits === 'mget' && connection.protocol === 3;
+    const scope = this.scopeOf(connection, spec.splits !== undefined && this.#isWhole(spec));
+    const routed = routeCommand(this.#deps.tickets.next, spec, command, scope);
+    const job =
+      routed === crossSlot || mayStray(spec)
+        ? this.#jobFor(connection, { spec, args: request.args }, routed, AS_IT_IS)
+        : undefined;
+    if (job !== undefined && routed === crossSlot) return this.#spanOrSplit(connection, job, spec, command);
     const isLong = spec.lists && !(routed instanceof Failure);
     const wrap = isLong ? this.#gathered(connection, routed) : undefined;
-    this.forward(connection, routed, hasNulls ? withNulls : wrap);
+    this.forward(
+      connection,
+      job === undefined ? routed : naming(NO_SCRIPTS, routed, job),
+      hasNulls(spec, connection) ? withNulls : wrap,
+    );
+  }
+
+  /** A standalone Redis runs MGET and DEL atomically, and a ring MGET, so they are not split by slot. */
+  #isWhole({ kind }: CommandSpec): boolean {
+    if (this.#deps.options.isStandalone === true) return this.supports('cross-slot-commands');
+    return kind === 'read' && this.#keepsReadsWhole;
+  }
+
+  /** The command is split after all if the first view shows an unfinished upgrade. */
+  #spanOrSplit(connection: Asker, job: Job, spec: CommandSpec, command: Request): void {
+    const ticket = connection.defer();
+    const asker = askerWith(connection, ticket);
+    this.#span(job, hasNulls(spec, connection) ? withNulls(ticket) : ticket, (request) => {
+      const routed = routeCommand(request, spec, command, this.scopeOf(asker));
+      return routed instanceof Failure ? routed : this.routedFor(asker, routed);
+    });
   }
 
   /** Wraps a ticket so that a reply that comes in parts is reassembled. */
@@ -194,6 +325,9 @@ export class Forwarder {
   #onStep(connection: Asker, step: OwnerStep, wrap: TicketWrapper | undefined): void {
     const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#scripts);
     const { commands: done, scripts } = named;
+    const job = step.kind === 'execute' ? this.#jobForExec(connection, step, named) : undefined;
+    if (job !== undefined && 'spanned' in step)
+      return this.#span(job, (wrap ?? AS_IT_IS.wrap)(connection.defer()));
     const findsKeys = done.some(
       ({ spec }) => isScript(spec) || spec.kind === 'ring' || spec.group === 'search',
     );
@@ -207,12 +341,28 @@ export class Forwarder {
     const routed = naming(
       scripts,
       routeStep(this.#deps.tickets.next, told, this.#deps.options.partitions, encoding),
+      job,
     );
     this.forward(connection, routed, wrap);
   }
 
+  #jobForExec(
+    connection: Asker,
+    { spanned, slot, watches }: OwnerStep & { readonly kind: 'execute' },
+    { commands, scripts }: Pick<Job, 'commands' | 'scripts'>,
+  ): Job | undefined {
+    if (spanned === undefined && !(this.maySpan && commands.some(({ spec }) => mayStray(spec))))
+      return undefined;
+    return this.#jobOf(connection, {
+      commands,
+      scripts,
+      form: 'exec',
+      watches: spanned ?? watches.map((number) => ({ number, slot })),
+    });
+  }
+
   /** Runs or forwards a script call. `head` holds the arguments that precede the command, such as PIAZZA ONCE. */
-  script(connection: Asker, head: readonly Buffer[], command: Queued, { split, wrap }: PassingOn): void {
+  script(connection: Asker, head: readonly Buffer[], command: Queued, passing: PassingOn): void {
     const { scripts, clock, partitions } = this.#deps.options;
     const named = byName(command.args, this.#scripts);
     if (named instanceof Failure) return connection.reply(named);
@@ -224,6 +374,7 @@ export class Forwarder {
       wall: clock.wall(),
       databases: this.#deps.dispatcher.databases,
       partitions,
+      maySpan: this.maySpan,
     });
     if ('reply' in place) {
       const publish = this.#deps.dispatcher.reserveMessages(connection.id, place.messages);
@@ -241,7 +392,6 @@ export class Forwarder {
       { args, raw, keys: place.keys },
       this.scopeOf(connection),
     );
-    const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
-    this.forward(connection, isSplit ? split : naming(named.scripts, routed), wrap, true);
+    this.whole(connection, { spec: command.spec, args }, routed, { scripts: named.scripts, ...passing });
   }
 }

@@ -37,7 +37,11 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 export interface GatewayHost {
   readonly relay: ChangeRelay;
   /** Passes an input to the gateway's state machine. */
-  feed(input: UntimedInput<Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'tell' }>>): void;
+  feed(
+    input: UntimedInput<
+      Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'tell' | 'lane-released' }>
+    >,
+  ): void;
   /** Answers `PIAZZA subcommand …`. */
   admin(connection: Connection, arg: Buffer, args: readonly Buffer[]): void;
   /** The gateway's address for CLUSTER NODES. */

@@ -13,14 +13,12 @@ import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
 import type { Forward } from '../state.ts';
 import { after } from './tickets.ts';
 import { publicCodeOf, usersCodeOf } from '../../common/text/error-codes.ts';
+import { isNull } from '../resp-head.ts';
 
 export type ForwardedReply = Pick<Forward, 'request' | 'client' | 'write' | 'raw' | 'reply'> &
-  Partial<Pick<Forward, 'lane'>>;
+  Partial<Pick<Forward, 'lane' | 'job'>>;
 
-const BULK = 0x24;
 const LIST = 0x2a;
-const NULL = 0x5f;
-const NULL_BYTES = '$-1\r\n'.length;
 
 export class PendingReplies {
   /** The number of error replies from slaves, by error code. */
@@ -68,7 +66,3 @@ export class PendingReplies {
       this.#host.uncertain?.({ cause, partition: lane?.partition, epoch: lane?.epoch });
   }
 }
-
-/** Whether a reply is null, in RESP2 or RESP3. */
-export const isNull = (raw: Buffer): boolean =>
-  raw[0] === NULL || (raw.length === NULL_BYTES && raw[1] === 0x2d && (raw[0] === BULK || raw[0] === LIST));

@@ -22,14 +22,11 @@ import type {
   DispatcherOptions,
 } from '../../redis/frontend/session/dispatcher.ts';
 import { readOnlyReplica } from '../../redis/frontend/session/standalone.ts';
-import type { Queued } from '../../redis/frontend/transactions/transaction.ts';
 import { isLibrariesChange } from '../../redis/frontend/session/functions.ts';
-import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../wrapped-commands.ts';
+import { type Carried, numberedCommandIn, tracedCommandIn } from '../wrapped-commands.ts';
+import { Forwarder } from './forwarder.ts';
 import type { GatewayHost } from './gateway-host.ts';
-import { routeCommand, type Routed, routeScan, routeSnapshot } from '../routing.ts';
-import type { TicketWrapper } from './tickets.ts';
-import type { CommandSpec } from '../../redis/commands/registry.ts';
-import type { Request } from '../../redis/resp/request.ts';
+import { routeCommand, routeScan, routeSnapshot } from '../routing.ts';
 import type { Sharding } from '../../common/slot.ts';
 
 /**
@@ -48,10 +45,8 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   /** The number that the next forwarded command gets. */
   nextRequest(): number;
   view(): View | undefined;
-  forward(connection: Connection, routed: Routed | Failure, wrap?: TicketWrapper): void;
-  onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
+  readonly forwarder: Forwarder;
   runScatterGather(connection: Connection, scatterGather: ScatterGather): void;
-  encodedFor(connection: Connection, spec: CommandSpec, request: Request): Request;
   changeLibraries(connection: Connection, args: readonly Buffer[]): void;
 }
 
@@ -75,7 +70,7 @@ export class GatewayPiazzaCommands {
       // SNAPSHOT DONE goes to the leader, which records that a backup is complete.
       if (isKeyword(step, 'done')) this.#toLeader(connection, arg, args);
       else
-        this.#router.forward(
+        this.#router.forwarder.forward(
           connection,
           routeSnapshot(this.#router.nextRequest(), args, this.#options.partitions),
         );
@@ -97,7 +92,7 @@ export class GatewayPiazzaCommands {
     scan: (connection, args) => {
       if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));
       const texts = [textOf(args[2]), textOf(args[3])] as const;
-      this.#router.forward(
+      this.#router.forwarder.forward(
         connection,
         routeScan(this.#router.nextRequest(), texts, this.#options.partitions),
       );
@@ -129,7 +124,7 @@ export class GatewayPiazzaCommands {
       return connection.reply(view ? Buffer.from(JSON.stringify(archiveViewOf(view))) : noView);
     if (!isKeyword(step, 'read') && !isKeyword(step, 'more')) return this.#toLeader(connection, arg, args);
     if (!isName(textOf(name))) return connection.reply(syntaxError);
-    this.#router.forward(connection, {
+    this.#router.forwarder.forward(connection, {
       kind: 'part',
       request: this.#router.nextRequest(),
       slave: slaveId(textOf(name)),
@@ -143,7 +138,7 @@ export class GatewayPiazzaCommands {
     if (connection.isForReads) return connection.reply(readOnlyReplica);
     const request = this.#router.nextRequest();
     const { partition } = place;
-    this.#router.forward(connection, {
+    this.#router.forwarder.forward(connection, {
       kind: 'single',
       request,
       write: true,
@@ -171,17 +166,22 @@ export class GatewayPiazzaCommands {
   /** Forwards `PIAZZA TRACE` or `PIAZZA ONCE` unchanged, in order with the client's other commands. */
   #passOn(connection: Connection, argv: readonly Buffer[], carried: Carried | Failure): void {
     if (carried instanceof Failure) return connection.reply(carried);
-    const { command, split, wrap } = carried;
+    const { command } = carried;
     const { spec, args } = command;
     if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
     if (isScript(spec)) {
       const head = argv.slice(0, argv.length - args.length);
-      return this.#router.onScript(connection, head, command, carried);
+      return this.#router.forwarder.script(connection, head, command, carried);
     }
-    const { raw } = this.#router.encodedFor(connection, spec, { args: argv, raw: encodeCommand(argv) });
-    const scope = { sharding: this.#router.view()?.settings ?? this.#options, database: connection.database };
+    const { raw } = this.#router.forwarder.encodedFor(connection, spec, {
+      args: argv,
+      raw: encodeCommand(argv),
+    });
+    const scope = this.#router.forwarder.scopeOf(
+      connection,
+      spec.kind === 'read' && this.#router.forwarder.maySpan,
+    );
     const routed = routeCommand(this.#router.nextRequest(), spec, { args, raw }, scope);
-    const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
-    this.#router.forward(connection, isSplit ? split : routed, wrap);
+    this.#router.forwarder.whole(connection, command, routed, carried);
   }
 }

@@ -11,10 +11,10 @@ import type { Mark } from '../../common/mark.ts';
 import { Failure, isNil, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { isError } from '../refusal.ts';
-import { isNull } from './pending-replies.ts';
 import { hasNotStarted } from '../../redis/search/steps.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { SIGN } from '../../redis/resp/sign.ts';
+import { isNull } from '../resp-head.ts';
 
 interface Host {
   /** Returns true if all reports that slaves have sent have arrived. Otherwise calls `then` once they have. */

@@ -1,12 +1,13 @@
 /** Wrappers for tickets (the callbacks that deliver a reply to a client), which observe or transform the reply. */
+import { notNumbered } from '../../redis/commands/piazza/once.ts';
 import { usersErrorIn } from '../../redis/resp/users-errors.ts';
 import type { Finish } from '../../redis/frontend/session/dispatcher.ts';
-import type { Reply } from '../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { withEncodedElements } from '../../redis/resp/encoded-elements.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import type { Protocol } from '../../redis/resp/writer.ts';
-import { forNumbering, isError } from '../refusal.ts';
+import { CROSS_SLOT, forNumbering, isError } from '../refusal.ts';
 
 export type TicketWrapper = (ticket: Ticket) => Ticket;
 
@@ -36,6 +37,17 @@ export function forTransaction(finish: Finish | undefined, protocol: Protocol): 
   return (ticket) => completed(finish, ticket, decode);
 }
 
+/** A ticket that takes `count` replies, and then passes on the first error among them, or OK. */
+export function joinedTicket(count: number, ticket: Ticket): Ticket {
+  let left = count;
+  let failure: Failure | undefined;
+  const hear = (reply: Reply): void => {
+    if (reply instanceof Failure) failure ??= reply;
+    if ((left -= 1) === 0) ticket.answer(failure ?? OK);
+  };
+  return { answer: hear, answerRaw: (raw) => hear(decodeReply(raw)) };
+}
+
 const ONE = '*1\r\n';
 
 /**
@@ -57,7 +69,8 @@ export const onlyReply = (ticket: Ticket, isScript = false): Ticket => ({
  */
 export const numbered = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),
-  answerRaw: (raw) => ticket.answerRaw(forNumbering(raw)),
+  answerRaw: (raw) =>
+    raw.equals(CROSS_SLOT) ? ticket.answer(notNumbered) : ticket.answerRaw(forNumbering(raw)),
 });
 
 const NULL3 = Buffer.from('_\r\n');

@@ -1,12 +1,13 @@
 /**
- * The gateway's links for commands: two to each slave, one of them for large commands (`gateway/lane.ts`).
+ * The gateway's links for commands: to each slave the usual one, one for large commands (`gateway/lane.ts`), and
+ * with several partitions one for the steps of transactions (`gateway/step-links.ts`).
  *
- * This only combines two sets of connections. Each connection is dialled and closed independently.
+ * This only combines sets of connections. Each connection is dialled and closed independently.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { DialAddress } from '../dial-list.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import { isLargeLink, largeLinkOf, type LinkName, slaveOf } from '../state.ts';
+import { isLargeLink, isStepLink, largeLinkOf, type LinkName, slaveOf, stepLinkOf } from '../state.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /** The events of a link. They have the same meaning as `ConnectionEvents` in `slave-connections.ts`. */
@@ -20,40 +21,41 @@ export interface LinkEvents {
 export class CommandLinks {
   readonly #usual: SlaveConnections;
   readonly #large: SlaveConnections;
+  readonly #steps: SlaveConnections;
 
   constructor(greeting: readonly string[], secret: ClusterSecret | undefined, events: LinkEvents) {
-    this.#usual = new SlaveConnections(greeting, secret, {
-      isBusy: true,
-      opened: (slave) => events.opened(slave),
-      replies: (slave, replies) => events.replies(slave, replies),
-      progressed: (slave) => events.replies(slave, []),
-      closed: (slave, unsent, why) => events.closed(slave, unsent, why),
-    });
-    this.#large = new SlaveConnections(greeting, secret, {
-      opened: (slave) => events.opened(largeLinkOf(slave)),
-      replies: (slave, replies) => events.replies(largeLinkOf(slave), replies),
-      progressed: (slave) => events.replies(largeLinkOf(slave), []),
-      closed: (slave, unsent, why) => events.closed(largeLinkOf(slave), unsent, why),
-    });
+    const connections = (nameOf: (slave: SlaveId) => LinkName, isBusy: boolean): SlaveConnections =>
+      new SlaveConnections(greeting, secret, {
+        isBusy,
+        opened: (slave) => events.opened(nameOf(slave)),
+        replies: (slave, replies) => events.replies(nameOf(slave), replies),
+        progressed: (slave) => events.replies(nameOf(slave), []),
+        closed: (slave, unsent, why) => events.closed(nameOf(slave), unsent, why),
+      });
+    this.#usual = connections((slave) => slave, true);
+    this.#large = connections(largeLinkOf, false);
+    this.#steps = connections(stepLinkOf, true);
   }
 
-  follow(list: ReadonlyMap<SlaveId, DialAddress>): void {
+  follow(list: ReadonlyMap<SlaveId, DialAddress>, needsSteps: boolean): void {
     this.#usual.follow(list);
     this.#large.follow(list);
+    if (needsSteps) this.#steps.follow(list);
   }
 
   send(link: LinkName, parts: readonly Buffer[], commands: number): void {
     if (isLargeLink(link)) this.#large.send(slaveOf(link), parts, commands);
+    else if (isStepLink(link)) this.#steps.send(slaveOf(link), parts, commands);
     else this.#usual.send(link, parts, commands);
   }
 
   drop(link: LinkName, why: string): void {
     if (isLargeLink(link)) this.#large.drop(slaveOf(link), why);
+    else if (isStepLink(link)) this.#steps.drop(slaveOf(link), why);
     else this.#usual.drop(link, why);
   }
 
   close(): void {
-    this.#usual.close();
-    this.#large.close();
+    for (const connections of [this.#usual, this.#large, this.#steps]) connections.close();
   }
 }

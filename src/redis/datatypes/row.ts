@@ -61,10 +61,16 @@ interface Writing extends Reading {
   readonly deletion?: string;
 }
 
+/**
+ * Marks a step of a cross-partition transaction, which never waits for a lock (protocol, Y1). One that `settles` ends an
+ * attempt, and meets no limit (Y11).
+ */
+type StepRole = 'runs' | 'settles';
+
 /** How a command on keys is evaluated. */
 export type Run =
   /** With `awaitsWrites`, the read is ordered after all clients' uncommitted writes to its keys. */
-  | { readonly kind: 'read'; readonly read: Read; readonly awaitsWrites?: true }
+  | { readonly kind: 'read'; readonly read: Read; readonly awaitsWrites?: true; readonly step?: StepRole }
   /**
    * With `takes`, the reply may be the only copy of data that the command removed. A transaction brings its `fingerprint`
    * for the quarantine (B4), which otherwise follows from the arguments.
@@ -74,6 +80,9 @@ export type Run =
       readonly write: Write;
       readonly takes?: boolean | undefined;
       readonly fingerprint?: number;
+      readonly step?: StepRole;
+      /** The write must fail, whoever has sent it, if it needs a key of another partition. */
+      readonly isLocal?: true;
     };
 
 export interface Row extends Omit<Writing, 'takes'> {
@@ -92,7 +101,7 @@ export const read = (
   name: string,
   run: Read,
   summary: string,
-  { awaitsWrites, ...more }: Reading & { readonly awaitsWrites?: true } = {},
+  { awaitsWrites, ...more }: Reading & { readonly awaitsWrites?: true; readonly step?: StepRole } = {},
 ): Row => ({
   name,
   kind: 'read',

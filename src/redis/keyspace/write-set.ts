@@ -34,6 +34,7 @@ import type { Prng } from '../../common/util/prng.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from './dumped-keys.ts';
+import type { Prepared } from './locks/records.ts';
 import { maySee, type User } from './rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../common/limits.ts';
 import type { ReplyPart } from './reply-part.ts';
@@ -68,6 +69,9 @@ export type { Effect, Entry } from './entry.ts';
 /** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
 export interface Scripts {
   run(args: readonly Buffer[], writeSet: WriteSet): Reply;
+  /** The error for a script's commands that need space, and a runner that has another one. */
+  readonly refusalToGrow?: Failure | undefined;
+  under?(refusalToGrow: Failure): Scripts;
 }
 
 /** The data underneath a write set, with the runners for its scripts and searches. */
@@ -78,6 +82,8 @@ export interface ReadView extends Underlying {
 }
 
 export type Write = (args: readonly Buffer[], writeSet: WriteSet) => Reply;
+
+type Replayed = { readonly [Name in keyof Prepared]?: Prepared[Name] | undefined };
 
 const NOTHING: readonly never[] = [];
 
@@ -548,6 +554,14 @@ export class WriteSet implements Data, ReadView {
         completed(part.#changes ?? map.selectedChanges(changesIn([...part.effects, ...onBorrowed]))),
       );
     this.#takeWrites(part);
+  }
+
+  /** Takes over what commands have done on another write set, on top of the same data. */
+  replay({ effects = NOTHING, planted = NOTHING, changes, messages = NOTHING }: Replayed): void {
+    if (planted.length > 0) this.#collections.notePlanted(planted);
+    for (const effect of effects) this.#take(effect);
+    if (changes !== undefined) addAll((this.#changes ??= []), changes);
+    if (messages.length > 0) addAll((this.#messages ??= []), messages);
   }
 
   #takeWrites(part: WriteSet): void {

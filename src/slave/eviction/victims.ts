@@ -10,6 +10,7 @@ import type { Policy } from '../../common/maxmemory.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { below } from '../../common/util/prng.ts';
+import { lockOn } from '../replication/locks.ts';
 import type { Host } from '../replication/replica.ts';
 import { prefetchRecord, type Table } from '../tables/tables.ts';
 import { allKeysOf, expiringKeysOf, type Sampled, type Walk } from './samples.ts';
@@ -88,6 +89,7 @@ export class Victims {
   }
 
   #isStillFit({ tally, key, rank }: Victim): boolean {
+    if (lockOn(tally.replica, key) !== undefined) return false;
     const expiresAt = tally.find(key)?.expiresAt;
     if (expiresAt === undefined || (this.#isVolatile && expiresAt === 0)) return false;
     return this.#policy.endsWith('-random') || this.#rankOf(tally, { key, expiresAt }) <= rank;

@@ -13,7 +13,7 @@
  * sent.
  */
 import { DATABASE_MAP_KEY, FLUSH_KEY } from '../../redis/keyspace/database-map.ts';
-import type { Key, SlaveId } from '../../common/ids.ts';
+import { isOfTransaction, type Key, type SlaveId } from '../../common/ids.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { Configuration } from '../../common/view.ts';
 import { effectsOf } from '../log/entry.ts';
@@ -91,7 +91,8 @@ export const mayReadStrongly = (replica: Replica, now: Instant, since: Instant):
 
 /**
  * Whether an uncommitted entry may touch one of the keys, or any key if `named` is empty. The owner tracks uncommitted
- * keys. A follower searches only a little of its log, since assuming "dirty" is always safe.
+ * keys. A follower searches only a little of its log, since assuming "dirty" is always safe. A lock may name
+ * any key (Y12).
  */
 function isDirty({ role, log, committed, prepared, table }: Replica, named: readonly Key[]): boolean {
   if (log.end.seq === committed) return false;
@@ -102,7 +103,11 @@ function isDirty({ role, log, committed, prepared, table }: Replica, named: read
   let bytes = 0;
   for (let entry = log.entryAt(committed + 1); entry !== undefined; entry = log.entryAt(entry.seq + 1)) {
     bytes += entry.length;
-    if (bytes > LOOKED_THROUGH_BYTES || effectsOf(entry).some(({ key }) => keys.includes(key))) return true;
+    if (
+      bytes > LOOKED_THROUGH_BYTES ||
+      effectsOf(entry).some(({ key }) => keys.includes(key) || isOfTransaction(key))
+    )
+      return true;
   }
   return false;
 }

@@ -45,6 +45,8 @@ export const FATES = {
   doubted: 2,
 } as const;
 
+const KEYS_AT = 7;
+
 const notAlone = new Failure(
   'ERR MIGRATE waits for another server, so it cannot be part of a transaction, a script or a PIAZZA command',
 );
@@ -59,6 +61,16 @@ export const dumpStepOf = (family: Family, keys: Args, copies = false): Args =>
 
 export const deleteStepOf = (family: Family, keys: Args, fingerprints: Args): Args =>
   stepOf('DEL', family, Buffer.concat(fingerprints), keys);
+
+/** Whether these are the arguments of a step with this many keys. */
+export const isMigrateStep = (args: Args, count: number): boolean =>
+  args[1]?.length === 0 && args.length === KEYS_AT + count;
+
+/** The part of a step that concerns the key at this position among its keys. */
+export function migrateStepFor(args: Args, place: number): Args {
+  const fingerprint = argument(args, 5).subarray(place * FINGERPRINT_BYTES, (place + 1) * FINGERPRINT_BYTES);
+  return [...args.slice(0, 5), fingerprint, argument(args, 6), argument(args, KEYS_AT + place)];
+}
 
 interface Step {
   readonly names: readonly Key[];
@@ -142,5 +154,5 @@ const migrate: Write = (args, writeSet) => {
 };
 
 export const migrateRow: Row = write('migrate', migrate, 'Move or copy keys to another server', {
-  remark: 'all keys in one partition; other clients do not wait for it, so it is [not atomic](#migrate)',
+  remark: 'other clients do not wait for it, so it is [not atomic](#migrate)',
 });

@@ -40,8 +40,8 @@ export interface BlockingClient extends PolledClient {
 export interface Router<C> {
   /** Sends a command to the owner, after all the client's earlier commands. The reply goes to `ticket`. */
   ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
-  /** Whether owners can keep blocked clients waiting. Defaults to true. */
-  keepsWaiters?(): boolean;
+  /** Whether an owner can keep this command waiting. Defaults to true. */
+  keepsWaiters?(client: C, command: Command): boolean;
   /**
    * Begins a wait at the owner, after all the client's earlier commands. Returns a function that withdraws the wait.
    */
@@ -93,7 +93,7 @@ export function block<C extends { readonly connection: BlockingClient }>(
     denial,
     suspended,
   });
-  if (router.keepsWaiters?.() === false) blocked.retrying.begin(request);
+  if (router.keepsWaiters?.(client, command) === false) blocked.retrying.begin(request);
   else blocked.begin(request);
   // The client blocks only after the wait has begun, because a connection that is already closing interrupts at once.
   suspended.block();
@@ -279,7 +279,7 @@ class BlockingCommand implements WaitingRequest {
     const arg = Buffer.from(name);
     const spec = commandOf(arg);
     invariant(spec !== undefined, `${name} is a command`);
-    // Keys of several partitions are refused, as for the command itself.
+    // The query is not split, so that it sees all keys at one instant, or is refused like the command itself.
     this.#send(
       { spec: { ...spec, splits: undefined }, args: [arg, ...args] },
       {

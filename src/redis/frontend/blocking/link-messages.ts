@@ -23,6 +23,8 @@ export type Notice =
   | { readonly kind: 'dropped'; readonly partition: Partition }
   /** A search index for which commands have waited is ready (Q10). */
   | { readonly kind: 'indexed'; readonly partition: Partition }
+  /** Attempts of cross-partition transactions that any gateway should end (Y7), as encoded `ORPHANS`. */
+  | { readonly kind: 'orphans'; readonly partition: Partition; readonly bytes: Buffer }
   /** A delivery. `bytes` encodes a list of the waiter's id and its reply. `number` is 0 if the reply is not cached. */
   | {
       readonly kind: 'served';
@@ -36,8 +38,8 @@ const PUSH = 0x3e;
 export const isNotice = (raw: Buffer): boolean => raw[0] === PUSH;
 
 export function encodeNotice(notice: Notice): Buffer {
-  const delivery = notice.kind === 'served' ? [notice.number, notice.bytes] : [];
-  const raw = encodeReply([Buffer.from(notice.kind), notice.partition, ...delivery], 2);
+  const payload = 'bytes' in notice ? ['number' in notice ? notice.number : 0, notice.bytes] : [];
+  const raw = encodeReply([Buffer.from(notice.kind), notice.partition, ...payload], 2);
   raw[0] = PUSH;
   return raw;
 }
@@ -50,8 +52,10 @@ export function decodeNotice(raw: Buffer): Notice | undefined {
   const kind = arg.toString('latin1');
   if (kind === 'probe' || kind === 'dropped' || kind === 'indexed')
     return { kind, partition: partition(index) };
-  const isServed = kind === 'served' && typeof number === 'number' && Buffer.isBuffer(bytes);
-  return isServed ? { kind, partition: partition(index), number, bytes } : undefined;
+  if (typeof number !== 'number' || !Buffer.isBuffer(bytes)) return undefined;
+  return kind === 'served' || kind === 'orphans'
+    ? { kind, partition: partition(index), number, bytes }
+    : undefined;
 }
 
 /** Splits the bytes of a delivery. */

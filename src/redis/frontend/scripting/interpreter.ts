@@ -175,6 +175,8 @@ export class Interpreter {
    */
   within(timeMs: number, refusal?: Failure, errors?: ScriptErrors): Scripts {
     return {
+      refusalToGrow: refusal,
+      under: (other) => this.within(timeMs, other, errors),
       run: (args, writeSet) => {
         // `min-replicas-to-write` applies to clients, but not to scripts replayed from a file that is being loaded.
         const refusalToGrow = writeSet.isFromSource && refusal === noGoodReplicas ? undefined : refusal;

@@ -22,7 +22,7 @@ import type { InfoSection } from '../info/info.ts';
 import type { Settings } from '../../settings/settings.ts';
 import type { Stoppable, StoppingClient } from './shutdown.ts';
 import type { Standalone } from './standalone.ts';
-import type { OwnerStep, Transaction } from '../transactions/transaction.ts';
+import type { OwnerStep, Transaction, WatchStep } from '../transactions/transaction.ts';
 import type { DatasetState } from './dataset-state.ts';
 
 export interface DispatcherConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
@@ -111,6 +111,8 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   /** Commands on all keys, such as SCAN and FLUSHALL. */
   onAllKeys(client: C, spec: CommandSpec, args: readonly Buffer[]): void;
   onTransaction(client: C, step: OwnerStep, finish: Finish | undefined): void;
+  /** A WATCH of several partitions. Absent at servers whose transactions stay within one. */
+  onWatches?(client: C, parts: readonly WatchStep[]): void;
   /** `PIAZZA subcommand …` */
   onPiazza(client: C, arg: Buffer, args: readonly Buffer[]): void;
   clusterReply(client: Asking, spec: CommandSpec, args: readonly Buffer[]): Reply;

@@ -8,6 +8,7 @@ import type { Key, Slot } from '../../../common/ids.ts';
 import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Failure } from '../../../common/reply.ts';
+import { addTo } from '../../../common/util/add-to.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 
 /** The memory overhead of a watched key. */
@@ -26,9 +27,12 @@ const tooMany = fault(
   `a connection can watch about two million keys, and fewer long ones ${OR_LESS}: release them with EXEC, DISCARD or UNWATCH`,
 );
 
-interface Watch {
+export interface PlacedWatch {
   readonly number: number;
   readonly slot: Slot;
+}
+
+interface Watch extends PlacedWatch {
   isRefused: boolean;
   /**
    * Whether a later WATCH of the same keys was answered OK because this watch covered them. If so, this watch is never
@@ -101,10 +105,15 @@ export class ClientWatches {
   /** Ends all watches without an EXEC. */
   end(): void {
     const watches = this.#take();
+    if (watches.length === 0) return;
     for (const watch of watches) watch.hasEnded = true;
-    const answered = watches.filter(({ number }) => !this.#unanswered.has(number));
-    const numbers = answered.map(({ number }) => number);
-    if (answered[0] !== undefined) this.onUnwatched(answered[0].slot, numbers);
+    const bySlot = new Map<Slot, number[]>();
+    for (const { slot, number } of watches) if (!this.#unanswered.has(number)) addTo(bySlot, slot, number);
+    for (const [slot, numbers] of bySlot) this.onUnwatched(slot, numbers);
+  }
+
+  get placed(): readonly PlacedWatch[] {
+    return [...new Set(this.#byKey.values())];
   }
 
   #take(): readonly Watch[] {

@@ -90,13 +90,16 @@ export class MultiCommands<C extends Client> {
       connection.reply(step.reply);
       return true;
     }
-    if (step.kind !== 'watch' && (hasDenied || needsSteps(commandsOf(step))))
+    if (step.kind === 'watches') {
+      this.#watches += step.parts.length;
+      this.#role.onWatches?.(client, step.parts);
+    } else if (step.kind !== 'watch' && (hasDenied || needsSteps(commandsOf(step))))
       this.#runInSteps(client, step, hasDenied);
     else this.#runAtOnce(client, step);
     return true;
   }
 
-  #runAtOnce(client: C, step: Exclude<Step, { readonly kind: 'reply' }>): void {
+  #runAtOnce(client: C, step: Exclude<Step, { readonly kind: 'reply' | 'watches' }>): void {
     const { connection, transaction } = client;
     const all = step.kind === 'watch' ? undefined : step.all;
     const finish =

@@ -171,7 +171,13 @@ export class StepwiseExec {
     const { forOwner: commands, ownersProtocol } = this.#plan;
     const reply = yield () => {
       connection.protocol = ownersProtocol;
-      this.#deps.send({ kind: 'execute', slot: step.slot, watches: step.watches, commands });
+      this.#deps.send({
+        kind: 'execute',
+        slot: step.slot,
+        watches: step.watches,
+        commands,
+        ...(step.spanned && { spanned: step.spanned }),
+      });
       connection.protocol = protocol;
     };
     return 'raw' in reply ? withEncodedElements(reply.raw, ownersProtocol) : reply.reply;

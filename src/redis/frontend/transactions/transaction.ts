@@ -3,27 +3,36 @@
  *
  *     WATCH k ─► remembered by the owner     MULTI ─► SET k … ─► GET k … ─► EXEC ─► one write for the owner, or nothing
  *
- * All keys must be in one partition, so a transaction is one entry in one log: atomic and isolated. Keyless commands,
- * such as PING and PUBLISH, run on the client's server after the rest (see also `stepwise-exec.ts`). This file only
- * queues commands; it neither routes nor runs them.
+ * Within one partition a transaction is one entry in one log. Only a gateway takes keys of several partitions
+ * (`gateway/transactions`). Keyless commands, such as PING and PUBLISH, run on the client's server after the rest (see
+ * also `stepwise-exec.ts`). This file only queues commands; it neither routes nor runs them.
  */
+import { addTo } from '../../../common/util/add-to.ts';
 import { weightOf } from '../../resp/writer.ts';
 import { KeylessReplies } from './keyless-replies.ts';
 import { hasRoom, memoryFailure } from '../../../common/memory/drawing.ts';
 import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { fault } from '../../../common/fault.ts';
-import { type Key, key, keysIn, type Slot, SLOTS } from '../../../common/ids.ts';
+import { type Key, key, keyBytes, keysIn, type Partition, type Slot, SLOTS } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { keysOf, slotOfKeys } from '../../commands/check.ts';
 import { crossSlot } from '../../resp/errors.ts';
 import type { Part } from '../../commands/part.ts';
 import { type CommandSpec, isKeyless, nameOf, runOf, specIn } from '../../commands/registry.ts';
-import { areTogether, slotOf, type Sharding } from '../../../common/slot.ts';
+import {
+  areTogether,
+  partitionOf,
+  partitionOfKey,
+  type Sharding,
+  slotOf,
+  slotOfKey,
+  slotsOf,
+} from '../../../common/slot.ts';
 import { notInTransaction } from './exec-errors.ts';
 import { packedBytesOf, CommandPacker } from './packed-commands.ts';
-import { ClientWatches } from './client-watches.ts';
+import { ClientWatches, type PlacedWatch } from './client-watches.ts';
 
 export type Queued = Part;
 
@@ -35,17 +44,21 @@ interface Taken extends Queued {
   readonly keys?: readonly Key[] | undefined;
 }
 
+/** Watch these keys under this number. */
+export interface WatchStep {
+  readonly kind: 'watch';
+  readonly watch: number;
+  readonly slot: Slot;
+  readonly database?: number;
+  readonly keys: readonly Buffer[];
+}
+
 export type Step =
   /** Send this reply at once. */
   | { readonly kind: 'reply'; readonly reply: Reply }
-  /** Watch these keys under this number. */
-  | {
-      readonly kind: 'watch';
-      readonly watch: number;
-      readonly slot: Slot;
-      readonly database?: number;
-      readonly keys: readonly Buffer[];
-    }
+  | WatchStep
+  /** Watch the keys of several partitions, and answer once. */
+  | { readonly kind: 'watches'; readonly parts: readonly WatchStep[] }
   /** Run these commands as a whole, unless a watched key has changed. */
   | {
       readonly kind: 'execute';
@@ -53,6 +66,8 @@ export type Step =
       /** The commands on keys. */
       readonly commands: readonly Queued[];
       readonly watches: readonly number[];
+      /** Set if the keys are in several partitions: the watches again, each with its slot. */
+      readonly spanned?: readonly PlacedWatch[] | undefined;
       /** All commands in order, if some of them are not on keys. */
       readonly all?: readonly Queued[];
     }
@@ -117,6 +132,8 @@ export class Transaction {
   readonly watching = new ClientWatches();
   /** Whether the user has lost permission for a command since it was queued. */
   hasDenied = false;
+  /** Whether the server takes keys of several partitions. */
+  maySpan: () => boolean = () => false;
   /** A list of the key that has given the transaction its slot. The key decides between MOVED and ASK. */
   firstKeys: readonly Key[] = [];
   readonly #sharding: () => Sharding;
@@ -131,6 +148,8 @@ export class Transaction {
   #selected: number | undefined;
   /** The slot of the first key, watched ones included. */
   #slot: Slot | undefined;
+  /** The partitions of all keys, once there are several. */
+  #spanned: Set<Partition> | undefined;
   #isWatchLost = false;
 
   /** `sharding` returns how the cluster divides its keys, as far as that is known. */
@@ -151,6 +170,12 @@ export class Transaction {
     return this.#commands ?? NOTHING;
   }
 
+  /** The partitions of the watched and queued keys. */
+  get partitions(): readonly Partition[] {
+    if (this.#spanned !== undefined) return [...this.#spanned];
+    return this.#slot === undefined ? [] : [partitionOf(this.#slot, this.#sharding().partitions)];
+  }
+
   /** The bytes that the queued commands take. */
   get weight(): number {
     return this.#bytes + COMMAND_BYTES * this.queued.length;
@@ -162,8 +187,8 @@ export class Transaction {
   }
 
   /**
-   * Handles a command. Returns undefined if it is unrelated to transactions and should run as usual. `number` is a
-   * fresh id, used if the command is WATCH. `refusalOf` returns an error if a slot's commands cannot be queued here.
+   * Handles a command. Returns undefined if it is unrelated to transactions and should run as usual. A WATCH
+   * takes ids from `number` on, at most one for each key. `refusalOf` returns an error if a slot's commands cannot be queued here.
    */
   take(
     taken: Taken,
@@ -274,6 +299,7 @@ export class Transaction {
     this.#isBroken = false;
     this.#selected = undefined;
     this.#slot = undefined;
+    this.#spanned = undefined;
     this.#isWatchLost = false;
     this.watching.end();
   }
@@ -289,10 +315,42 @@ export class Transaction {
   #claim(keys: readonly Key[]): Failure | undefined {
     const sharding = this.#sharding();
     const slot = slotOfKeys(keys, sharding);
-    if (slot === undefined || slot instanceof Failure) return slot;
+    if (slot === undefined) return undefined;
+    if (slot instanceof Failure) return this.#span(keys);
     if (this.#slot === undefined) this.firstKeys = keys.slice(0, 1);
     this.#slot ??= slot;
-    return areTogether(slot, this.#slot, sharding.partitions) ? undefined : crossSlot;
+    return areTogether(slot, this.#slot, sharding.partitions) ? undefined : this.#span(keys);
+  }
+
+  #span(keys: readonly Key[]): Failure | undefined {
+    if (!this.maySpan()) return crossSlot;
+    const sharding = this.#sharding();
+    const spanned = (this.#spanned ??= new Set(this.partitions));
+    for (const name of keys) {
+      const slot = slotOfKey(name, sharding);
+      this.#slot ??= slot;
+      spanned.add(partitionOf(slot, sharding.partitions));
+    }
+    return undefined;
+  }
+
+  /** Each partition gets a watch of its own, numbered from `first` on. */
+  #watchApart(keys: readonly Key[], first: number, database: number): Step {
+    const sharding = this.#sharding();
+    const groups = new Map<Partition, Key[]>();
+    for (const name of keys) addTo(groups, partitionOfKey(name, sharding), name);
+    const parts: WatchStep[] = [];
+    for (const [partition, some] of groups) {
+      const { first: slot } = slotsOf(partition, sharding.partitions);
+      const watch = first + parts.length;
+      const isNew = this.watching.add(some, watch, slot);
+      if (isNew === true) parts.push({ kind: 'watch', watch, slot, database, keys: some.map(keyBytes) });
+      if (!(isNew instanceof Failure)) continue;
+      this.#isWatchLost = true;
+      for (const unsent of parts) this.onWatched(unsent.watch, isNew);
+      return reply(isNew);
+    }
+    return parts.length === 0 ? reply(OK) : { kind: 'watches', parts };
   }
 
   #watch({ spec, args, database = 0 }: Taken, number: number): Step {
@@ -300,6 +358,7 @@ export class Transaction {
     const slotBefore = this.#slot;
     const refusal = this.#claim(keys);
     if (refusal !== undefined || this.#slot === undefined) return reply(refusal ?? crossSlot);
+    if (this.#spanned !== undefined) return this.#watchApart(keys, number, database);
     const isNew = this.watching.add(keys, number, this.#slot);
     if (isNew instanceof Failure) {
       // A pipelining client does not wait for this reply, so its EXEC must not run unguarded.
@@ -318,6 +377,7 @@ export class Transaction {
     const isLost = this.#isWatchLost;
     // As in Redis, an EXEC without MULTI leaves the keys watched.
     if (commands === undefined) return reply(execAlone);
+    const spanned = this.#spanned && { spanned: this.watching.placed };
     const watches = isBroken || isLost ? [] : this.watching.take();
     this.#clear();
     if (isBroken) return reply(aborted);
@@ -325,7 +385,7 @@ export class Transaction {
     const onKeys = commands.filter(isOnKeys);
     if (onKeys.length === 0 && slot === undefined) return { kind: 'alone', all: commands };
     const all = onKeys.length === commands.length ? {} : { all: commands };
-    return { kind: 'execute', slot: slot ?? ANY_SLOT, commands: onKeys, watches, ...all };
+    return { kind: 'execute', slot: slot ?? ANY_SLOT, commands: onKeys, watches, ...all, ...spanned };
   }
 }
 

@@ -150,6 +150,7 @@ const rows = {
   again: internal('number', 'The next command was sent before, with this number'),
   heard: internal('partition number', 'The gateway has the replies to its writes up to this number (E10)'),
   transact: internal('slot ...', 'MULTI to EXEC as one command'),
+  steps: internal('piece ...', 'Steps of a transaction over several partitions (Y1)'),
   watch: internal('number key ...', 'The keys that a transaction watches'),
   unwatch: internal('number ...', 'These watches have ended without a transaction'),
   block: internal('id since command ...', 'A blocking command, which waits at the owner (W13)'),

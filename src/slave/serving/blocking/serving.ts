@@ -15,6 +15,7 @@ import { refusalIn } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, isNil, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import { after, type Instant } from '../../../common/time.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
 import { typeOf } from '../../../redis/datatypes/collection.ts';
@@ -27,7 +28,7 @@ import { noteBroken } from '../../replication/table-damage.ts';
 import type { State } from '../../state.ts';
 import { answerWhenCommitted } from '../requests/committed-replies.ts';
 import { duringMove, evaluate } from '../requests/evaluation.ts';
-import { dedupTableOf, type PendingEntry, type WriteBatch } from '../writes/write-batch.ts';
+import { dedupTableOf, noteReady, type PendingEntry, type WriteBatch } from '../writes/write-batch.ts';
 import { type BlockedCommand, type GatewayLink, type WaiterQueue, type Waiter, Waiters } from './waiters.ts';
 
 /** A gateway that sent a command within this time before a write counts as alive, so busy gateways delay no writes. */
@@ -103,6 +104,14 @@ export function serveReady(state: State, batch: WriteBatch, replica: Replica): v
   state.ready.delete(replica);
 }
 
+/** Makes the keys ready again whose waiters have met a lock. Call it when a lock may have ended. */
+export function wakePostponed(state: State, replica: Replica): void {
+  const waiters = waitersOf(replica);
+  if (waiters?.postponed === undefined) return;
+  noteReady(state, replica, waiters.postponed.list());
+  waiters.postponed = undefined;
+}
+
 interface Serving {
   readonly state: State;
   readonly batch: WriteBatch;
@@ -116,7 +125,7 @@ function serveQueue(serving: Serving, key: Key, queue: WaiterQueue): boolean {
     if (batch.isFull) return false;
     try {
       if (!mayHaveSomething(pendingEntry, key, queue)) break;
-      if (!serve(serving, waiter) && queue.rule.wakes === 'first') break;
+      if (!serve(serving, waiter, key) && queue.rule.wakes === 'first') break;
     } catch (error) {
       noteBroken(state.host, pendingEntry.replica.table, error);
       drop(state, waiter);
@@ -133,14 +142,19 @@ function mayHaveSomething({ readView }: PendingEntry, key: Key, { rule }: Waiter
 }
 
 /** Reruns the waiter's command. Returns false if the command still finds nothing. */
-function serve(serving: Serving, waiter: Waiter): boolean {
+function serve(serving: Serving, waiter: Waiter, ready: Key): boolean {
   const { state, batch, pendingEntry } = serving;
   const { blocked } = waiter;
   if (blocked === undefined) return true;
   const { command } = blocked;
   const writeSet = new WriteSet(pendingEntry.readView, command.database, command.user);
   writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command);
+  pendingEntry.readView.begin(false);
   const reply = duringMove(state, writeSet, evaluate(state, writeSet, command.run, command));
+  if (pendingEntry.readView.lockMetBy(writeSet, command.run) !== undefined) {
+    (blocked.among.postponed ??= new KeyMap()).set(ready, ready);
+    return false;
+  }
   if (isNil(reply)) {
     writeSet.lookups.isBlocked = true;
     batch.add(pendingEntry, writeSet, command.args);

@@ -117,6 +117,8 @@ const NO_KEYS: readonly Key[] = [];
 export class Waiters {
   /** The keys that may have data for their waiters, in the order in which they became ready. */
   readonly ready = new KeyMap<true>();
+  /** The keys that were ready while a lock kept a waiter from being served (Y13). */
+  postponed: KeyMap<Key> | undefined = undefined;
   readonly #all = new Set<Waiter>();
   /** The queues, by key and then by group. */
   readonly #queues = new KeyMap<Map<string, WaiterQueue>>();

@@ -5,10 +5,19 @@
  * also has keys, and deleting in the background is not possible. It is 2, and nothing is done, if a SWAPDB has
  * intervened. To detect that, `swaps` is the checksum of the database map, or -1 if no databases are swapped.
  */
-import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../common/ids.ts';
+import {
+  databaseOf,
+  DATABASES_MAX,
+  isHidden,
+  isOfTransaction,
+  type Key,
+  type Partition,
+  TRANSACTIONS,
+} from '../../../common/ids.ts';
 import { supports } from '../../../common/feature-version.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
+import { addAll } from '../../../common/util/add-to.ts';
 import { databaseFrom } from '../../../redis/keyspace/database.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import {
@@ -22,11 +31,13 @@ import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
-import type { Changed } from '../../../redis/keyspace/entry.ts';
+import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
+import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { latestOf } from '../requests/read-view.ts';
 import type { ClientCommand } from '../requests/request.ts';
 import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
+import type { Entry } from '../../../redis/keyspace/write-set.ts';
 
 /** `args`: what follows FLUSH. */
 export function flushWriteIn(state: State, [index, arg, swaps]: readonly Buffer[]): ClientCommand | Failure {
@@ -109,6 +120,20 @@ function flush(
   const map = writeSet.find(DATABASE_MAP_KEY);
   const kept = catalogOf({ committed, changed }).filter(([key]) => outlastsFlush(key, database));
   if (map !== undefined) kept.unshift([DATABASE_MAP_KEY, map]);
+  addAll(kept, transactionRecordsOf(replica, committed, changed));
   writeSet.flush(kept.map(([key, entry]) => ({ ...entry, kind: 'put', key })));
   return true;
+}
+
+/** Other partitions depend on this one's decisions and bars, so a flush keeps them (Y2). */
+function transactionRecordsOf(
+  { table }: Replica,
+  committed: Committed,
+  changed: Changed,
+): (readonly [Key, Entry])[] {
+  const stored = table.transactions === undefined ? [] : [...committed.entriesIn(TRANSACTIONS, 0)];
+  const records = stored.filter(([key]) => !changed.has(key));
+  for (const [key, entry] of changed)
+    if (entry !== undefined && isOfTransaction(key)) records.push([key, entry]);
+  return records;
 }

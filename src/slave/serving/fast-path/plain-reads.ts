@@ -21,6 +21,7 @@ import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../../common/time.ts';
 import type { KeyUses } from '../../eviction/key-uses.ts';
 import { usesOf } from '../../eviction/owners-uses.ts';
+import { mayHaveLocks } from '../../replication/locks.ts';
 import { isAuthority, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { REPLY_BYTES_MAX, NONE } from '../../tables/read-cache.ts';
@@ -243,6 +244,7 @@ export class PlainReads {
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
     // The read cache covers only physical database 0, so it is unusable if SWAPDB has remapped that.
     if (replica.table.isDamaged || replica.table.databaseMap?.stored(0) !== 0) return undefined;
+    if (mayHaveLocks(replica)) return undefined;
     this.#uses = usesOf(this.#state, replica, this.#now);
     if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;
     return replica;

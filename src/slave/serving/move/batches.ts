@@ -54,7 +54,7 @@ export function batchWrite(state: State, args: readonly Buffer[]): ClientCommand
     slot: slotsOf(partition, partitions ?? 1).first,
     keys: [],
     args: [APPLY, ...args],
-    run: { kind: 'write', write: (_, writeSet) => apply(state, batch, writeSet) },
+    run: { kind: 'write', isLocal: true, write: (_, writeSet) => apply(state, batch, writeSet) },
     grows: pieces.length > 0,
   };
 }

@@ -4,6 +4,7 @@
  * The caller must check that this slave may serve the partition, both before and after the read (P4).
  */
 import { Interruption } from '../../../redis/frontend/scripting/long-scripts.ts';
+import { spansPartitions } from '../../../redis/keyspace/locks/steps.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
 import { timeOf } from '../../../redis/keyspace/time.ts';
@@ -14,6 +15,7 @@ import type { Stamp } from '../../../common/time.ts';
 import { keepsExpired } from '../../../common/move.ts';
 import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
+import { mayBeLocked } from '../../replication/locks.ts';
 import { clockOf, type Replica } from '../../replication/replica.ts';
 import type { State, Timed } from '../../state.ts';
 import { databaseMapOf } from '../../tables/tables.ts';
@@ -22,7 +24,7 @@ import { refusalAfter } from '../requests/damage-replies.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
 import { notificationsOf } from '../notifications/command-notifications.ts';
 import { isLong, announceParts, runInPart } from './long-replies.ts';
-import type { ReadCommand, ClientCommand } from '../requests/request.ts';
+import { type ClientCommand, maySpan, type ReadCommand } from '../requests/request.ts';
 
 /**
  * Reads directly, bypassing the state machine. Returns `later` if the committed data is not enough, and the read must
@@ -42,7 +44,7 @@ export function readCommitted(state: State, reading: ReadCommand, at: Timed): Re
  */
 function awaitsWrites({ role, prepared, table }: Replica, { run, keys }: ReadCommand): boolean {
   if (run.kind !== 'read' || run.awaitsWrites !== true || role.kind !== 'owner') return false;
-  return isWritten(prepared, table, keys);
+  return isWritten(prepared, table, keys) || keys.some((key) => mayBeLocked({ prepared, table }, key));
 }
 
 function isWritten(
@@ -89,8 +91,12 @@ function readTable(
   const readView = new PartitionReadView(state, replica, timeOf(at, wall), 'committed');
   const writeSet = new WriteSet(readView, database, user);
   writeSet.lookups = lookupsFor(state, replica, now, reading);
+  readView.begin(maySpan(reading, reading.run));
   const reply = runInPart(state, writeSet, reading);
+  if (readView.hasSpanned) return spansPartitions;
   const isStrong = state.host.protocol.strongReads !== undefined;
+  if ((isOwner || isStrong) && readView.lockMetBy(writeSet, reading.run) !== undefined)
+    return isOwner ? 'later' : redirect(state, reading);
   // Only the declared keys were checked for uncommitted writes, so a read of other keys may be stale (L8).
   const isAnswered =
     (isSettled(writeSet, replica) || keepsExpired(state.move)) && !(isStrong && readView.hasStrayed);
@@ -130,8 +136,9 @@ export const readingOf = ({
   isNoTouch,
   mark,
   trace,
+  isFromGateway,
 }: ClientCommand): ReadCommand => {
   invariant(run.kind !== 'write', 'only reads are asked');
   const asked: Run = run.kind === 'read' ? run : { kind: 'read', read: (_, data) => run.look(data) };
-  return { partition, slot, keys, args, database, user, isNoTouch, mark, trace, run: asked };
+  return { partition, slot, keys, args, database, user, isNoTouch, mark, trace, isFromGateway, run: asked };
 };

@@ -4,11 +4,13 @@
  *
  *     write set of a command ─► [uncommitted writes] ─► read cache ─► committed, in memory ─► store
  */
+import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
 import { type Feature, supports } from '../../../common/feature-version.ts';
 import { databasesOf } from '../../../redis/keyspace/database.ts';
 import type { EncodingLimits } from '../../../redis/keyspace/encoding-limits.ts';
 import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
+import { spansPartitions } from '../../../redis/keyspace/locks/steps.ts';
 import type { TypeOfRecord } from '../../../redis/keyspace/stored-type.ts';
 import type { ReadView, Scripts, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import type { Time } from '../../../redis/keyspace/time.ts';
@@ -22,6 +24,7 @@ import type { Failure, Reply } from '../../../common/reply.ts';
 import { UNSHARDED, partitionOfKey } from '../../../common/slot.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { typeOfRecord } from '../../../redis/datatypes/table.ts';
+import { lockAmong, lockOn, mayHaveLocks } from '../../replication/locks.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { watchedKeysOf } from '../../replication/role.ts';
@@ -34,12 +37,16 @@ import { isReplaceable } from './damage-replies.ts';
 import { committedOf, storedAt } from '../reads/scan.ts';
 import { runSearchCommand } from '../../../redis/search/commands/commands.ts';
 import { SlaveSearchHost } from '../../search/search-host.ts';
+import type { Lock } from '../../log/lock-table.ts';
+import type { Run } from '../../../redis/datatypes/row.ts';
 
 /** A part of a partition's data as it was at one moment. */
 export interface FrozenReadView extends ReadView {
   /** Releases the snapshot. Call it once, after the last read. */
   close(): void;
 }
+
+const SPANS = new CommandError(spansPartitions);
 
 export class PartitionReadView implements ReadView {
   readonly now: Stamp;
@@ -50,6 +57,11 @@ export class PartitionReadView implements ReadView {
   #ahead: PageReadAhead | undefined;
   /** Whether a script or a SORT pattern has accessed keys that its command did not declare. */
   hasStrayed = false;
+  /** Whether the current command has asked for a key of another partition, and its gateway can provide that (Y15). */
+  hasSpanned = false;
+  #maySpan = false;
+  /** The first lock on a key that the current command has looked up. */
+  #metLock: Lock | undefined = undefined;
   /** The error for a write that needs more space, if any. A script gets it only when it calls such a write command. */
   refusalToGrow: Failure | undefined = undefined;
   /** Set during a dry run. Both `random` and `beforeFind` may end the run by throwing a `CommandError`. */
@@ -157,8 +169,32 @@ export class PartitionReadView implements ReadView {
     return view?.settings.scriptTimeLimitMs ?? scriptTimeLimitMsFor(config.scripts.long.thresholdMs);
   }
 
+  /** Call this before each client's command. */
+  begin(maySpan: boolean): void {
+    this.#metLock = undefined;
+    this.hasSpanned = false;
+    this.#maySpan = maySpan;
+  }
+
+  /** The lock on a key that the command has read or written, if any. Its result must then be dropped (Y2). */
+  lockMetBy(writeSet: WriteSet, { step }: Run): Lock | undefined {
+    if (step !== undefined || !mayHaveLocks(this.#replica)) return undefined;
+    return (
+      this.#metLock ??
+      lockAmong(
+        this.#replica,
+        writeSet.effects.map(({ key }) => key),
+      )
+    );
+  }
+
+  #lockOn(key: Key): Lock | undefined {
+    return this.#isCommitted ? this.#replica.table.transactions?.lockOn(key) : lockOn(this.#replica, key);
+  }
+
   find(key: Key): StoredValue | undefined {
     const { prepared, table } = this.#replica;
+    if (mayHaveLocks(this.#replica)) this.#metLock ??= this.#lockOn(key);
     const latest = this.#isCommitted ? undefined : prepared.get(key);
     if (latest !== undefined) return latest.stored;
     if (table.isDamaged) return this.#findInDamaged(key);
@@ -256,7 +292,10 @@ export class PartitionReadView implements ReadView {
 
   holds(key: Key): boolean {
     const sharding = this.#state.view?.settings ?? UNSHARDED;
-    return sharding.partitions === 1 || partitionOfKey(key, sharding) === this.#replica.partition;
+    if (sharding.partitions === 1 || partitionOfKey(key, sharding) === this.#replica.partition) return true;
+    this.hasSpanned = this.#maySpan && this.supports('cross-partition-transactions');
+    if (this.hasSpanned) throw SPANS;
+    return false;
   }
 }
 

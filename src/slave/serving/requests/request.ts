@@ -44,6 +44,8 @@ export interface ClientCommand extends KeyLocation {
   /** The tag that identifies the command in change notifications (M10). */
   readonly mark?: Mark | undefined;
   readonly run: Run | { readonly kind: 'look'; readonly look: Look };
+  /** Whether a gateway has sent the command, and sends it again after a refusal. */
+  readonly isFromGateway?: boolean | undefined;
   /** Whether the command may need more disk space. */
   readonly grows: boolean;
   /** Set for a write that its client has numbered, in order to retry it safely. */
@@ -80,7 +82,16 @@ export interface Request extends ClientCommand {
 /** The parts of a command that are needed to evaluate a read. */
 export interface ReadCommand extends Pick<
   ClientCommand,
-  'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'isNoTouch' | 'mark' | 'trace'
+  | 'partition'
+  | 'slot'
+  | 'keys'
+  | 'args'
+  | 'database'
+  | 'user'
+  | 'isNoTouch'
+  | 'mark'
+  | 'trace'
+  | 'isFromGateway'
 > {
   readonly run: Run;
 }
@@ -98,3 +109,11 @@ export const partitionWrite = (
   run: { kind: 'write', write },
   grows: false,
 });
+
+/** Whether the command's sender can run it over several partitions if it turns out to need them (Y15). */
+export const maySpan = ({ isFromGateway }: Pick<ClientCommand, 'isFromGateway'>, run: Run): boolean =>
+  isFromGateway === true && run.step === undefined && (run.kind === 'read' || run.isLocal !== true);
+
+/** Whether the request ends an attempt of a cross-partition transaction, which no limit may stop (Y11). */
+export const isSettling = ({ run }: Pick<ClientCommand, 'run'>): boolean =>
+  run.kind === 'write' && run.step === 'settles';

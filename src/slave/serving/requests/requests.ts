@@ -9,31 +9,23 @@
  * removes the key first, so that it can never reappear (W4).
  */
 import type { Message } from '../../../common/pubsub.ts';
+import { spansPartitions } from '../../../redis/keyspace/locks/steps.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import type { Run } from '../../../redis/datatypes/row.ts';
 import { Interruption, unlessInterrupted } from '../../../redis/frontend/scripting/long-scripts.ts';
-import { fault, noGoodReplicas, refusalIn } from '../../../common/fault.ts';
+import { refusalIn } from '../../../common/fault.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
-import { EMPTY } from '../../../common/util/empty.ts';
-import { oom, oomInExec } from '../../../redis/resp/errors.ts';
-import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { evictionFor } from '../../eviction/eviction.ts';
 import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
 import { weightOf } from '../../../redis/resp/writer.ts';
 import { isHeldBack, isOnlyThrottled } from '../../migration/sender.ts';
 import { isFull, TRYAGAIN } from '../../replication/history.ts';
+import { lockAmong } from '../../replication/locks.ts';
 import type { PendingRead } from '../../replication/protocol.ts';
-import {
-  type Host,
-  isAuthority,
-  isShort,
-  type Replica,
-  timeNow,
-  type Waiting,
-} from '../../replication/replica.ts';
-import { type Ballot, waitersOf } from '../../replication/role.ts';
+import { type Host, isAuthority, type Replica, timeNow, type Waiting } from '../../replication/replica.ts';
+import { waitersOf } from '../../replication/role.ts';
 import { follow } from '../../replication/tracing.ts';
 import type { State } from '../../state.ts';
 import {
@@ -49,18 +41,24 @@ import { readCommitted, readHere, readingOf } from '../reads/committed-reads.ts'
 import { noteBroken } from '../../replication/table-damage.ts';
 import { refusalForDamage, unlessDamaged } from './damage-replies.ts';
 import { answerWhenCommitted } from './committed-replies.ts';
-import { areGatewaysHeard, block, endProbing, hasLeft, serveReady, blockedBy } from '../blocking/serving.ts';
+import {
+  areGatewaysHeard,
+  block,
+  blockedBy,
+  endProbing,
+  hasLeft,
+  serveReady,
+  wakePostponed,
+} from '../blocking/serving.ts';
 import { duringMove, evaluate } from './evaluation.ts';
 import { judge } from '../writes/known-writes.ts';
 import { isLong, announceParts, runInPart } from '../reads/long-replies.ts';
+import { awaitLock, queuesBehindLock, resumeUnlocked } from './lock-waits.ts';
 import { park, parkForCooldown, parksForCooldown, takeReleased } from './parked.ts';
 import { isPaused } from '../backup/pause.ts';
-import { lacksGoodReplicas, refusalWithoutReplicas } from '../writes/replicas-to-write.ts';
-import type { Look, Request } from './request.ts';
+import { isSettling, type Look, maySpan, type Request } from './request.ts';
 import { dedupTableOf, wokenBy, WriteBatch } from '../writes/write-batch.ts';
-
-const NOREPLICAS = fault('NOREPLICAS');
-const NOSPACE = fault('NOSPACE');
+import { admit, NOREPLICAS, permissionFor } from './write-admission.ts';
 
 export function onRequests(state: State, requests: readonly Request[]): void {
   const batch = new WriteBatch(state);
@@ -107,6 +105,7 @@ function onRequest(state: State, batch: WriteBatch, request: Request): void {
   const { partition } = request;
   const replica = state.replicas[partition];
   if (replica === undefined) return host.out.answer(request.ticket, redirect(state, request));
+  if (state.lockQueues.size > 0 && queuesBehindLock(state, replica, request)) return;
   if (parksForCooldown(state, replica, request)) return;
   try {
     take(state, batch, replica, request);
@@ -122,14 +121,23 @@ function take(state: State, batch: WriteBatch, replica: Replica, request: Reques
   const { host } = state;
   const { at } = request;
   if (!isOwnerNow(replica, host.now, at)) return takeUnsure(state, replica, request);
-  if (mustWait(state, replica) && !mayOvertake(state, replica, request)) park(state, replica, request);
+  if (mustWait(state, replica, request) && !mayOvertake(state, replica, request))
+    park(state, replica, request);
   else if (batch.isFull) {
     park(state, replica, request);
     host.out.afterDurable((later) => later.released.add(replica));
   } else {
     takeAsOwner(state, batch, replica, request);
-    if (state.ready.size > 0) serveIfHeard(state, batch, replica, at);
+    if (isSettling(request)) resumeAfterLock(state, batch, replica, at);
+    else if (state.ready.size > 0) serveIfHeard(state, batch, replica, at);
   }
+}
+
+/** Those who have waited for a lock go before the next transaction can take it (Y14). */
+function resumeAfterLock(state: State, batch: WriteBatch, replica: Replica, at: Instant): void {
+  wakePostponed(state, replica);
+  serveIfHeard(state, batch, replica, at);
+  resumeUnlocked(state, replica, (waiting) => onRequest(state, batch, waiting));
 }
 
 /** Handles a request when this slave is not the owner, or is unsure whether it still is. */
@@ -160,9 +168,9 @@ const isBehindParked = ({ parked }: State, replica: Replica, { isBehind, from }:
  * Whether requests must be parked: while a new replica catches up, a leadership transfer begins, a backup pauses
  * writes, or too much of the log is unacknowledged.
  */
-function mustWait(state: State, replica: Replica): boolean {
+function mustWait(state: State, replica: Replica, request: Request): boolean {
   const { parked, host } = state;
-  if (isPaused(state) || isHeldBack(replica) || parked.has(replica)) return true;
+  if (isPaused(state) || isHeldBack(replica) || (parked.has(replica) && !isSettling(request))) return true;
   const isCongested = isFull(replica, host);
   if (replica.role.kind === 'owner') replica.role.isCongested = isCongested;
   return isCongested;
@@ -179,7 +187,7 @@ function takeAsOwner(state: State, batch: WriteBatch, replica: Replica, request:
     if (reply !== 'later') return state.host.out.answer(request.ticket, reply);
     const evaluated = unlessDamaged(state, replica, () => evaluateRead(state, batch, replica, request));
     if (evaluated instanceof Failure) return state.host.out.answer(request.ticket, evaluated);
-    return waitOrAsk(state, replica, request, evaluated);
+    return evaluated && waitOrAsk(state, replica, request, evaluated);
   }
   if (run.kind === 'look') {
     const look: Look = (time) => unlessDamaged(state, replica, () => run.look(time));
@@ -253,7 +261,11 @@ function evaluateNew(
   const { now } = pendingEntry.readView;
   const writeSet = new WriteSet(pendingEntry.readView, request.database, request.user);
   writeSet.lookups = lookupsFor(state, replica, state.host.now, request);
+  pendingEntry.readView.begin(maySpan(request, run));
   const found = replyOf(state, writeSet, run, request);
+  if (pendingEntry.readView.hasSpanned) return spansPartitions;
+  const lock = pendingEntry.readView.lockMetBy(writeSet, run);
+  if (lock !== undefined) return awaitLock(state, replica, request, lock);
   if (wokenBy(replica, writeSet, request.args).length > 0 && !areGatewaysHeard(state, replica, request.at))
     return 'later';
   countLookups(state, writeSet.lookups);
@@ -276,8 +288,11 @@ function evaluateNew(
   return undefined;
 }
 
-const replyOf = (state: State, writeSet: WriteSet, run: Run, request: Request): Reply =>
-  hasLeft(request.waiter) ? NO_LIST : duringMove(state, writeSet, evaluate(state, writeSet, run, request));
+function replyOf(state: State, writeSet: WriteSet, run: Run, request: Request): Reply {
+  if (hasLeft(request.waiter)) return NO_LIST;
+  const reply = evaluate(state, writeSet, run, request);
+  return run.step === undefined ? duringMove(state, writeSet, reply) : reply;
+}
 
 function answerWithMessages(
   state: State,
@@ -310,64 +325,28 @@ const publishing = (waiting: Waiting, messages: readonly Message[]): Waiting => 
 });
 
 /**
- * Whether a write may be evaluated now. Evicts keys to make room under `maxmemory`. Also sets `refusalToGrow`, the
- * error that a script gets if it tries to add data while memory, disk space or replicas are lacking.
+ * Evaluates a read that follows a write of its own connection, or that found an expired key. The read sees all earlier
+ * uncommitted writes, and is answered when they are committed. Returns undefined if it waits for a lock.
  */
-function admit(
+function evaluateRead(
   state: State,
   batch: WriteBatch,
   replica: Replica,
   request: Request,
-): Failure | 'granted' | 'later' {
-  const { host } = state;
-  const permission = permissionFor(replica, request, host);
-  if (permission !== 'granted') return permission;
-  if (lacksGoodReplicas(state, replica.partition)) {
-    batch.pendingEntry(replica).readView.refusalToGrow = noGoodReplicas;
-    return refusalWithoutReplicas(state, request.args) ?? permission;
-  }
-  const room = batch.eviction?.makeRoom(replica);
-  if (room === 'later') return room;
-  if (room === 'full' && request.grows) return isKeyword(request.args[0] ?? EMPTY, 'exec') ? oomInExec : oom;
-  const growth = room === 'full' ? oom : permissionFor(replica, { at: request.at, grows: true }, host);
-  batch.pendingEntry(replica).readView.refusalToGrow = typeof growth === 'string' ? undefined : growth;
-  return permission;
-}
-
-/** Whether the replicas allow a write now. `later` means that a two-phase vote is pending. */
-function permissionFor(
-  replica: Replica,
-  { at, grows }: Pick<Request, 'at' | 'grows'>,
-  host: Host,
-): Failure | 'granted' | 'later' {
-  if (isShort(replica, host)) return NOREPLICAS;
-  const { voting } = host.protocol;
-  if (voting === undefined && host.now < host.transferUntil && replica.peers.size > 0) return TRYAGAIN;
-  if (voting === undefined) return grows && host.isLowOnSpace ? NOSPACE : 'granted';
-  const ballot = voting.outcomeFor(replica, at, host);
-  return ballot === undefined ? 'later' : (objectionIn(ballot, grows) ?? 'granted');
-}
-
-/** The error if a member's vote forbids the write. Only a veto forbids a write that needs no more space. */
-function objectionIn({ votes }: Ballot, grows: boolean): Failure | undefined {
-  for (const [slave, vote] of votes) {
-    if (vote === 'veto') return fault('ABORTED', `${slave} vetoes all writes`);
-    if (vote === 'no-space' && grows) return fault('ABORTED', `${slave} is low on disk space`);
-  }
-  return undefined;
-}
-
-/**
- * Evaluates a read that follows a write of its own connection, or that found an expired key. The read sees all earlier
- * uncommitted writes, and is answered when they are committed.
- */
-function evaluateRead(state: State, batch: WriteBatch, replica: Replica, request: Request): Waiting {
+): Waiting | Failure | undefined {
   const pendingEntry = batch.pendingEntry(replica);
   const { readView } = pendingEntry;
   const writeSet = new WriteSet(readView, request.database, request.user);
   const reading = readingOf(request);
   writeSet.lookups = lookupsFor(state, replica, state.host.now, request);
+  // A WATCH must not begin before the lock's end, which would count as a write.
+  const named = reading.run.step === undefined ? lockAmong(replica, request.keys) : undefined;
+  if (named !== undefined) return awaitLock(state, replica, request, named);
+  readView.begin(maySpan(request, reading.run));
   const found = runInPart(state, writeSet, reading);
+  if (readView.hasSpanned) return spansPartitions;
+  const lock = readView.lockMetBy(writeSet, reading.run);
+  if (lock !== undefined) return awaitLock(state, replica, request, lock);
   countLookups(state, writeSet.lookups);
   batch.add(pendingEntry, writeSet, request.args);
   const reply = isLong(writeSet) ? announceParts(state, reading, readView, state.host.now) : found;

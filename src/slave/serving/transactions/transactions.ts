@@ -19,7 +19,10 @@ import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
 import type { Data, Read } from '../../../redis/keyspace/data.ts';
+import type { Share } from '../../../redis/keyspace/locks/steps.ts';
 import { UNNOTICED } from '../../../redis/keyspace/lookups.ts';
+import type { Write } from '../../../redis/keyspace/write-set.ts';
+import type { WriterId } from '../../log/dedup-lines.ts';
 import type { Client } from '../links/client.ts';
 import type { DataCommands } from '../commands/data-commands.ts';
 import { isWorthAsking, refusalOf, WRITE } from '../requests/authority.ts';
@@ -66,6 +69,8 @@ const existsIn =
 export class Transactions {
   readonly #state: State;
   readonly #data: DataCommands;
+  /** The link on which each gateway has last watched keys. Its steps come on another link. */
+  readonly #watchers = new Map<WriterId, Client>();
 
   constructor(state: State, data: DataCommands) {
     this.#state = state;
@@ -91,7 +96,31 @@ export class Transactions {
     const watch = Number(number.toString('latin1'));
     const { database } = client.connection;
     const slot = slotOfKey(key(first), this.#state.view?.settings ?? UNSHARDED, database);
+    if (client.order !== undefined) this.#watchers.set(client.order.sender.writer, client);
     this.#watch(client, { kind: 'watch', watch, slot, database, keys });
+  }
+
+  closed(client: Client): void {
+    const writer = client.order?.sender.writer;
+    if (writer !== undefined && this.#watchers.get(writer) === client) this.#watchers.delete(writer);
+  }
+
+  /** One partition's share of a cross-partition transaction as a write, and its commands with their scripts' texts. */
+  shareOf(
+    client: Client,
+    { partition, watches }: Share,
+    queued: readonly Queued[],
+  ): { readonly write: Write; readonly commands: readonly Queued[] } {
+    const commands = queued.map((command) => spelledOut(client, command));
+    const sender = client.order?.sender;
+    const known = sender && this.#watchers.get(sender.writer);
+    const watcher = known !== undefined && known.order?.sender.start === sender?.start ? known : client;
+    const transaction = transactionOf(
+      commands,
+      (data) => this.#isUnchanged(watcher, partition, watches, data),
+      this.#state.config.scripts,
+    );
+    return { write: needingReplicas(this.#state, partition, commands, transaction), commands };
   }
 
   /** Handles `PIAZZA UNWATCH number …`, given its arguments. */
@@ -138,9 +167,9 @@ export class Transactions {
   }
 
   /** A watch that this owner does not remember, as after a failover, counts as changed. */
-  #isUnchanged(client: Client, { slot, watches }: Execute, data: Data): boolean {
+  #isUnchanged(client: Client, partition: Partition, watches: readonly number[], data: Data): boolean {
     if (watches.length === 0) return true;
-    const watchedKeys = this.#watchedKeysOf(this.#placeOf(slot).partition);
+    const watchedKeys = this.#watchedKeysOf(partition);
     data.lookups?.begin(UNNOTICED);
     return client.watches.all(watches)?.every((one) => watchedKeys?.holds(one, existsIn(data))) === true;
   }
@@ -151,7 +180,7 @@ export class Transactions {
     const { partition } = this.#placeOf(slot);
     const transaction = transactionOf(
       commands,
-      (data) => this.#isUnchanged(client, step, data),
+      (data) => this.#isUnchanged(client, partition, watches, data),
       this.#state.config.scripts,
     );
     const { view } = this.#state;

@@ -8,12 +8,13 @@
  */
 import { changesOf, emptied, expired } from '../../../redis/commands/events.ts';
 import { FLUSH_KEY } from '../../../redis/keyspace/database-map.ts';
+import { isLockKey } from '../../../redis/keyspace/locks/records.ts';
 import { WriteSet, type Effect, type Entry } from '../../../redis/keyspace/write-set.ts';
 import { expiredFieldsIn, isTimed } from '../../../redis/keyspace/field-times.ts';
 import { abandonment } from '../../../redis/keyspace/pages/write-set-pages.ts';
 import { haveSameRoots, rootsAt } from '../../../redis/keyspace/pages/large.ts';
 import type { PageId } from '../../../redis/keyspace/pages/page.ts';
-import { isHidden, type Key } from '../../../common/ids.ts';
+import { isHidden, isOfTransaction, type Key } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { KeyChange } from '../../../common/key-change.ts';
 import { flat } from '../../../common/util/add-to.ts';
@@ -25,6 +26,7 @@ import type { DedupTable } from '../../log/dedup-table.ts';
 import { type Proposal, effectBytes, encodeProposals } from '../../log/entry.ts';
 import { isWorthPatching, withPatches } from '../../log/patch.ts';
 import type { Position } from '../../log/position.ts';
+import { lockOn } from '../../replication/locks.ts';
 import { onDurable, propose } from '../../replication/owner.ts';
 import { type Replica, timeNow } from '../../replication/replica.ts';
 import type { Swap } from '../transactions/watched-keys.ts';
@@ -122,7 +124,7 @@ export class WriteBatch {
       noteReady(this.#state, pendingEntry.replica, wokenBy(pendingEntry.replica, writeSet, args));
       return this.#flush(pendingEntry, own);
     }
-    const met = this.#removable(writeSet);
+    const met = this.#removable(pendingEntry, writeSet);
     const removals = met.length === 0 ? NOTHING : removalsOf(met, own);
     this.#noteExpired(pendingEntry, met, writeSet);
     const seen = removals.length === 0 ? own : [...removals, ...own];
@@ -176,9 +178,10 @@ export class WriteBatch {
     return true;
   }
 
-  /** The expired keys that a command has found, and that may be removed. A migration from Redis keeps them (T2). */
-  #removable({ expired: met }: WriteSet): readonly Key[] {
-    return met.length > 0 && keepsExpired(this.#state.move) ? [] : met;
+  /** The expired keys that a command has found, and that may be removed. A move in (T2) or a lock (Y10) keeps them. */
+  #removable({ replica }: PendingEntry, { expired: met }: WriteSet): readonly Key[] {
+    if (met.length === 0) return met;
+    return keepsExpired(this.#state.move) ? [] : met.filter((key) => lockOn(replica, key) === undefined);
   }
 
   #putAll(pendingEntry: PendingEntry, effects: readonly Effect[], seq: number): void {
@@ -201,6 +204,7 @@ export class WriteBatch {
     effects.set(effect.key, effect);
     this.count(pendingEntry, effectBytes(effect) - (replaced === undefined ? 0 : effectBytes(replaced)));
     if (!isHidden(effect.key)) this.#noteUse(pendingEntry.replica, effect);
+    else noteIfLock(pendingEntry.replica, effect, seq);
   }
 
   #noteUse(replica: Replica, { kind, key }: Effect): void {
@@ -281,6 +285,11 @@ export class WriteBatch {
 
 const NOTHING: readonly Effect[] = [];
 const NO_KEYS: readonly Key[] = [];
+
+function noteIfLock({ prepared }: Replica, effect: Effect, seq: number): void {
+  if (effect.kind === 'put' && isOfTransaction(effect.key) && isLockKey(effect.key))
+    prepared.noteLock(effect.key, effect.value, seq);
+}
 
 /** A command's keyspace events, with client-visible database numbers. `given` is for writes without a command. */
 const changesBy = (

@@ -1,0 +1,169 @@
+/** Drives the coordinator of cross-partition transactions (`../transactions/coordinator.ts`) for a gateway's clients. */
+import { fault } from '../../common/fault.ts';
+import { supports } from '../../common/feature-version.ts';
+import type { Partition } from '../../common/ids.ts';
+import { hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/drawing.ts';
+import { Failure } from '../../common/reply.ts';
+import { type Clock, Runner } from '../../common/runner.ts';
+import { partitionOf, type Sharding } from '../../common/slot.ts';
+import { after } from '../../common/time.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
+import { isFounded, type View } from '../../common/view.ts';
+import { decoded } from '../../common/wire/layout.ts';
+import { isScript } from '../../redis/frontend/scripting/script-args.ts';
+import { ORPHANS } from '../../redis/keyspace/locks/steps.ts';
+import { crossSlot } from '../../redis/resp/errors.ts';
+import type { Ticket } from '../../redis/resp/reply-queue.ts';
+import { encodeUsersError, usersErrorIn } from '../../redis/resp/users-errors.ts';
+import { encodeCommand, encodeReply } from '../../redis/resp/writer.ts';
+import { isError } from '../refusal.ts';
+import type { Routed } from '../routing.ts';
+import { STEPS_CLIENT } from '../step-links.ts';
+import {
+  type Config,
+  type Effect,
+  init,
+  type Input,
+  type State,
+  step,
+  wakeAt,
+} from '../transactions/coordinator.ts';
+import type { Job } from '../transactions/job.ts';
+import type { TransactionCounts } from '../transactions/procedure.ts';
+import type { CopiesSize } from '../transactions/txn.ts';
+import { CrossPartitionOrder } from './cross-partition-order.ts';
+import type { GatewayHost } from './gateway-host.ts';
+import { type ForwardedReply, PendingReplies } from './pending-replies.ts';
+import { sendSteps, type StepsHost } from './step-sender.ts';
+
+interface CrossPartitionDeps extends Config {
+  readonly host: Omit<StepsHost, 'expect'> & Pick<GatewayHost, 'feed'>;
+  readonly sharding: () => Sharding;
+  readonly clock: Clock;
+  readonly replies: PendingReplies;
+}
+
+/** How often a job looks for the first view. */
+const VIEW_POLL_MS = 20;
+
+/** The heap that a job takes for each of its commands, and for each argument of a single command. */
+const PIECE_BYTES = 300;
+
+export class CrossPartition {
+  /** Called after each transaction that has copied values, or could not. */
+  onCopies: (job: Job, copies: CopiesSize) => void = () => undefined;
+  readonly order: CrossPartitionOrder;
+  readonly #steps = new SequenceBuffer<Ticket>();
+  readonly #deps: CrossPartitionDeps;
+  readonly #runner: Runner<State, Input, Effect>;
+  /** The partitions whose lanes wait for a job (Y15), by its request. */
+  readonly #heldLanes = new Map<number, Partition>();
+
+  constructor(deps: CrossPartitionDeps) {
+    this.#deps = deps;
+    this.order = new CrossPartitionOrder(deps.sharding);
+    const host: StepsHost = { ...deps.host, expect: (ticket) => this.#steps.add(ticket) };
+    this.#runner = new Runner(
+      { step, wakeAt },
+      {
+        state: init(deps),
+        clock: deps.clock,
+        perform: {
+          send: ({ message, job, task }) =>
+            sendSteps(host, message, job, (results) => {
+              if (task !== undefined) this.#runner.feed({ kind: 'results', task, results });
+            }),
+          answer: ({ request, job, reply, copies }) => {
+            if (copies.bytes > 0) this.onCopies(job, copies);
+            this.#answer(request, job, reply);
+          },
+        },
+      },
+    );
+  }
+
+  get counts(): Readonly<TransactionCounts> {
+    return this.#runner.state.counts;
+  }
+
+  /**
+   * Runs a job, and answers the ticket with this number. If the first view is still to come and then lacks the feature,
+   * `instead` gives the command as earlier versions route it.
+   */
+  run(
+    request: number,
+    job: Job,
+    instead: (request: number) => Routed | Failure = () => crossSlot,
+    since = this.#deps.clock.now(),
+  ): void {
+    const { host, clock, requestTimeoutMs } = this.#deps;
+    const view = host.view();
+    if (view === undefined || !isFounded(view)) {
+      if (this.#runner.state.isStopping || clock.now() >= after(since, requestTimeoutMs))
+        this.#answer(request, job, fault('CLUSTERDOWN'));
+      else clock.after(VIEW_POLL_MS, () => this.run(request, job, instead, since));
+    } else if (supports(view, 'cross-partition-transactions')) this.#begin(request, job, view);
+    else {
+      const routed = instead(request);
+      if (routed instanceof Failure) this.#answer(request, job, routed);
+      else host.ask(job.client, [routed]);
+    }
+  }
+
+  #begin(request: number, job: Job, { settings: sharding }: View): void {
+    const heapBytes =
+      PIECE_BYTES *
+      job.commands.reduce((sum, command) => sum + (command.spec.onlyKey > 0 ? 1 : command.args.length), 0);
+    if (heapBytes >= MEASURED_BYTES && !hasRoom(0, heapBytes)) this.#answer(request, job, memoryFailure());
+    else this.#runner.feed({ kind: 'job', request, job, sharding });
+  }
+
+  /**
+   * Takes a reply of the gateway's state machine, and returns true, if it is not for a client yet: it answers steps, or
+   * a command that has reached into another partition. That command becomes a job, and its lane waits (Y15).
+   */
+  takes(forwarded: ForwardedReply): boolean {
+    const { request, client, raw = EMPTY, lane, job } = forwarded;
+    if (client === STEPS_CLIENT) this.#steps.take(request)?.answerRaw(raw);
+    if (job === undefined || lane?.heldBy !== forwarded) return client === STEPS_CLIENT;
+    this.#heldLanes.set(request, lane.partition);
+    this.run(request, job);
+    return true;
+  }
+
+  onOrphans(bytes: Buffer): void {
+    this.#runner.feed({ kind: 'orphans', orphans: decoded(ORPHANS, bytes) ?? [] });
+  }
+
+  /** The client has left, or has ended its side of the connection while it was blocked. */
+  closed(client: number): void {
+    this.order.forget(client);
+    if (this.#runner.state.tasks.size > 0) this.#runner.feed({ kind: 'client-closed', client });
+  }
+
+  stop(): void {
+    this.#runner.feed({ kind: 'stop' });
+  }
+
+  #answer(request: number, job: Job, reply: Buffer | Failure): void {
+    const { host, replies } = this.#deps;
+    const { client, watches } = job;
+    for (const { slot, number } of watches) {
+      const partition = partitionOf(slot, host.view()?.settings.partitions ?? 1);
+      host.feed({ kind: 'tell', partition, bytes: encodeCommand(['PIAZZA', 'UNWATCH', `${number}`]) });
+    }
+    const held = this.#heldLanes.get(request);
+    this.#heldLanes.delete(request);
+    replies.answer({ request, client, write: false, raw: rawOf(job, reply), reply: undefined });
+    if (held !== undefined) host.feed({ kind: 'lane-released', partition: held });
+  }
+}
+
+/** The wire does not tell the origin of a command's error, so a script's counts as a user's (L3). */
+function rawOf({ commands: [first] }: Job, reply: Buffer | Failure): Buffer {
+  if (reply instanceof Failure) return encodeReply(reply, 2);
+  return isError(reply) && first !== undefined && isScript(first.spec)
+    ? encodeUsersError(usersErrorIn(reply))
+    : reply;
+}

@@ -1,0 +1,85 @@
+/** Forwards blocking commands to the owners at which they wait. `owner-waits.ts` follows the waits from there on. */
+import type { Partition } from '../../common/ids.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
+import { slotOfKeys } from '../../redis/commands/check.ts';
+import { qualifiedKeysOf } from '../../redis/commands/part.ts';
+import type { Command, Wait } from '../../redis/frontend/blocking/wait.ts';
+import { decodeReply } from '../../redis/resp/decoder.ts';
+import { crossSlot } from '../../redis/resp/errors.ts';
+import type { Ticket } from '../../redis/resp/reply-queue.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
+import type { Asker } from '../direct/direct.ts';
+import type { Route } from '../direct/route.ts';
+import { routeCommand } from '../routing.ts';
+import { type Args, Forwarder, stopping } from './forwarder.ts';
+import { HeldWrites } from './held-writes.ts';
+import { NotificationOrder } from './notification-order.ts';
+import { OwnerWaits } from './owner-waits.ts';
+
+interface ForwardedWaitsDeps extends Omit<ConstructorParameters<typeof OwnerWaits>[0], 'write'> {
+  readonly forwarder: Forwarder;
+  readonly machine: HeldWrites;
+  readonly tickets: SequenceBuffer<Ticket>;
+  readonly notificationOrder: NotificationOrder;
+}
+
+/** The client id of the gateway's own commands, which outlast any connection. */
+const NO_CLIENT = -2;
+
+export class ForwardedWaits {
+  readonly waits: OwnerWaits;
+  readonly #deps: ForwardedWaitsDeps;
+
+  constructor(deps: ForwardedWaitsDeps) {
+    this.#deps = deps;
+    this.waits = new OwnerWaits({ ...deps, write: (...call) => this.#writeForWaits(...call) });
+  }
+
+  /** No single owner can keep a command on several partitions waiting (Y13). */
+  keepsWaiters({ database }: Asker, { spec, args }: Command): boolean {
+    const { forwarder } = this.#deps;
+    const spans =
+      forwarder.maySpan &&
+      slotOfKeys(qualifiedKeysOf({ spec, args, database }), forwarder.sharding) === crossSlot;
+    return forwarder.supports('waiters') && !spans;
+  }
+
+  wait(
+    { connection, route }: { readonly connection: Asker; readonly route: Route | undefined },
+    { spec, args }: Command,
+    wait: Wait,
+  ): () => void {
+    const placed = this.#deps.forwarder.isStopping
+      ? stopping
+      : routeCommand(0, spec, { args, raw: EMPTY }, this.#deps.forwarder.scopeOf(connection));
+    if (placed instanceof Failure || placed.kind !== 'single') {
+      wait.outcome.answer(placed instanceof Failure ? placed : crossSlot);
+      return () => undefined;
+    }
+    const outcome = this.#deps.notificationOrder.reported(
+      { mark: connection.mark, reports: 1, isBlocking: true },
+      true,
+      wait.outcome,
+    );
+    return this.waits.begin(placed.partition, { ...wait, outcome }, (id, ticket) => {
+      const argv = ['PIAZZA', 'BLOCK', `${id}`, `${wait.since}`, ...args];
+      const bytes = spec.shaped ? this.#deps.forwarder.shaped(connection, argv) : encodeCommand(argv);
+      const routed = { ...placed, request: this.#deps.tickets.next, write: true, isWait: true, bytes };
+      this.#deps.tickets.add(route?.forwarded(routed, ticket) ?? ticket);
+      this.#deps.machine.feed({
+        kind: 'commands',
+        client: connection.id,
+        commands: [this.#deps.forwarder.routedFor(connection, routed)],
+      });
+    });
+  }
+
+  #writeForWaits(partition: Partition, args: Args, hear: (reply: Reply) => void): void {
+    const request = this.#deps.tickets.add({ answer: hear, answerRaw: (raw) => hear(decodeReply(raw)) });
+    const bytes = encodeCommand(['PIAZZA', ...args]);
+    const commands = [{ kind: 'single', request, write: true, isWait: true, partition, bytes } as const];
+    this.#deps.machine.feed({ kind: 'commands', client: NO_CLIENT, commands });
+  }
+}

@@ -1,0 +1,152 @@
+/**
+ * Runs a transaction by two-phase commit (protocol, Y1 to Y6).
+ *
+ *     turn ─► LOCK ─► DECIDE ─┬─► decided ─► FINISH ─► the reply
+ *               ▲       │     └─► unknown ─► CLOSE ─► decided, or not
+ *               └─ release ◄── a step has failed
+ *
+ * Invariant: locks are released, and another attempt begins, only when the attempt can no longer be decided.
+ */
+import { definiteError, uncertain } from '../../common/fault.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { Failure, NO_LIST } from '../../common/reply.ts';
+import { partitionOfKey } from '../../common/slot.ts';
+import { flat } from '../../common/util/add-to.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import type { DecisionRecord } from '../../redis/keyspace/locks/records.ts';
+import type { Attempt } from '../../redis/keyspace/locks/steps.ts';
+import { encodeReply } from '../../redis/resp/writer.ts';
+import { noteReplies, type Plan, planOf, shareOf } from './plan.ts';
+import {
+  deadlineFrom,
+  isOutcome,
+  isUnknown,
+  type Procedure,
+  resultsOf,
+  type StepResult,
+} from './procedure.ts';
+import { afterSetback } from './setbacks.ts';
+import { finish, close } from './settling.ts';
+import {
+  copiesFor,
+  nextAttemptOf,
+  noteCopied,
+  refusalOfReplies,
+  replyOfTxn,
+  trace,
+  type Txn,
+} from './txn.ts';
+
+/** An attempt ends with the client's reply, or with the results of the steps that failed. */
+type AttemptEnd = { readonly reply: Buffer | Failure } | { readonly setbacks: readonly StepResult[] };
+
+const hasLeft = definiteError('the client has left');
+const undecided = uncertain(
+  'slave-silent',
+  'the partition that decides the transaction did not answer in time',
+);
+const unfinished = uncertain(
+  'slave-silent',
+  'the transaction is decided, but one of its partitions did not answer in time',
+);
+
+export function* commit(txn: Txn): Procedure<Buffer | Failure> {
+  yield { kind: 'turn', keys: keysToQueueAt(txn) };
+  trace(txn, 'had its turn');
+  for (;;) {
+    const plan = planOf(txn);
+    const end = yield* attemptAt(txn, plan);
+    if ('reply' in end) return end.reply;
+    if (end.setbacks.some((result) => isOutcome(result, 'changed')))
+      return encodeReply(NO_LIST, txn.job.protocol);
+    const error = yield* afterSetback(txn, plan, end.setbacks);
+    if (error !== undefined) return error;
+  }
+}
+
+function keysToQueueAt({ pieces, host, sharding }: Txn): KeyMap<boolean> {
+  const all = new KeyMap<boolean>();
+  for (const { keys, partition } of pieces)
+    for (const key of keys) {
+      noteProgress();
+      all.set(key, (partition ?? partitionOfKey(key, sharding)) !== host);
+    }
+  return all;
+}
+
+function* attemptAt(txn: Txn, plan: Plan): Procedure<AttemptEnd> {
+  const { context } = txn;
+  const attempt = nextAttemptOf(txn);
+  const beganAt = context.now;
+  const results = yield resultsOf({
+    kind: 'lock',
+    attempt,
+    steps: plan.others.map((other) => shareOf(other)),
+  });
+  const refused = results.filter((result) => !isOutcome(result, 'ran'));
+  const end = refused.length > 0 ? { setbacks: refused } : yield* decide(txn, plan, attempt, results);
+  if ('reply' in end) return end;
+  // An attempt is barred if its locks outlive their time, so the next one gets more.
+  if (isOutcome(end.setbacks[0], 'barred')) txn.ttlMs = Math.max(txn.ttlMs, 2 * (context.now - beganAt));
+  const locked = plan.others.filter(
+    (_, place) => isOutcome(results[place], 'ran') || isUnknown(results[place]),
+  );
+  yield* finish(
+    { context, name: attempt.name, deadline: txn.deadline },
+    locked.map(({ partition }) => partition),
+  );
+  return end;
+}
+
+/** A blocking command would take an element that nobody gets. */
+const isUnwanted = ({ isAbandoned, job }: Txn): boolean =>
+  isAbandoned && job.form !== 'exec' && job.commands[0]?.spec.blocks !== undefined;
+
+function* decide(
+  txn: Txn,
+  { host, others }: Plan,
+  attempt: Attempt,
+  results: readonly StepResult[],
+): Procedure<AttemptEnd> {
+  const { context } = txn;
+  const { name } = attempt;
+  const locks = results.filter((result) => isOutcome(result, 'ran'));
+  others.forEach((other, place) => noteReplies(other, locks[place]?.replies ?? []));
+  trace(txn, 'locked');
+  const refusal = isUnwanted(txn) ? hasLeft : refusalOfReplies(txn);
+  if (refusal !== undefined) return { setbacks: [refusal] };
+  const [first = undecided] = yield resultsOf({
+    kind: 'decide',
+    attempt,
+    others: others.map(({ partition }) => partition),
+    refusalToGrow: locks.find((lock) => lock.refusalToGrow !== undefined)?.refusalToGrow,
+    steps: [
+      shareOf(
+        host,
+        copiesFor(
+          txn,
+          locks.map(({ copies }) => copies),
+        ),
+      ),
+    ],
+  });
+  const result = isUnknown(first)
+    ? yield* close({ context, name, deadline: deadlineFrom(context) }, host.partition)
+    : first;
+  if (result === undefined || isOutcome(result, 'forgotten')) return { reply: undecided };
+  if (!isOutcome(result, 'decided')) return { setbacks: [first] };
+  noteReplies(host, result.decision.replies);
+  return { reply: yield* complete(txn, attempt, result.decision) };
+}
+
+function* complete(txn: Txn, { name, host }: Attempt, decision: DecisionRecord): Procedure<Buffer | Failure> {
+  const { context } = txn;
+  trace(txn, 'decided');
+  context.counts.committed += 1;
+  noteCopied(txn, flat(decision.writes.map(({ effects }) => effects)));
+  if (!(yield* finish({ context, name, deadline: deadlineFrom(context) }, decision.others, decision)))
+    return unfinished;
+  context.finished.push({ partition: host, name });
+  trace(txn, 'finished');
+  return replyOfTxn(txn);
+}

@@ -1,0 +1,162 @@
+/**
+ * Cuts a job's commands into *pieces*, and joins the pieces' replies. A command whose keys do not depend on each other,
+ * such as `MSET`, becomes a piece for each partition, and so needs no copies. Any other command is one piece.
+ */
+import { type Key, keysIn, type Partition } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { Failure } from '../../common/reply.ts';
+import { partitionOfKey, type Sharding } from '../../common/slot.ts';
+import { addTo } from '../../common/util/add-to.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { bytesOfText } from '../../common/util/short-copy.ts';
+import { totalLength } from '../../common/util/slices.ts';
+import { keysOf } from '../../redis/commands/check.ts';
+import { isMigrateStep, migrateStepFor } from '../../redis/commands/migrate/steps.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import { readOptionsOf } from '../../redis/datatypes/stream/read-options.ts';
+import { SIGN } from '../../redis/resp/sign.ts';
+import { encodeReply } from '../../redis/resp/writer.ts';
+import { isError } from '../refusal.ts';
+import { countOf, isNull } from '../resp-head.ts';
+
+export interface Piece {
+  readonly command: Part;
+  readonly keys: readonly Key[];
+  /** Undefined unless the piece names keys, and all are in one partition. */
+  readonly partition: Partition | undefined;
+  /** The encoded reply of the latest run. */
+  reply: Buffer;
+}
+
+/** One command as several pieces. `places` has the positions of each piece's keys among those of the command. */
+interface Split {
+  readonly pieces: readonly Piece[];
+  readonly places: readonly (readonly number[])[];
+  readonly join: (split: Split) => Buffer;
+}
+
+export type Cut = Piece | Split;
+
+interface Splitting {
+  /** The arguments for the keys at these positions, out of `count` keys. */
+  readonly argsFor: (args: readonly Buffer[], places: readonly number[], count: number) => readonly Buffer[];
+  readonly join: Split['join'];
+  /** Whether the arguments have the form that `argsFor` expects. Otherwise the whole command gives its error. */
+  readonly fits: (args: readonly Buffer[], count: number) => boolean;
+  readonly isByKey?: true;
+}
+
+const pick = (args: readonly Buffer[], from: number, places: readonly number[]): Buffer[] =>
+  places.map((place) => args[from + place] ?? EMPTY);
+
+const leadingKeys = (join: Split['join']): Splitting => ({
+  argsFor: (args, places, count) => args.slice(0, 1).concat(pick(args, 1, places), args.slice(1 + count)),
+  join,
+  fits: () => true,
+});
+
+const PAIRS: Splitting = {
+  argsFor: (args, places) =>
+    args.slice(0, 1).concat(places.flatMap((place) => args.slice(1 + 2 * place, 3 + 2 * place))),
+  join: ({ pieces }) => pieces[0]?.reply ?? EMPTY,
+  fits: (args, count) => args.length === 1 + 2 * count,
+};
+
+const STREAMS: Splitting = {
+  argsFor: (args, places, count) =>
+    args
+      .slice(0, -2 * count)
+      .concat(pick(args, args.length - 2 * count, places), pick(args, args.length - count, places)),
+  join: joinElements,
+  fits: (args) => !(readOptionsOf(args) instanceof Failure),
+  isByKey: true,
+};
+
+const MIGRATED: Splitting = {
+  argsFor: (args, [place = 0]) => migrateStepFor(args, place),
+  join: joinElements,
+  fits: isMigrateStep,
+  isByKey: true,
+};
+
+const SPLITTINGS: ReadonlyMap<string, Splitting> = new Map([
+  ...['del', 'unlink', 'exists', 'touch'].map((name) => [name, leadingKeys(joinCounts)] as const),
+  ...['mget', 'json.mget'].map((name) => [name, leadingKeys(joinValues)] as const),
+  ['mset', PAIRS],
+  ['migrate', MIGRATED],
+  ['xread', STREAMS],
+  ['xreadgroup', STREAMS],
+]);
+
+export function cutOf(command: Part, sharding: Sharding, isInExec: boolean): Cut {
+  const { spec, args, database = 0 } = command;
+  const keys = keysIn(database, keysOf(spec, args));
+  const partitions = keys.map((key) => partitionOfKey(key, sharding));
+  const [first] = partitions;
+  if (partitions.every((other) => other === first)) return { command, keys, partition: first, reply: EMPTY };
+  // A part of XREADGROUP can fail, and the other parts could then be undone only with the whole transaction.
+  const splitting = isInExec && spec.name === 'xreadgroup' ? undefined : SPLITTINGS.get(spec.name);
+  if (splitting?.fits(args, keys.length) !== true)
+    return { command, keys, partition: undefined, reply: EMPTY };
+  const groups = new Map<number, number[]>();
+  partitions.forEach((partition, place) => addTo(groups, splitting.isByKey ? place : partition, place));
+  const places = [...groups.values()];
+  const pieces = places.map((some) => {
+    noteProgress();
+    return {
+      command: { spec, args: splitting.argsFor(args, some, keys.length), database },
+      keys: some.map((place) => keys[place] as Key), // In bounds.
+      partition: partitions[some[0] ?? 0],
+      reply: EMPTY,
+    };
+  });
+  return { pieces, places, join: splitting.join };
+}
+
+export const piecesIn = (cut: Cut): readonly Piece[] => ('pieces' in cut ? cut.pieces : [cut]);
+
+/** The reply to a command whose pieces have all run. */
+export const replyOfCut = (cut: Cut): Buffer =>
+  'pieces' in cut ? (cut.pieces.find(({ reply }) => isError(reply))?.reply ?? cut.join(cut)) : cut.reply;
+
+export const encodedList = (elements: readonly Buffer[], sign = '*'): Buffer =>
+  Buffer.concat([bytesOfText(`${sign}${elements.length}\r\n`), ...elements]);
+
+function joinCounts({ pieces }: Split): Buffer {
+  return encodeReply(
+    pieces.reduce((sum, { reply }) => sum + (countOf(reply) ?? 0), 0),
+    2,
+  );
+}
+
+const LF = 0x0a;
+
+const lineEndAfter = (raw: Buffer, at: number): number => raw.indexOf(LF, at) + 1;
+
+/** Each piece's reply is a list of bulk strings and nulls. */
+function joinValues({ pieces, places }: Split): Buffer {
+  const values = new Array<Buffer>(totalLength(places));
+  pieces.forEach(({ reply }, index) => {
+    let at = lineEndAfter(reply, 0);
+    for (const place of places[index] ?? []) {
+      noteProgress();
+      const from = at;
+      at = lineEndAfter(reply, from);
+      const length = reply[from] === SIGN.bulk ? Number(reply.toString('latin1', from + 1, at - 2)) : -1;
+      if (length >= 0) at += length + 2;
+      values[place] = reply.subarray(from, at);
+    }
+  });
+  return encodedList(values);
+}
+
+/** Each piece's reply is null, or a list or map of one element. */
+function joinElements({ pieces }: Split): Buffer {
+  const found = pieces.map(({ reply }) => reply).filter((reply) => !isNull(reply));
+  const [first] = found;
+  if (first === undefined) return pieces[0]?.reply ?? EMPTY;
+  return encodedList(
+    found.map((reply) => reply.subarray(lineEndAfter(reply, 0))),
+    first.toString('latin1', 0, 1),
+  );
+}

@@ -1,0 +1,67 @@
+/**
+ * A *procedure* is the course of one transaction or recovery, written as a generator. It yields what it waits for, and
+ * `coordinator.ts` resumes it. This file has the types and the waits that all procedures share.
+ */
+import { isUncertain } from '../../common/fault.ts';
+import { Failure } from '../../common/reply.ts';
+import { after, type Instant } from '../../common/time.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import type { NamedStep, Outcome, StepsMessage } from '../../redis/keyspace/locks/steps.ts';
+import { KeyQueues } from './key-queues.ts';
+
+export type StepResult = Outcome | Failure;
+
+export type Awaited =
+  /** A result for each step of the message, in their order. */
+  | { readonly kind: 'results'; readonly message: StepsMessage }
+  | { readonly kind: 'pause'; readonly ms: number }
+  /** The transaction's turn among those of this gateway (`key-queues.ts`). */
+  | { readonly kind: 'turn'; readonly keys: KeyMap<boolean> };
+
+export type Procedure<Result> = Generator<Awaited, Result, readonly StepResult[]>;
+
+/** What a gateway's cross-partition transactions have done since its start. */
+export interface TransactionCounts {
+  /** The transactions that have committed, and those that have read without locks. */
+  committed: number;
+  read: number;
+  /** The attempts that have met another transaction, or a write to keys that they read without locks. */
+  conflicts: number;
+  /** The attempts of any gateway that this one has ended in its place (Y7). */
+  recovered: number;
+  copiedBytes: number;
+}
+
+/** What procedures see of the coordinator. */
+export interface Context {
+  readonly now: Instant;
+  readonly isStopping: boolean;
+  readonly requestTimeoutMs: number;
+  readonly random: () => number;
+  readonly counts: TransactionCounts;
+  readonly queues: Pick<KeyQueues<unknown>, 'lengthAt'>;
+  /** The decisions that may be forgotten. */
+  readonly finished: NamedStep[];
+  readonly newName: () => string;
+}
+
+/** A transaction has one request timeout for each of its rounds. */
+const ROUNDS = 3;
+
+export const deadlineFrom = ({ now, requestTimeoutMs }: Context): Instant =>
+  after(now, ROUNDS * requestTimeoutMs);
+
+export const isPastDeadline = ({ now, isStopping }: Context, deadline: Instant): boolean =>
+  isStopping || now >= deadline;
+
+export const resultsOf = (message: StepsMessage): Awaited => ({ kind: 'results', message });
+
+export const isOutcome = <Kind extends Outcome['kind']>(
+  result: StepResult | undefined,
+  kind: Kind,
+): result is Extract<Outcome, { readonly kind: Kind }> =>
+  !(result instanceof Failure) && result?.kind === kind;
+
+/** Whether the step may have taken effect, or still may. */
+export const isUnknown = (result: StepResult | undefined): boolean =>
+  result === undefined || (result instanceof Failure && isUncertain(result));

@@ -1,0 +1,43 @@
+/** The locks of a partition as its owner's next write sees them, that is, with all uncommitted entries (protocol, Y2). */
+import type { Key } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { FLUSH_KEY } from '../../redis/keyspace/database-map.ts';
+import type { Replica } from './replica.ts';
+import type { Lock } from '../log/lock-table.ts';
+
+type Locking = Pick<Replica, 'prepared' | 'table'>;
+
+/** False only if the partition has no lock, committed or not. */
+export const mayHaveLocks = ({ prepared, table }: Locking): boolean =>
+  prepared.locks !== undefined || (table.transactions !== undefined && table.transactions.locks.size > 0);
+
+/** Whether the lock has not ended, not even in an uncommitted entry. */
+export function isHeld({ prepared, table }: Locking, { record }: Lock): boolean {
+  const latest = prepared.get(record);
+  return latest === undefined ? table.transactions?.locks.has(record) === true : latest.stored !== undefined;
+}
+
+export function lockOn(replica: Locking, key: Key): Lock | undefined {
+  const lock = replica.prepared.locks?.lockOn(key) ?? replica.table.transactions?.lockOn(key);
+  return lock !== undefined && isHeld(replica, lock) ? lock : undefined;
+}
+
+/** A lock on any of the keys. The key that marks a flush stands for all keys. */
+export function lockAmong(replica: Locking, keys: readonly Key[]): Lock | undefined {
+  if (!mayHaveLocks(replica)) return undefined;
+  for (const key of keys) {
+    noteProgress();
+    const lock = key === FLUSH_KEY ? anyLock(replica) : lockOn(replica, key);
+    if (lock !== undefined) return lock;
+  }
+  return undefined;
+}
+
+const anyLock = (replica: Locking): Lock | undefined =>
+  [replica.table.transactions, replica.prepared.locks]
+    .flatMap((table) => [...(table?.locks.values() ?? [])])
+    .find((lock) => isHeld(replica, lock));
+
+/** Whether a lock names the key, even one whose beginning or end is not committed yet. */
+export const mayBeLocked = ({ prepared, table }: Locking, key: Key): boolean =>
+  (prepared.locks?.lockOn(key) ?? table.transactions?.lockOn(key)) !== undefined;

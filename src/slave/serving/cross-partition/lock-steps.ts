@@ -1,0 +1,147 @@
+/** `LOCK` and `DECIDE`, the steps that run a transaction's commands for its commit (protocol, Y2 to Y5, and Y14). */
+import { fault, noGoodReplicas } from '../../../common/fault.ts';
+import { isHidden, type Key, type Partition } from '../../../common/ids.ts';
+import type { KeyChange } from '../../../common/key-change.ts';
+import { VALUE_BYTES_MAX } from '../../../common/limits.ts';
+import { draw, noteWork } from '../../../common/memory/drawing.ts';
+import { readOnlyDuring } from '../../../common/move.ts';
+import { Failure } from '../../../common/reply.ts';
+import { partitionOfKey, UNSHARDED } from '../../../common/slot.ts';
+import { after } from '../../../common/time.ts';
+import { encoded, type Layout } from '../../../common/wire/layout.ts';
+import { CommandError } from '../../../redis/keyspace/command-error.ts';
+import {
+  type CopiedWrites,
+  DECISION,
+  decisionKeyOf,
+  LOCK,
+  lockKeyOf,
+  PREPARED,
+} from '../../../redis/keyspace/locks/records.ts';
+import type { Outcome, RunMessage } from '../../../redis/keyspace/locks/steps.ts';
+import { isLargeEntry } from '../../../redis/keyspace/pages/large.ts';
+import type { Effect, Scripts, WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { oom } from '../../../redis/resp/errors.ts';
+import { lockAmong } from '../../replication/locks.ts';
+import { isStarving } from '../requests/lock-waits.ts';
+import { exported } from './copies.ts';
+import { barOf } from './settling-steps.ts';
+import { isForeign } from './step-view.ts';
+import { replicaAt, type RunStep, type Trial, trialOf } from './trial.ts';
+
+type Decide = RunMessage & { readonly kind: 'decide' };
+
+const RECORD_TOO_LARGE = new CommandError(
+  fault('LIMIT', 'a transaction over several partitions writes or reads at most 128 MiB in each of them'),
+);
+
+export function lockStep(step: RunStep, base: WriteSet): Outcome | Failure {
+  const { name, host, ttlMs } = step.attempt;
+  const trial = trialOf(step, base);
+  const { writeSet, effects, keys, replies, copies } = trial;
+  const obstacle = busyFor(step, base, keys, isContended(step, keys)) ?? refusalOfTrial(step, trial);
+  if (obstacle !== undefined) return obstacle;
+  const { planted, changes = [], messages } = writeSet;
+  const prepared = recordOf(PREPARED, { effects, planted, changes, messages });
+  base.set(lockKeyOf(name), recordOf(LOCK, { host, at: base.now, ttlMs, keys, prepared }));
+  const refusalToGrow = copies.length > 0 ? base.scripts?.refusalToGrow?.text : undefined;
+  return { kind: 'ran', seq: 0, replies, copies, refusalToGrow };
+}
+
+/** Whether others go first, although they hold no lock on the keys. */
+function isContended({ state, share, attempt, claims }: RunStep, keys: readonly Key[]): boolean {
+  const { transaction, priority = Infinity } = attempt;
+  return isStarving(state, replicaAt(state, share)) || claims.isOutranked({ transaction, priority }, keys);
+}
+
+/** Returns `busy` if the step must give way. A transaction that has ever been refused claims its keys. */
+function busyFor(
+  step: RunStep,
+  { now }: WriteSet,
+  keys: readonly Key[],
+  mustYield: boolean,
+): Outcome | undefined {
+  const { state, share, attempt, claims } = step;
+  const isBusy = mustYield || lockAmong(replicaAt(state, share), keys) !== undefined;
+  const priority = isBusy ? Math.min(now, attempt.priority ?? now) : attempt.priority;
+  if (priority === undefined) return undefined;
+  claims.claim({ transaction: attempt.transaction, priority }, keys, after(state.host.now, attempt.ttlMs));
+  return isBusy ? { kind: 'busy', priority } : undefined;
+}
+
+const refusalOfTrial = ({ state: { move } }: RunStep, { obstacle, effects }: Trial): Trial['obstacle'] =>
+  obstacle ??
+  (move !== undefined && effects.some(({ key }) => !isHidden(key)) ? readOnlyDuring(move) : undefined);
+
+function recordOf<T>(layout: Layout<T>, value: T): Buffer {
+  const size = layout.sizeOf(value);
+  if (size > VALUE_BYTES_MAX) throw RECORD_TOO_LARGE;
+  draw(size);
+  return encoded(layout, value);
+}
+
+export function decideStep(
+  step: RunStep,
+  { others, refusalToGrow }: Decide,
+  base: WriteSet,
+): Outcome | Failure {
+  const { name } = step.attempt;
+  if (name <= barOf(name, base).closed) return { kind: 'barred' };
+  const trial = trialOf(step, base, scriptsUnder(refusalToGrow, base));
+  const obstacle = busyFor(step, base, trial.keys, false) ?? refusalOfTrial(step, trial);
+  if (obstacle !== undefined) return obstacle;
+  const writes = copiedWritesOf(step, trial, base);
+  if (typeof writes === 'string') return { kind: 'needs', keys: [writes] };
+  applyOwn(trial, base);
+  const decision = { at: base.now, others, replies: trial.replies, writes };
+  base.set(decisionKeyOf(name), recordOf(DECISION, decision));
+  return { kind: 'decided', decision };
+}
+
+/** Scripts tell the reasons for a refusal apart by identity, which the wire does not keep. */
+function scriptsUnder(refusal: string | undefined, { scripts }: WriteSet): Scripts | undefined {
+  if (refusal === undefined) return scripts;
+  return scripts?.under?.(
+    [oom, noGoodReplicas].find(({ text }) => text === refusal) ?? new Failure(refusal, 'definite'),
+  );
+}
+
+/** What the commands have done to the copies. Returns a key instead if its new value is too large to be copied back. */
+function copiedWritesOf(
+  { state, budget }: RunStep,
+  { writeSet, effects }: Trial,
+  base: WriteSet,
+): readonly CopiedWrites[] | Key {
+  const all = new Map<Partition, CopiedWrites & { effects: Effect[]; changes: KeyChange[] }>();
+  const left = { ...budget };
+  const writesFor = (key: Key): { effects: Effect[]; changes: KeyChange[] } => {
+    noteWork();
+    const partition = partitionOfKey(key, state.view?.settings ?? UNSHARDED);
+    const writes = all.get(partition) ?? { partition, effects: [], changes: [] };
+    all.set(partition, writes);
+    return writes;
+  };
+  for (const effect of effects.filter(({ key }) => isForeign(key, base))) {
+    const copy = effect.kind === 'put' ? exported(effect, writeSet, left) : effect;
+    if (copy === undefined) return effect.key;
+    writesFor(effect.key).effects.push({ ...effect, ...copy });
+  }
+  for (const change of writeSet.changes ?? [])
+    if (isForeign(change.key, base)) writesFor(change.key).changes.push(change);
+  return [...all.values()];
+}
+
+/**
+ * Applies the effects on the host's own keys. The pages of copies stay only if one of those keys may use them, as after
+ * RENAME. The write batch abandons every tree that no key uses (D2).
+ */
+function applyOwn({ writeSet, effects }: Trial, base: WriteSet): void {
+  const own = effects.filter(({ key }) => !isForeign(key, base));
+  const hasPages = own.some((effect) => effect.kind === 'put' && isLargeEntry(effect));
+  base.replay({
+    effects: hasPages ? own : own.filter(({ key }) => !isHidden(key)),
+    planted: hasPages ? writeSet.planted : [],
+    changes: writeSet.changes?.filter(({ key }) => !isForeign(key, base)),
+    messages: writeSet.messages,
+  });
+}

@@ -1,0 +1,48 @@
+/** The steps with which a transaction reads several partitions without locks (protocol, Y8). */
+import type { Key } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import { FLUSH_KEY } from '../../../redis/keyspace/database-map.ts';
+import type { Check, Outcome } from '../../../redis/keyspace/locks/steps.ts';
+import { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { EffectReader } from '../../log/entry.ts';
+import { mayBeLocked, mayHaveLocks } from '../../replication/locks.ts';
+import type { Replica } from '../../replication/replica.ts';
+import type { State } from '../../state.ts';
+import { replicaAt, type RunStep, trialOf } from './trial.ts';
+
+/** A check that would have to search more of the log than this fails instead. */
+const SEARCHED_BYTES_MAX = 1 << 20;
+
+export function readStep(step: RunStep, base: WriteSet): Outcome | Failure {
+  const replica = replicaAt(step.state, step.share);
+  const { writeSet, keys, replies, copies, obstacle } = trialOf(step, base);
+  if (mayAnyBeLocked(replica, keys)) return { kind: 'changed' };
+  if (obstacle !== undefined) return obstacle;
+  base.replay({ changes: writeSet.changes });
+  return { kind: 'ran', seq: replica.committed, replies, copies, refusalToGrow: undefined };
+}
+
+export function checkStep(state: State, check: Check): Outcome {
+  const replica = replicaAt(state, check);
+  // A follower may have shown a write that the owner does not know to be committed.
+  const isAhead =
+    state.host.protocol.strongReads !== undefined && check.keys.some((key) => replica.prepared.has(key));
+  const isChanged = isAhead || mayAnyBeLocked(replica, check.keys) || mayBeWrittenSince(replica, check);
+  return { kind: isChanged ? 'changed' : 'ok' };
+}
+
+const mayAnyBeLocked = (replica: Replica, keys: readonly Key[]): boolean =>
+  mayHaveLocks(replica) && keys.some((key) => mayBeLocked(replica, key));
+
+function mayBeWrittenSince({ log, committed }: Replica, { seq, keys }: Check): boolean {
+  if (seq >= committed) return seq > committed;
+  const checked = KeyMap.of([FLUSH_KEY, ...keys]);
+  let bytes = 0;
+  for (let next = seq + 1; next <= committed; next += 1) {
+    const entry = log.entryAt(next);
+    if (entry === undefined || (bytes += entry.length) > SEARCHED_BYTES_MAX) return true;
+    for (const effect = new EffectReader(entry); effect.next();) if (checked.has(effect.key)) return true;
+  }
+  return false;
+}

@@ -1,0 +1,232 @@
+/**
+ * `PIAZZA STEPS`: hands each step of a gateway's message to its partition as a read or a write, and answers when all
+ * have their outcomes. Steps are not numbered, and stand outside the order of the gateway's lanes (protocol, Y1).
+ */
+import { fault } from '../../../common/fault.ts';
+import { supports } from '../../../common/feature-version.ts';
+import { type Key, partition } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { slotsOf } from '../../../common/slot.ts';
+import { flat } from '../../../common/util/add-to.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { bytesOfText } from '../../../common/util/short-copy.ts';
+import { decoded, encoded } from '../../../common/wire/layout.ts';
+import { qualifiedKeysOf } from '../../../redis/commands/part.ts';
+import { encodeNotice } from '../../../redis/frontend/blocking/link-messages.ts';
+import type { DispatcherConnection } from '../../../redis/frontend/session/role.ts';
+import type { Read } from '../../../redis/keyspace/data.ts';
+import {
+  COPIES_BYTES_MAX,
+  type NamedStep,
+  ORPHANS,
+  type Outcome,
+  OUTCOME,
+  type RunMessage,
+  type Share,
+  type Step,
+  STEPS,
+  type StepsMessage,
+} from '../../../redis/keyspace/locks/steps.ts';
+import type { Write, WriteSet } from '../../../redis/keyspace/write-set.ts';
+import type { Ticket } from '../../../redis/resp/reply-queue.ts';
+import { transactionFingerprintOf } from '../../quarantine/fingerprints.ts';
+import type { State } from '../../state.ts';
+import type { Notified } from '../blocking/gateway-waiters.ts';
+import { DataCommands, type DataHost } from '../commands/data-commands.ts';
+import { Client, nobody } from '../links/client.ts';
+import type { ClientCommand } from '../requests/request.ts';
+import { Transactions } from '../transactions/transactions.ts';
+import { KeyClaims } from './claims.ts';
+import type { CopyBudget } from './copies.ts';
+import { decideStep, lockStep } from './lock-steps.ts';
+import { orphansOf } from './orphans.ts';
+import { checkStep, readStep } from './read-steps.ts';
+import { closeStep, finishStep, forgetStep } from './settling-steps.ts';
+import type { Run } from '../../../redis/datatypes/row.ts';
+import { commandsIn } from '../../../redis/frontend/transactions/packed-commands.ts';
+
+const malformed = new Failure('ERR invalid steps from a gateway');
+const tooEarly = fault('TRYAGAIN', 'this slave has not heard yet that the upgrade is finished');
+
+const EXEC = Buffer.from('EXEC');
+const STEP = Buffer.from('STEPS');
+
+/** A notice names at most this many attempts. The others follow when these have ended. */
+const ORPHANS_MAX = 1_024;
+
+type SlaveClient = Client<DispatcherConnection & Notified>;
+
+type Evaluation = (writeSet: WriteSet) => Outcome | Failure;
+
+const answering =
+  (evaluation: Evaluation): Write =>
+  (_, writeSet) => {
+    const outcome = evaluation(writeSet);
+    return outcome instanceof Failure ? outcome : encoded(OUTCOME, outcome);
+  };
+
+/** A read gets a write set too, and a step that reads adds only notifications to it. */
+const readingRun = (evaluation: Evaluation): Run => ({
+  kind: 'read',
+  step: 'runs',
+  read: answering(evaluation) as Read,
+});
+
+export class StepCommands {
+  readonly #host: DataHost;
+  readonly #state: State;
+  readonly #data: DataCommands;
+  readonly #transactions: Transactions;
+  readonly #claims = new KeyClaims();
+  #orphansFrom = 0;
+
+  constructor(host: DataHost, data: DataCommands, transactions: Transactions) {
+    this.#host = host;
+    this.#state = host.state;
+    this.#data = data;
+    this.#transactions = transactions;
+  }
+
+  take(client: SlaveClient, pieces: readonly Buffer[]): void {
+    const { view } = this.#state;
+    const { connection } = client;
+    if (view === undefined || !supports(view, 'cross-partition-transactions'))
+      return connection.reply(tooEarly);
+    const message = decoded(STEPS, pieces.length > 1 ? Buffer.concat(pieces) : (pieces[0] ?? EMPTY));
+    if (message === undefined || client.order === undefined || connection.isForReads)
+      return connection.reply(malformed);
+    this.#submit(this.#commandsOf(client, message), connection.defer());
+  }
+
+  /** Tells the gateways which attempts to end. Call it from time to time. */
+  review(clients: Iterable<SlaveClient>): void {
+    const now = this.#host.now();
+    this.#claims.endLapsed(now);
+    const all = orphansOf(this.#state, { now, wall: this.#host.wall() });
+    if (all.length === 0) return;
+    // The notices take turns, so that attempts with a lost host do not hide the others.
+    const from = this.#orphansFrom < all.length ? this.#orphansFrom : 0;
+    this.#orphansFrom = from + ORPHANS_MAX;
+    const notice = encodeNotice({
+      kind: 'orphans',
+      partition: partition(0),
+      bytes: encoded(ORPHANS, all.slice(from, this.#orphansFrom)),
+    });
+    for (const { connection, order } of clients) if (order !== undefined) connection.notify(notice);
+  }
+
+  #submit(commands: readonly (ClientCommand | Failure)[], ticket: Ticket): void {
+    const replies: Reply[] = commands.map(() => undefined);
+    let left = commands.length;
+    if (left === 0) return ticket.answer(replies);
+    const asker = new Client(nobody);
+    asker.isServer = true;
+    for (const [place, command] of commands.entries()) {
+      const finish = (reply: Reply): Reply => {
+        replies[place] = reply;
+        if ((left -= 1) === 0) ticket.answer(replies);
+        return undefined;
+      };
+      if (command instanceof Failure) finish(command);
+      else if (command.run.kind === 'write') this.#data.write(asker, command, finish);
+      else this.#data.ask(asker, command, finish);
+    }
+  }
+
+  #commandsOf(client: SlaveClient, message: StepsMessage): readonly (ClientCommand | Failure)[] {
+    switch (message.kind) {
+      case 'read':
+      case 'lock':
+      case 'decide': {
+        const budget = { bytes: COPIES_BYTES_MAX };
+        return message.steps.map((share) => this.#running(client, message, share, budget));
+      }
+      case 'check':
+        return message.steps.map((step) =>
+          this.#command(
+            step,
+            readingRun(() => checkStep(this.#state, step)),
+            step.keys,
+          ),
+        );
+      case 'finish':
+        return message.steps.map((step) => this.#settling(step, (writeSet) => finishStep(step, writeSet)));
+      case 'close':
+        return message.steps.map((step) => this.#settling(step, (writeSet) => closeStep(step, writeSet)));
+      case 'forget':
+        return message.steps.map((step) =>
+          this.#settling(step, (writeSet) => forgetStep(step, message.isHeard, writeSet)),
+        );
+      case 'unclaim':
+        this.#claims.end(message.transaction);
+        return [];
+    }
+  }
+
+  #command(
+    { partition }: Step,
+    run: Run,
+    keys: readonly Key[] = [],
+    args: readonly Buffer[] = [STEP],
+  ): ClientCommand {
+    const { first: slot } = slotsOf(partition, this.#state.view?.settings.partitions ?? 1);
+    return { partition, slot, keys, args, run, grows: false };
+  }
+
+  /** The attempt's name is an argument, so that a quarantine (B4) of this step refuses no other. */
+  #settling(step: NamedStep, evaluation: Evaluation): ClientCommand {
+    return this.#command(
+      step,
+      { kind: 'write', step: 'settles', write: answering(evaluation) },
+      [],
+      [STEP, bytesOfText(step.name)],
+    );
+  }
+
+  #running(
+    client: SlaveClient,
+    message: RunMessage,
+    share: Share,
+    budget: CopyBudget,
+  ): ClientCommand | Failure {
+    const queued = commandsIn(share.commands);
+    if (queued === undefined) return malformed;
+    const { attempt } = message;
+    const { write: transaction, commands } = this.#transactions.shareOf(client, share, queued);
+    const step = { state: this.#state, attempt, share, transaction, budget, claims: this.#claims };
+    const { isNoTouch, mark } = client.connection;
+    const args = [attempt.isExec ? EXEC : STEP, ...share.commands];
+    if (message.kind === 'read') {
+      const keys = flat([share.wanted, ...commands.map(qualifiedKeysOf)]);
+      return {
+        user: client.user,
+        isNoTouch,
+        mark,
+        ...this.#command(
+          share,
+          readingRun((base) => readStep(step, base)),
+          keys,
+          args,
+        ),
+      };
+    }
+    const write = answering((base) =>
+      message.kind === 'lock' ? lockStep(step, base) : decideStep(step, message, base),
+    );
+    const fingerprint = transactionFingerprintOf(
+      commands,
+      share.commands,
+      this.#state.config.scripts.scriptCache,
+    );
+    const grows = commands.some(({ spec }) => spec.grows);
+    if (grows && message.kind === 'decide' && message.refusalToGrow !== undefined)
+      return new Failure(message.refusalToGrow);
+    const { partition, slot, keys, run } = this.#command(share, {
+      kind: 'write',
+      step: 'runs',
+      write,
+      fingerprint,
+    });
+    return { partition, slot, keys, args, run, grows, user: client.user, isNoTouch, mark };
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * The data under the commands of a cross-partition transaction: one partition, and the copies of other partitions'
+ * keys. The view notes which keys the commands use. A foreign key without a copy seems absent, so that one run finds
+ * many such keys; the result of that run must be dropped.
+ */
+import { isHidden, type Key } from '../../../common/ids.ts';
+import { noteWork } from '../../../common/memory/drawing.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import type { Copy } from '../../../redis/keyspace/locks/steps.ts';
+import type { Entry, ReadView, Scripts, WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { imported } from './copies.ts';
+
+export interface StepView extends ReadView {
+  /** The partition's own keys that were looked up. */
+  readonly used: KeyMap<Key>;
+  /** The foreign keys that were looked up, and have no value here. */
+  readonly needed: KeyMap<Key>;
+  readonly copies: KeyMap<Copy>;
+}
+
+export const isForeign = (key: Key, base: WriteSet): boolean => !isHidden(key) && !base.holds(key);
+
+export function stepViewOf(base: WriteSet, given: readonly Copy[], scripts: Scripts | undefined): StepView {
+  const used = new KeyMap<Key>();
+  const needed = new KeyMap<Key>();
+  const copies = new KeyMap<Copy>();
+  for (const copy of given) {
+    noteWork();
+    copies.set(copy.key, copy.kind === 'value' ? { ...copy, ...imported(copy, base) } : copy);
+  }
+  const findForeign = (key: Key): Entry | undefined => {
+    const copy = copies.get(key);
+    if (copy?.kind === 'value') return copy;
+    if (copy?.kind !== 'absent') needed.set(key, key);
+    return undefined;
+  };
+  return {
+    used,
+    needed,
+    copies,
+    scripts,
+    find(key) {
+      if (isHidden(key) || used.has(key)) return base.find(key);
+      if (!base.holds(key)) return findForeign(key);
+      used.set(key, key);
+      return base.find(key);
+    },
+    now: base.now,
+    aheadMs: base.aheadMs,
+    random: base.random,
+    typeOfRecord: base.typeOfRecord,
+    databases: base.databases,
+    recordBytes: base.recordBytes,
+    stringBytesMax: base.stringBytesMax,
+    encodingLimits: base.encodingLimits,
+    configured: base.configured,
+    layouts: base.layouts,
+    supports: (feature) => base.supports(feature),
+    noteLapse: (time) => base.noteLapse(time),
+    dumpedKeys: (begins) => base.dumpedKeys(begins),
+    stray: () => base.stray(),
+    timer: () => base.timer(),
+  };
+}

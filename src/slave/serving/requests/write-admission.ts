@@ -1,0 +1,66 @@
+/** Decides whether the owner may evaluate a write now: by its replicas, their votes, the disk and `maxmemory`. */
+import { fault, noGoodReplicas, refusalIn } from '../../../common/fault.ts';
+import { Failure } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { oom, oomInExec } from '../../../redis/resp/errors.ts';
+import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
+import { TRYAGAIN } from '../../replication/history.ts';
+import { type Host, isShort, type Replica } from '../../replication/replica.ts';
+import type { Ballot } from '../../replication/role.ts';
+import type { State } from '../../state.ts';
+import { lacksGoodReplicas, refusalWithoutReplicas } from '../writes/replicas-to-write.ts';
+import { WriteBatch } from '../writes/write-batch.ts';
+import { isSettling, type Request } from './request.ts';
+
+export const NOREPLICAS = fault('NOREPLICAS');
+const NOSPACE = fault('NOSPACE');
+
+/**
+ * Whether a write may be evaluated now. Evicts keys to make room under `maxmemory`. Also sets `refusalToGrow`, the
+ * error that a script gets if it tries to add data while memory, disk space or replicas are lacking.
+ */
+export function admit(
+  state: State,
+  batch: WriteBatch,
+  replica: Replica,
+  request: Request,
+): Failure | 'granted' | 'later' {
+  const { host } = state;
+  const permission = permissionFor(replica, request, host);
+  if (isSettling(request))
+    return permission instanceof Failure && refusalIn(permission.text) === undefined ? 'granted' : permission;
+  if (permission !== 'granted') return permission;
+  if (lacksGoodReplicas(state, replica.partition)) {
+    batch.pendingEntry(replica).readView.refusalToGrow = noGoodReplicas;
+    return refusalWithoutReplicas(state, request.args) ?? permission;
+  }
+  const room = batch.eviction?.makeRoom(replica);
+  if (room === 'later') return room;
+  if (room === 'full' && request.grows) return isKeyword(request.args[0] ?? EMPTY, 'exec') ? oomInExec : oom;
+  const growth = room === 'full' ? oom : permissionFor(replica, { at: request.at, grows: true }, host);
+  batch.pendingEntry(replica).readView.refusalToGrow = typeof growth === 'string' ? undefined : growth;
+  return permission;
+}
+
+/** Whether the replicas allow a write now. `later` means that a two-phase vote is pending. */
+export function permissionFor(
+  replica: Replica,
+  { at, grows }: Pick<Request, 'at' | 'grows'>,
+  host: Host,
+): Failure | 'granted' | 'later' {
+  if (isShort(replica, host)) return NOREPLICAS;
+  const { voting } = host.protocol;
+  if (voting === undefined && host.now < host.transferUntil && replica.peers.size > 0) return TRYAGAIN;
+  if (voting === undefined) return grows && host.isLowOnSpace ? NOSPACE : 'granted';
+  const ballot = voting.outcomeFor(replica, at, host);
+  return ballot === undefined ? 'later' : (objectionIn(ballot, grows) ?? 'granted');
+}
+
+/** The error if a member's vote forbids the write. Only a veto forbids a write that needs no more space. */
+function objectionIn({ votes }: Ballot, grows: boolean): Failure | undefined {
+  for (const [slave, vote] of votes) {
+    if (vote === 'veto') return fault('ABORTED', `${slave} vetoes all writes`);
+    if (vote === 'no-space' && grows) return fault('ABORTED', `${slave} is low on disk space`);
+  }
+  return undefined;
+}
