@@ -3,6 +3,8 @@
  *
  * Records are stored as a slave stores them. So their count and digest can be compared with the owners' checkpoints
  * (A9).
+ *
+ * If the cut at that time tears a cross-partition transaction, the archive is replayed again, up to a consistent cut.
  */
 import { type Key, partition as partitionAt } from '../common/ids.ts';
 import type { Checksum } from '../common/message/archive.ts';
@@ -24,6 +26,7 @@ import {
   type Track,
 } from './objects.ts';
 import type { StoreSnapshot, WritableTree } from '../storage/table-store.ts';
+import { type ConsistentCut, CutFinder } from './consistent-cut.ts';
 
 export type Scratch = Pick<StoreSnapshot, 'get' | 'range'> & WritableTree;
 
@@ -82,8 +85,13 @@ export class Replay {
   readonly #store: Scratch;
   readonly #manifest: Manifest;
   readonly #at: number;
+  readonly #finder: CutFinder;
+  #cut: ConsistentCut | undefined;
 
-  constructor(store: Scratch, manifest: Manifest, at: number) {
+  /** If `cut` is given, the logs end there instead of at the time `at`. */
+  constructor(store: Scratch, manifest: Manifest, at: number, cut?: ConsistentCut) {
+    this.#cut = cut;
+    this.#finder = new CutFinder(manifest.highest, at);
     this.#store = store;
     this.#manifest = manifest;
     this.#at = at;
@@ -95,7 +103,10 @@ export class Replay {
 
   /** Loads a part of the base backup. All parts must be loaded before the first segment. */
   takePart(payload: Buffer): void {
-    for (const entry of entriesIn(payload)) this.#apply(this.#tableOf(entry.partition), entry);
+    for (const entry of entriesIn(payload)) {
+      this.#finder.takePart(entry);
+      this.#apply(this.#tableOf(entry.partition), entry);
+    }
   }
 
   /**
@@ -123,6 +134,18 @@ export class Replay {
     if (early >= 0) throw new ArchiveError(`the log of partition ${early} ends before its base backup does`);
   }
 
+  /** After `end`: the cut that another replay must reach, or undefined if this one has ended at it. */
+  betterCut(): ConsistentCut | undefined {
+    const reached = this.#tables.map(({ position }) => position.seq);
+    const cut = (this.#cut ??= this.#finder.cutNear(reached));
+    return cut.seqs.every((seq, partition) => seq === reached[partition]) ? undefined : cut;
+  }
+
+  /** After `betterCut`: whether the archive lacks a step of a transaction that cannot be left out. */
+  get isTorn(): boolean {
+    return this.#cut?.isTorn === true;
+  }
+
   #tableOf(partition: number): ReplayedTable {
     const table = this.#tables[partition];
     if (table === undefined) throw new ArchiveError(`the base backup has no partition ${partition}`);
@@ -136,10 +159,12 @@ export class Replay {
   #takeFrame(frame: Frame, bytes: Buffer): void {
     const { partition } = frame;
     const table = this.#tableOf(partition);
+    const last = this.#cut?.seqs[partition];
     for (const entry of entriesIn(bytes)) {
       if (isRepeated(entry, table)) continue;
-      table.isOver ||= timeOfEntry(entry, frame) > this.#at;
-      if (table.isOver) return;
+      this.#finder.takeEntry(entry, timeOfEntry(entry, frame));
+      table.isOver ||= last === undefined ? timeOfEntry(entry, frame) > this.#at : entry.seq > last;
+      if (table.isOver) continue;
       checkNext(entry, partition, table.position);
       this.#apply(table, entry);
       table.position = { epoch: entry.epoch, seq: entry.seq };

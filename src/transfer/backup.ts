@@ -8,7 +8,6 @@
  */
 import { randomBytes } from 'node:crypto';
 
-import { RefusedError } from '../client/errors.ts';
 import { counted } from '../common/text/amounts.ts';
 import type { Family } from '../redis/rdb/header.ts';
 import { totalOf } from './cluster/databases.ts';
@@ -18,17 +17,15 @@ import type { Context } from './context.ts';
 import { BackupOutput, type Made } from './files/backup-output.ts';
 import { pour } from './pipeline.ts';
 import { ProgressBar } from './progress.ts';
-import { ExactSnapshots } from './snapshot/exact-snapshots.ts';
+import { JointSnapshots } from './snapshot/joint-snapshots.ts';
 import { LostPartitions } from './snapshot/lost-partitions.ts';
-import { TornSnapshot } from './snapshot/snapshot-pages.ts';
+import { checkRestart, TornSnapshot } from './snapshot/snapshot-pages.ts';
 import { reportDone, SnapshotCommands } from './snapshot/snapshot-commands.ts';
 import { type SnapshotPlan, ClusterSnapshots } from './snapshot/snapshots.ts';
+import { MAY_BE_TORN, needsBarrier, usesTransactions } from './snapshot/participation.ts';
 
 /** The version of Redis whose commands Piazza has. */
 const REDIS_VERSION = '7.0.0';
-
-/** The maximum number of attempts. A backup starts over if a partition changes owner while its snapshot is read. */
-const TRIES = 3;
 
 export interface BackupOptions {
   readonly isExact: boolean;
@@ -74,6 +71,8 @@ export async function saveDump(context: Context, path: string, options: BackupOp
   const made = await make(context, path, lost, { ...options, salvaged: damaged });
   const salvaged = damaged?.size ?? 0;
   const lacks = [...(lost.count > 0 ? [lost.text] : []), ...(salvaged > 0 ? [salvagedText(salvaged)] : [])];
+  if (options.maySalvage && (await usesTransactions(context, new SnapshotCommands(context, 0))))
+    lacks.push(`with --salvage, the backup ${MAY_BE_TORN}`);
   return { ...made, lost, salvaged, lacks };
 }
 
@@ -91,6 +90,7 @@ async function make(
   const { partitions } = await context.cluster.ring(context.call);
   const users = options.hasUsers ? await usersField(context) : {};
   const libraries = await librariesFor('backup', context);
+  let isJoint = options.isExact;
   for (let tries = 1; ; tries += 1) {
     lost.forget();
     options.salvaged?.clear();
@@ -102,8 +102,10 @@ async function make(
       commands,
       salvaged: options.salvaged,
     };
-    const snapshots = options.isExact
-      ? new ExactSnapshots(context, plan)
+    // A damaged slave stores no checkpoint, so it cannot take its snapshot together with the others.
+    isJoint ||= !options.maySalvage && (await usesTransactions(context, commands));
+    const snapshots = isJoint
+      ? new JointSnapshots(context, plan, options.isExact)
       : new ClusterSnapshots(context, plan);
     const about = { ...aboutOf(context.world.wallMs(), partitions), ...users };
     const sink = await context.world.openSink(path, true);
@@ -121,11 +123,11 @@ async function make(
       return made;
     } catch (error) {
       await sink.abandon();
-      const mayBeginAnew = error instanceof TornSnapshot || (await lost.isBehind(error, partitions));
+      isJoint ||= needsBarrier(error);
+      const mayBeginAnew =
+        error instanceof TornSnapshot || needsBarrier(error) || (await lost.isBehind(error, partitions));
       if (!mayBeginAnew) throw error;
-      // A pipe cannot be truncated, so a retry would append a second dump to the partial first one.
-      if (sink.truncate === undefined || tries === TRIES)
-        throw new RefusedError('TRYAGAIN', 'a partition changed its owner while it was read: try again');
+      checkRestart(error, sink, tries);
     }
   }
 }

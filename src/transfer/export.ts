@@ -2,7 +2,8 @@
  * Writes every library of functions, every search index and every key as NDJSON.
  *
  * The file appears under its name when it is complete. It is not a snapshot of one instant: each key is as it was at
- * some moment during the export. While a partition is lost, an export fails.
+ * some moment during the export. While a partition is lost, an export fails. In a ring with cross-partition
+ * transactions, an export takes its snapshots like a backup (Y9), and starts over if it loses one.
  */
 import { randomBytes } from 'node:crypto';
 
@@ -18,6 +19,9 @@ import { LostPartitions } from './snapshot/lost-partitions.ts';
 import { SnapshotCommands } from './snapshot/snapshot-commands.ts';
 import { ClusterSnapshots } from './snapshot/snapshots.ts';
 import { catalogOf } from './indexes/loading.ts';
+import { JointSnapshots } from './snapshot/joint-snapshots.ts';
+import { MAY_BE_TORN, needsBarrier, usesTransactions } from './snapshot/participation.ts';
+import { checkRestart, TornSnapshot } from './snapshot/snapshot-pages.ts';
 
 /** Keys per request. The server returns fewer if the values are large. */
 const PAGE_KEYS = 512;
@@ -29,20 +33,23 @@ export async function exportKeys(context: Context, path: string): Promise<number
   // Query the cluster before opening the file, so that a refusal leaves no file behind.
   const total = await totalOf(context);
   const libraries = await librariesFor('export', context);
-  const sink = await context.world.openSink(path, true);
-  try {
+  for (let tries = 1; ; tries += 1) {
     const commands = new SnapshotCommands(context, 0);
-    const output = new ExportOutput(sink, () => commands.renew());
-    await output.addLibraries(libraries);
-    await pour(recordsOf(context, commands), output, {
-      progress: new ProgressBar('export', context.world),
-      total,
-    });
-    await sink.finish();
-    return output.keys;
-  } catch (error) {
-    await sink.abandon();
-    throw error;
+    const sink = await context.world.openSink(path, true);
+    try {
+      const output = new ExportOutput(sink, () => commands.renew());
+      await output.addLibraries(libraries);
+      await pour(recordsOf(context, commands, tries > 1), output, {
+        progress: new ProgressBar('export', context.world),
+        total,
+      });
+      await sink.finish();
+      return output.keys;
+    } catch (error) {
+      await sink.abandon();
+      if (!(error instanceof TornSnapshot) && !needsBarrier(error)) throw error;
+      checkRestart(error, sink, tries);
+    }
   }
 }
 
@@ -50,25 +57,42 @@ export async function exportKeys(context: Context, path: string): Promise<number
  * Prefers snapshots, since only they return large values in parts. Falls back to a scan if they are refused, as on a
  * full disk.
  */
-async function* recordsOf(context: Context, commands: SnapshotCommands): AsyncGenerator<RecordBatch> {
+async function* recordsOf(
+  context: Context,
+  commands: SnapshotCommands,
+  isRetry: boolean,
+): AsyncGenerator<RecordBatch> {
   let hasBegun = false;
+  let isJoint = isRetry;
   try {
     const { partitions } = await context.cluster.ring(context.call);
     const lost = new LostPartitions(context);
     const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, commands, resumes: true };
-    for await (const found of new ClusterSnapshots(context, plan).records()) {
+    isJoint ||= await usesTransactions(context, commands);
+    const snapshots = isJoint
+      ? new JointSnapshots(context, plan, false)
+      : new ClusterSnapshots(context, plan);
+    for await (const found of snapshots.records()) {
       hasBegun = true;
       yield found;
     }
   } catch (error) {
-    if (!(error instanceof RefusedError) || error.code === 'CLUSTERDOWN') throw error;
+    if (!allowsScan(error, isJoint)) throw error;
     // A command needed to read one of the databases is disabled (`rename-command`), so do not fall back to a scan.
     if (hasBegun && isDisabled(error.message)) throw error;
     if (hasBegun) context.world.complain(`${error.message}; the export goes on by scan, and repeats keys`);
+    if (isJoint) context.world.complain(`without snapshots, the export ${MAY_BE_TORN}`);
     yield 'torn';
     yield* scanned(context);
   }
 }
+
+/** A scan can tear a transaction, so it does not replace joint snapshots that may succeed later. */
+const allowsScan = (error: unknown, isJoint: boolean): error is RefusedError =>
+  error instanceof RefusedError &&
+  error.code !== 'CLUSTERDOWN' &&
+  !needsBarrier(error) &&
+  !(isJoint && error.code === 'TRYAGAIN');
 
 async function* scanned(context: Context): AsyncGenerator<RecordBatch> {
   const { cluster, call } = context;

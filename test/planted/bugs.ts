@@ -1,6 +1,7 @@
 /** All planted bugs. Each says which rule of docs/protocol.md it leaves out; `hunt.ts` lets the simulator look for them. */
 import type { Bug } from './bug.ts';
 import { archive } from './bugs/archive.ts';
+import { copies } from './bugs/copies.ts';
 import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
 import { memory } from './bugs/memory.ts';
@@ -48,6 +49,7 @@ export const bugs: readonly Bug[] = [
   ...eviction,
   ...moves,
   ...archive,
+  ...copies,
   ...clients,
   ...sharing,
   ...caching,

@@ -14,11 +14,12 @@ import {
   differencesOf,
   missingIn,
   type RestoreContext,
-  replayInto,
+  replayWhole,
 } from './restoring.ts';
 import { withScratch } from './scratch.ts';
 import { writeTables } from './tables-dump.ts';
 import { timeText } from './times.ts';
+import { MAY_BE_TORN } from '../../transfer/snapshot/participation.ts';
 
 export interface DumpOptions {
   readonly path: string;
@@ -49,7 +50,7 @@ export async function dump(reader: RestoreContext, options: DumpOptions): Promis
   try {
     for (const [index, usable] of bases.entries()) {
       const made = await withScratch(options.dir, async (store) => {
-        const replay = await replayInto(store, reader, { catalog, usable, at }).catch((error: unknown) => {
+        const replay = await replayWhole(store, reader, { catalog, usable, at }).catch((error: unknown) => {
           const isLast = index === bases.length - 1;
           if (isLast || !(error instanceof ArchiveError) || error.kind !== 'refused') throw error;
           reader.world.complain(
@@ -79,9 +80,10 @@ export async function dump(reader: RestoreContext, options: DumpOptions): Promis
 }
 
 function doubtsOf(replay: Replay, { at }: DumpOptions): readonly string[] {
-  if (at === undefined || !replay.isMisdated) return differencesOf(replay);
+  const doubts = [...differencesOf(replay), ...(replay.isTorn ? [`the dump ${MAY_BE_TORN}`] : [])];
+  if (at === undefined || !replay.isMisdated) return doubts;
   const line = `a clock has jumped around ${timeText(at)}, so the dump may be of another time: look with "changes"`;
-  return [...differencesOf(replay), line];
+  return [...doubts, line];
 }
 
 function write(

@@ -18,6 +18,7 @@ import { counted } from '../../common/text/amounts.ts';
 import type { Onlooker } from './restoring.ts';
 import { type DiskScratch, withScratch } from './scratch.ts';
 import { type ScratchTable, writeTables } from './tables-dump.ts';
+import { rollForward } from '../roll-forward.ts';
 
 const PART = { records: 4_096, bytes: 4 << 20 };
 
@@ -38,6 +39,7 @@ export async function extract(
         if (former > 0) onlooker.world.complain(formerText(former));
         return found.map((one) => copied(tableStore, one, store));
       });
+      store.transact(() => rollForward(store, tables));
       const at = Math.max(0, ...tables.map(({ stamp }) => stamp));
       return writeTables(onlooker, sink, { store, tables, at, family: options.family });
     });

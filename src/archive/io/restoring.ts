@@ -16,6 +16,8 @@ import type { Opened } from './envelope.ts';
 import { ABOUT, baseName, idText, partName, segmentName } from './names.ts';
 import type { DiskScratch } from './scratch.ts';
 import { intervalText, timeText } from './times.ts';
+import type { ConsistentCut } from '../consistent-cut.ts';
+import { rollForward } from '../roll-forward.ts';
 
 /** How often progress is printed when there is no terminal. */
 const LINE_MS = 30_000;
@@ -156,9 +158,10 @@ export async function replayInto(
   scratch: DiskScratch,
   reader: RestoreContext,
   { catalog, usable, at }: RestorePlan,
+  cut?: ConsistentCut,
 ): Promise<Replay> {
   const { head: manifest } = await reader.archive.read(baseName(usable.base), manifestShape);
-  const replay = new Replay(scratch, manifest, at);
+  const replay = new Replay(scratch, manifest, at, cut);
   const checked = <Its extends Head>(head: Its): Its => {
     if (head.cluster !== manifest.cluster) throw new ArchiveError('it is of another cluster');
     return head;
@@ -173,6 +176,20 @@ export async function replayInto(
     scratch.transact(() => replay.takeSegment(checked(head), payload)),
   );
   replay.end();
+  return replay;
+}
+
+/** Like `replayInto`, but each cross-partition transaction ends up whole or absent (Y9). */
+export async function replayWhole(
+  scratch: DiskScratch,
+  reader: RestoreContext,
+  plan: RestorePlan,
+): Promise<Replay> {
+  const first = await replayInto(scratch, reader, plan);
+  const cut = first.betterCut();
+  if (cut !== undefined) scratch.clear();
+  const replay = cut === undefined ? first : await replayInto(scratch, reader, plan, cut);
+  scratch.transact(() => rollForward(scratch, replay.tables));
   return replay;
 }
 

@@ -48,6 +48,10 @@ export class DiskScratch implements Scratch {
     this.#db.removeSync(key);
   }
 
+  clear(): void {
+    this.#db.clearSync();
+  }
+
   /** All writes must be made inside this transaction. */
   transact(work: () => void): void {
     try {

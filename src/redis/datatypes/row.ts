@@ -83,6 +83,8 @@ export type Run =
       readonly step?: StepRole;
       /** The write must fail, whoever has sent it, if it needs a key of another partition. */
       readonly isLocal?: true;
+      /** The write waits for every lock of its partition, whatever the keys. */
+      readonly awaitsLocks?: boolean;
     };
 
 export interface Row extends Omit<Writing, 'takes'> {

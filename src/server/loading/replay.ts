@@ -116,7 +116,8 @@ export class AofReplay {
     if (keysOf(spec, args).length === 0)
       throw new ApplyError(`${spec.name.toUpperCase()} without keys needs --partitions 1`);
     const routes = routesOf(command, this.#routing);
-    if (typeof routes === 'string') throw new ApplyError(routes);
+    if (typeof routes === 'string')
+      throw new ApplyError(`${routes}: load a dump instead, or use --partitions 1`);
     return routes.map(([partition, part]) => ({
       kind: 'write',
       partition,

@@ -18,6 +18,7 @@ import {
   isLockKey,
   LOCK,
   type LockRecord,
+  PARTICIPATION_KEY,
 } from '../../redis/keyspace/locks/records.ts';
 
 export interface Lock extends Omit<LockRecord, 'prepared'> {
@@ -31,6 +32,8 @@ export class LockTable {
   /** Both maps go by the keys of the records. */
   readonly locks = new Map<Key, Lock>();
   readonly decisions = new Map<Key, Pick<DecisionRecord, 'at' | 'others'>>();
+  /** Whether a transaction has ever written to the partition. */
+  hasParticipated = false;
   readonly #byKey = new KeyMap<Lock>();
 
   lockOn(key: Key): Lock | undefined {
@@ -39,6 +42,7 @@ export class LockTable {
 
   /** Notes a write to the database `TRANSACTIONS`. `value` is undefined for a deletion. */
   note(record: Key, value: Buffer | undefined): void {
+    this.hasParticipated ||= record === PARTICIPATION_KEY;
     if (isDecisionKey(record)) this.#noteDecision(record, value);
     if (!isLockKey(record)) return;
     this.#unlock(record);

@@ -33,7 +33,7 @@ export function lockAmong(replica: Locking, keys: readonly Key[]): Lock | undefi
   return undefined;
 }
 
-const anyLock = (replica: Locking): Lock | undefined =>
+export const anyLock = (replica: Locking): Lock | undefined =>
   [replica.table.transactions, replica.prepared.locks]
     .flatMap((table) => [...(table?.locks.values() ?? [])])
     .find((lock) => isHeld(replica, lock));

@@ -2,7 +2,7 @@
  * Routes a replicated command to its partitions, leaving out the keys that match `--skip`.
  *
  * Commands that treat each key independently (DEL, MSET) are split by partition. Any other command must have all its
- * keys in one partition, just as when a client sends it to Piazza.
+ * keys in one partition, since a batch writes to only one. Otherwise a move copies the keys that it writes (T11).
  */
 import { isSwapdb } from '../../redis/commands/generic/swap.ts';
 import { type Key, key } from '../../common/ids.ts';
@@ -31,8 +31,6 @@ const DIVISIBLE: ReadonlyMap<string, { readonly width: number; readonly isCounte
   ['msetex', { width: 2, isCounted: true }],
 ]);
 
-export const ACROSS_PARTITIONS = 'move into a piazza-server, or give such keys the same {tag}';
-
 /**
  * Returns the routes, or the reason why the command can be neither applied nor skipped.
  * @throws ApplyError if the command names no key.
@@ -50,7 +48,7 @@ export function routesOf(command: Part, routing: Routing): Routes | string {
   const hasSkipped = keys.some(isSkipped);
   if (isTogether && !hasSkipped) return [[partition, command]];
   if (isDivisible(command)) return divided(command, keys.length, routing);
-  if (!hasSkipped) return `${commandText(command)} has keys in several partitions: ${ACROSS_PARTITIONS}`;
+  if (!hasSkipped) return `${commandText(command)} has keys in several partitions`;
   return writtenKeysOf(command).every(isSkipped)
     ? []
     : `${commandText(command)} names both skipped keys and keys that are not skipped`;

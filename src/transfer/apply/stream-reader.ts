@@ -255,8 +255,7 @@ export class ReplicationStreamReader {
   }
 
   /**
-   * Marks the keys written by an unapplied command as stale. `why` is given if Piazza would refuse the command from a
-   * client, too.
+   * Marks the keys written by an unapplied command as stale. `why` is given if the operator should hear of it.
    */
   #leaveOut(keys: readonly Key[], name = '', why?: string): void {
     const wanted = keys.filter((one) => !this.#routing.isSkipped(one));

@@ -75,7 +75,7 @@ export async function checkMove(context: Context, options: CheckOptions): Promis
   const findings = [
     ...obstacles.map((text) => ({ severity: 'obstacle', text }) as const),
     ...(sources.length > 0 ? capacityFindings(sources, cluster, options.spoolFreeBytes) : []),
-    ...commandFindings(sources, cluster.status.partitions),
+    ...commandFindings(sources, cluster.status),
     ...checked.flatMap((one) => one.findings),
   ];
   return SEVERITIES.flatMap((severity) => findings.filter((one) => one.severity === severity));

@@ -6,8 +6,8 @@ import { counted } from '../../common/text/amounts.ts';
 import { commandMetadata } from '../../redis/commands/command-metadata.ts';
 import { adviceFor } from '../../redis/commands/refused.ts';
 import { commandOf, type CommandSpec, subcommandOf } from '../../redis/commands/registry.ts';
-import { ACROSS_PARTITIONS } from '../apply/routing.ts';
-import type { CheckFinding, SourceFacts } from './finding.ts';
+import type { CheckFinding, ClusterFacts, SourceFacts } from './finding.ts';
+import { featureVersionOf, versionHas } from '../../common/feature-version.ts';
 
 const PREFIX = 'cmdstat_';
 
@@ -26,13 +26,17 @@ export type Calls = readonly (readonly [name: string, calls: number])[];
 
 export function commandFindings(
   sources: readonly SourceFacts[],
-  partitions: number,
+  status: ClusterFacts['status'],
 ): readonly CheckFinding[] {
   const used = callsAt(sources);
   const lacking = used.filter(([name]) => specOf(name) === undefined && !NOT_OF_APPLICATIONS.has(name));
   // The applications of a Redis Cluster keep the keys of a command in one slot already.
   const alone = sources.filter(({ info }) => info.get('cluster_enabled') !== '1');
-  return [...lackingFindings(lacking), ...(partitions > 1 ? ringFindings(callsAt(alone)) : [])];
+  const takesAnyKeys = versionHas(featureVersionOf(status), 'cross-partition-transactions');
+  return [
+    ...lackingFindings(lacking),
+    ...(status.partitions > 1 ? ringFindings(callsAt(alone), takesAnyKeys) : []),
+  ];
 }
 
 /** The number of calls of each command, the most frequent first. */
@@ -69,11 +73,14 @@ function lackingFindings(lacking: Calls): readonly CheckFinding[] {
 
 const isForOperators = (name: string): boolean => commandMetadata.get(name)?.flags.includes('admin') === true;
 
-function ringFindings(used: Calls): readonly CheckFinding[] {
+function ringFindings(used: Calls, takesAnyKeys: boolean): readonly CheckFinding[] {
   const several = used.filter(([name]) => name === 'exec' || mayCrossPartitions(specOf(name)));
   if (several.length === 0) return [];
-  const what = `a ring refuses ${callsText(several)} if the keys are in several partitions`;
-  return [{ severity: 'warning', text: `${what}: ${ACROSS_PARTITIONS}` }];
+  const what = `${callsText(several)} if the keys are in several partitions`;
+  const cure = 'keep such keys together with --together or a {tag}';
+  return takesAnyKeys
+    ? [{ severity: 'note', text: `a ring takes longer for ${what}: if they are busy or large, ${cure}` }]
+    : [{ severity: 'warning', text: `a ring refuses ${what}: upgrade it, or give such keys the same {tag}` }];
 }
 
 const mayCrossPartitions = (spec: CommandSpec | undefined): boolean =>

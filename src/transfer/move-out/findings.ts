@@ -100,7 +100,6 @@ function misfitsOf({ missingDatabases, lacksFieldTimes, skips }: OutFacts): read
 
 function warningsOf(facts: OutFacts): readonly Rule[] {
   const { lacking, evictsBy, dividesKeys, isPiazza, countsEvictions, aheadMs, version } = facts;
-  const part = isPiazza ? 'partition' : 'slot';
   return [
     [lacking.length > 0, 'warning', `lacks ${callsText(lacking)}`],
     [evictsBy !== undefined, 'warning', `evicts keys (${evictsBy}): the move stops if it does`],
@@ -110,7 +109,9 @@ function warningsOf(facts: OutFacts): readonly Rule[] {
     [
       dividesKeys,
       'warning',
-      `needs the keys of a transaction or a script in one ${part}: give them the same {tag}`,
+      isPiazza
+        ? 'is a ring: a transaction or script over several partitions takes longer, and older versions refuse it'
+        : 'needs the keys of a transaction or a script in one slot: give them the same {tag}',
     ],
   ];
 }

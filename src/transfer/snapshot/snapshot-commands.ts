@@ -38,6 +38,8 @@ const LATE = new Simple('LATE');
 /** The errors with which servers refuse an unknown subcommand. */
 const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of arguments)/;
 
+export type SnapshotStep = 'FILL' | 'HOLD' | 'TAKE' | 'SALVAGE' | 'QUIESCE' | 'CAPTURE' | 'RELEASE';
+
 export interface SnapshotPage {
   /** The arguments that request the next page. Undefined on a database's last page. */
   readonly rest: readonly (string | Buffer)[] | undefined;
@@ -117,9 +119,19 @@ export class SnapshotCommands {
   }
 
   /** Sends a subcommand whose reply is a simple string. */
-  async say(arg: 'FILL' | 'HOLD' | 'TAKE' | 'SALVAGE', index: number, name: Buffer): Promise<string> {
-    const reply = await this.#ask(arg, index, name);
+  async say(arg: SnapshotStep, index: number, name: Buffer, rest: readonly string[] = []): Promise<string> {
+    const reply = await this.#ask(arg, index, name, ...rest);
     return reply instanceof Simple ? reply.text : strange(arg);
+  }
+
+  /** Whether this partition's owner says that it knows of a cross-partition transaction. An older one refuses. */
+  async hasParticipated(index: number): Promise<boolean> {
+    try {
+      return (await this.#ask('PARTICIPATED', index, '-')) === 1;
+    } catch (error) {
+      if (error instanceof RefusedError || error instanceof TimeoutError) return false;
+      throw error;
+    }
   }
 
   /** Closes a snapshot, even if the backup was aborted. If that fails, the snapshot expires in a minute. */

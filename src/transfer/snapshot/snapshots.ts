@@ -9,7 +9,7 @@
  * was lost midway (the slave answered GONE) and it must be read again.
  *
  * A transaction may have keys in any slots and databases of its partition. So all of a partition comes from one
- * snapshot.
+ * snapshot. A ring with transactions over several partitions needs `joint-snapshots.ts` instead.
  */
 import { RefusedError } from '../../client/errors.ts';
 import type { KeyRecord } from '../../common/key-record.ts';

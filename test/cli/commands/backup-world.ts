@@ -7,10 +7,21 @@ import { type Reply, Simple } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { dumpOf } from '../../../src/redis/frontend/scripting/library-dump.ts';
 import { mapCluster, ringPicture, status, stringWorld } from '../string-world.ts';
+import { RefusedError } from '../../../src/client/errors.ts';
+import { NEEDS_BARRIER } from '../../../src/common/message/snapshot.ts';
 
 export const PARTITIONS = 4;
 export const WAIT = new Simple('WAIT');
 export const GONE = new Simple('GONE');
+
+const SUCCESSES: Readonly<Record<string, string>> = {
+  FILL: 'FILLED',
+  HOLD: 'HELD',
+  TAKE: 'TAKEN',
+  QUIESCE: 'QUIET',
+  CAPTURE: 'TAKEN',
+  RELEASE: 'RELEASED',
+};
 
 interface Held {
   readonly name: string;
@@ -32,6 +43,8 @@ export class Slaves {
   lost: Status['lost'];
   /** The partitions whose last replica is damaged. */
   readonly damaged = new Set<number>();
+  /** Whether a cross-partition transaction has committed. */
+  hasParticipated = false;
   onOpen = (): void => undefined;
   readonly #snapshots = new Map<string, readonly Held[]>();
   readonly #counts = new Map<string, number>();
@@ -55,7 +68,7 @@ export class Slaves {
     if (first === 'FUNCTION') return dumpOf(this.functions);
     this.said.push(`${String(arg)} ${String(index)}`);
     if (arg === 'OPEN') return this.#open();
-    if (arg === 'FILL' || arg === 'HOLD' || arg === 'TAKE') return this.#say(arg, String(name));
+    if (String(arg) in SUCCESSES) return this.#say(String(arg), String(name));
     if (arg !== 'READ') return this.#other(String(arg), Number(index));
     this.#reads += 1;
     const instead = this.instead.get(this.#reads);
@@ -68,6 +81,7 @@ export class Slaves {
   }
 
   #other(arg: string, index: number): Reply {
+    if (arg === 'PARTICIPATED') return Number(this.hasParticipated);
     return new Simple(arg === 'SALVAGE' && this.damaged.has(index) ? 'SALVAGED' : 'OK');
   }
 
@@ -76,6 +90,8 @@ export class Slaves {
     name: string,
     { from, after }: { from: number; after: Args[number] | undefined },
   ): Reply {
+    if (this.hasParticipated && !/RELEASE|TAKE|SALVAGE/.test(this.said.join()))
+      throw new RefusedError('ERR', NEEDS_BARRIER);
     const isNext = ({ name: one }: Held): boolean =>
       after === undefined ? slotOf(one) >= from : compare(one, Buffer.from(after).toString('latin1')) > 0;
     const isHere = ({ name: one }: Held): boolean => partitionOf(slotOf(one), PARTITIONS) === index;
@@ -86,13 +102,13 @@ export class Slaves {
     return [second === undefined ? undefined : bytes, [bytes, next.value, 0]];
   }
 
-  #say(arg: 'FILL' | 'HOLD' | 'TAKE', name: string): Reply {
+  #say(arg: string, name: string): Reply {
     const count = (this.#counts.get(arg) ?? 0) + 1;
     this.#counts.set(arg, count);
     const refusal = this.refusals.get(`${arg} ${count}`);
     if (refusal !== undefined) return new Simple(refusal);
-    if (arg === 'TAKE') this.#show(name);
-    return new Simple({ FILL: 'FILLED', HOLD: 'HELD', TAKE: 'TAKEN' }[arg]);
+    if (SUCCESSES[arg] === 'TAKEN') this.#show(name);
+    return new Simple(SUCCESSES[arg] ?? '');
   }
 
   #open(): Reply {

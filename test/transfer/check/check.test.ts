@@ -110,8 +110,16 @@ describe('the check of a move', () => {
     ]);
   });
 
-  it('names what a ring may refuse, unless the source is a cluster itself', async () => {
-    const [info, status] = [used('rename', 'evalsha', 'exec', 'del', 'mget', 'incr'), { partitions: 256 }];
+  it('names what may take longer in a ring', async () => {
+    const lines = await linesOf({ info: used('rename', 'incr'), status: { partitions: 256 } });
+    expect(lines.join()).to.match(/^note: a ring takes longer for RENAME \(1 call\) if .*--together/);
+  });
+
+  it('names what an older ring may refuse, unless the source is a cluster itself', async () => {
+    const [info, status] = [
+      used('rename', 'evalsha', 'exec', 'del', 'mget', 'incr'),
+      { partitions: 256, level: 13 },
+    ];
     const [line, ...rest] = await linesOf({ info, status });
     expect(line).to.match(
       /^warning: a ring refuses EXEC \(3 calls\), EVALSHA \(2 calls\), RENAME \(1 call\) if .*\{tag\}$/,

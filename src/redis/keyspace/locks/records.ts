@@ -5,6 +5,8 @@
  *     l ATTEMPT    a lock, at each partition but the host: its keys, and what a commit will write there
  *     d ATTEMPT    a decision, at the host: the attempt has committed
  *     b GATEWAY    a bar, at the host: the gateway's attempts that can no longer commit there
+ *     p            a transaction has written here: the partition has *participated*. The record stays for good (Y9)
+ *     c ATTEMPT    a commit key, which is never stored. Its deletion in the log marks a FINISH that commits (Y9)
  *
  * An *attempt* is one try at a transaction. Its name is the gateway's id, a dot, and digits that rise within that
  * gateway, so a gateway's names can be compared as strings.
@@ -117,10 +119,13 @@ const keyOf = (text: string): Key => keyElsewhere(TRANSACTIONS, text as Key); //
 export const lockKeyOf = (attempt: string): Key => keyOf(`l${attempt}`);
 export const decisionKeyOf = (attempt: string): Key => keyOf(`d${attempt}`);
 export const barKeyOf = (attempt: string): Key => keyOf(`b${attempt.slice(0, attempt.indexOf('.'))}`);
+export const commitKeyOf = (attempt: string): Key => keyOf(`c${attempt}`);
+export const PARTICIPATION_KEY = keyOf('p');
 
-/** These three take keys of the database `TRANSACTIONS`. */
+/** These four take keys of the database `TRANSACTIONS`. */
 export const isLockKey = (key: Key): boolean => nameOf(key).startsWith('l');
 export const isDecisionKey = (key: Key): boolean => nameOf(key).startsWith('d');
+export const isCommitKey = (key: Key): boolean => nameOf(key).startsWith('c');
 export const attemptOf = (key: Key): string => nameOf(key).slice(1);
 
 const digitsOf = (number: number): string => number.toString(36).padStart(10, '0');

@@ -32,7 +32,7 @@ import { snapshotPart } from '../../tables/snapshot-part.ts';
 import { ownersTime } from '../reads/committed-reads.ts';
 import { ReplyPieces } from './pieces.ts';
 import { BackupThrottle } from './backup-throttle.ts';
-import type { SnapshotHost } from './snapshots.ts';
+import type { SnapshotHost } from './open-snapshot.ts';
 
 /** The maximum log bytes per reply, since other clients wait while it is built. A single entry may be larger. */
 const LOG_BYTES_MAX = 1 << 20;

@@ -31,7 +31,11 @@ export const isPaused = ({ pauses }: State): boolean => pauses.size > 0;
 export function onSnapshotRequest(state: State, request: SnapshotRequest): void {
   if (request.kind === 'checkpoint') checkpointSome(replicasAmong(state, request.partitions), state.host);
   else if (request.kind === 'pause') begin(state, request.name, request.partitions);
-  else end(state, request.name);
+  else if (request.kind === 'refuse-locks') state.lockBarriers.set(request.name, request.until);
+  else {
+    state.lockBarriers.delete(request.name);
+    end(state, request.name);
+  }
 }
 
 /** Begins a pause. The `paused` effect reports its outcome. */

@@ -23,6 +23,11 @@
  *     PIAZZA SNAPSHOT HOLD partition name                   HELD: no write is answered from now on; or why not
  *     PIAZZA SNAPSHOT TAKE partition name                   TAKEN: the pause was held until now, and is over; or why not
  *
+ * Once a cross-partition transaction has written to a partition, READ needs either that pause or a barrier
+ * (`barrier-commands.ts`), unless the reader salvages. A reader asks in advance:
+ *
+ *     PIAZZA SNAPSHOT PARTICIPATED partition -              1 if that holds for any partition at this slave, or 0
+ *
  * The partition is the first argument, since the gateway routes by it. Replies on a link are ordered, so only HOLD may
  * wait for the disk; the other commands reply WAIT, and the reader retries. AGAIN means that the page is only partly
  * built, and the reader must retry at once. GONE means that this slave does not own the partition, or that the snapshot
@@ -37,22 +42,18 @@
  */
 import { countOf } from '../../../redis/resp/parse/count.ts';
 import { textOf, wrongArity } from '../../../redis/resp/errors.ts';
-import { type Time, timeOf } from '../../../redis/keyspace/time.ts';
+import { timeOf } from '../../../redis/keyspace/time.ts';
 import { KEY_BYTES_MAX } from '../../../common/limits.ts';
 import { partitionIn, slotIn } from '../../../redis/resp/parse/partition-args.ts';
-import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
-import { after, type Instant, type Stamp } from '../../../common/time.ts';
-import { isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
-import type { SnapshotRequest, State } from '../../state.ts';
-import type { Table } from '../../tables/tables.ts';
+import { after, type Instant } from '../../../common/time.ts';
+import { isAuthority, isOpen } from '../../replication/replica.ts';
 import { isOwnerNow } from '../requests/authority.ts';
 import { ownersTime } from '../reads/committed-reads.ts';
 import { isReplaceable, refusalForDamage } from '../requests/damage-replies.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
-import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { BackupThrottle } from './backup-throttle.ts';
 import { badPlace, GONE, type StoredPlace, WAIT } from '../reads/scan.ts';
@@ -61,6 +62,18 @@ import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 import { backupPageOf } from './backup-page.ts';
 import { scanStartOf, slotOf } from '../../../common/slot.ts';
+import {
+  checkpointAll,
+  type Link,
+  no,
+  type Part,
+  type Snapshot,
+  type SnapshotHost,
+  TAKEN,
+} from './open-snapshot.ts';
+import { capture, liftIfBroken, quiesce, release } from './barrier-commands.ts';
+import { hasLocks, hasParticipated } from './lock-barrier.ts';
+import { NEEDS_BARRIER } from '../../../common/message/snapshot.ts';
 
 /**
  * The maximum number of open snapshots. Saving an RDB file also reads from a snapshot, so this lets all servers of a
@@ -82,68 +95,11 @@ const tooMany = new Failure(
   'ERR too many backups are running: wait until one finishes. An interrupted backup expires after a minute',
 );
 const nearlyFull = new Failure('ERR a slave has too little free disk space for a backup');
-
-/** The first word of the reply to a failed HOLD or TAKE. This slave's name and the reason follow. */
-const NO = 'NO';
+const needsBarrier = new Failure(`ERR ${NEEDS_BARRIER}`);
 
 const FILLED = new Simple('FILLED');
 const HELD = new Simple('HELD');
-const TAKEN = new Simple('TAKEN');
 const SALVAGED = new Simple('SALVAGED');
-
-export interface SnapshotHost {
-  readonly state: State;
-  now(): Instant;
-  wall(): Stamp;
-  isAwake(): boolean;
-  /** Hands a request to the state machine. */
-  submit(request: SnapshotRequest): void;
-  /** Makes the state machine renew its leases. */
-  tellUse(now: Instant): void;
-  /**
-   * Runs `then` once ownership of all partitions with expired leases is confirmed. `since` is when the confirmation was
-   * requested.
-   */
-  whenSure(then: (since: Instant) => void): void;
-  /** How many commands have come since the start. */
-  commandCount(): number;
-}
-
-/** A partition in a snapshot. */
-interface Part {
-  readonly replica: Replica;
-  /** The owner role that this slave had when the snapshot was opened. */
-  readonly role: Replica['role'];
-  readonly table: Table;
-  /** The end of the log, and the time, when this slave was confirmed as the owner. */
-  readonly seq: number;
-  readonly time: Time;
-  salvage?: Salvage;
-  databases?: StoredDatabases;
-}
-
-type Link = Pick<Answering, 'database' | 'reply' | 'defer'>;
-
-interface Snapshot {
-  readonly name: string;
-  readonly backup: string;
-  readonly link: object;
-  /** The number of partitions that were requested. */
-  readonly size: number;
-  readonly openedAt: Instant;
-  usedAt: Instant;
-  /** Undefined until this slave's ownership is confirmed. */
-  parts: Map<Partition, Part> | undefined;
-  /** Undefined until everything is checkpointed. */
-  stored: StoredSnapshot | undefined;
-  /** The deferred reply to a pending HOLD. */
-  held: ReturnType<Link['defer']> | undefined;
-  /** Why the snapshot's pause was broken, if it was. */
-  why: string | undefined;
-  isExact: boolean;
-  /** The partitions for which the reader has sent SALVAGE, each with whether the reply was SALVAGED. */
-  readonly salvaged: Map<Partition, boolean>;
-}
 
 export class Snapshots {
   readonly #host: SnapshotHost;
@@ -175,16 +131,44 @@ export class Snapshots {
     if (name === undefined) return wrongArity('piazza|snapshot');
     const partition = partitionIn(index, this.#partitions);
     if (partition instanceof Failure) return partition;
-    if (isKeyword(arg, 'open')) return this.#begin(link, partition, textOf(name), rest);
-    if (isKeyword(arg, 'read')) return this.#read({ partition, database: link.database }, textOf(name), rest);
-    if (isKeyword(arg, 'salvage')) return this.#salvage(partition, textOf(name));
-    if (isKeyword(arg, 'rest')) return this.#rest(textOf(name));
-    if (isKeyword(arg, 'fill')) return this.#checkpoint(textOf(name));
-    if (isKeyword(arg, 'hold')) return this.#hold(link, textOf(name));
-    if (isKeyword(arg, 'take')) return this.#takeHeld(textOf(name));
-    if (!isKeyword(arg, 'close')) return wrongArity('piazza|snapshot');
-    this.#end(textOf(name));
-    return OK;
+    const subcommand = textOf(arg).toLowerCase();
+    switch (subcommand) {
+      case 'open':
+        return this.#begin(link, partition, textOf(name), rest);
+      case 'read':
+        return this.#read({ partition, database: link.database }, textOf(name), rest);
+      case 'salvage':
+        return this.#salvage(partition, textOf(name));
+      case 'rest':
+        return this.#rest(textOf(name));
+      case 'participated':
+        return Number(this.#host.state.replicas.some(hasParticipated));
+      case 'close':
+        this.#end(textOf(name));
+        return OK;
+      default:
+        return this.#answerJoint(link, subcommand, textOf(name), rest);
+    }
+  }
+
+  /** Answers the commands by which all slaves take their snapshots together. */
+  #answerJoint(link: Link, subcommand: string, name: string, rest: readonly Buffer[]): Reply | 'later' {
+    switch (subcommand) {
+      case 'fill':
+        return this.#checkpoint(name);
+      case 'hold':
+        return this.#hold(link, name);
+      case 'take':
+        return this.#takeHeld(name);
+      case 'quiesce':
+        return quiesce(this.#host, this.#open.get(name), rest);
+      case 'capture':
+        return capture(this.#host, this.#open.get(name));
+      case 'release':
+        return release(this.#host, this.#open.get(name));
+      default:
+        return wrongArity('piazza|snapshot');
+    }
   }
 
   closed(link: object): void {
@@ -200,6 +184,7 @@ export class Snapshots {
       const isOver = now >= after(openedAt, LIFE_MS);
       if (isLowOnSpace || isOver || now >= after(usedAt, UNREAD_MS)) this.#end(name);
     }
+    for (const snapshot of this.#open.values()) liftIfBroken(this.#host, snapshot);
   }
 
   /** Reports that a snapshot's pause is held or, if `why` is given, broken. */
@@ -207,12 +192,8 @@ export class Snapshots {
     const snapshot = this.#open.get(name);
     if (snapshot === undefined) return;
     snapshot.why = why;
-    snapshot.held?.answer(why === undefined ? HELD : this.#no(why));
+    snapshot.held?.answer(why === undefined ? HELD : no(this.#host.state, why));
     snapshot.held = undefined;
-  }
-
-  #no(why: string): Simple {
-    return new Simple(`${NO} ${this.#host.state.host.self.slave} ${why}`);
   }
 
   /** Answers REST. This also keeps the snapshot alive while the reader is blocked on writing the backup. */
@@ -231,7 +212,7 @@ export class Snapshots {
     snapshot.usedAt = now;
     if (parts === undefined) return WAIT;
     if (this.#host.state.host.damage !== undefined) return this.#refusalOf([...parts.values()]);
-    const isReady = this.#checkpointAll(parts);
+    const isReady = checkpointAll(this.#host, parts);
     const replicas = Array.from(parts.values(), ({ replica }) => replica);
     // A partition that was handed over since OPEN could still be read here, but its writes cannot be paused.
     if (parts.size < size || !replicas.every(isOpen)) return GONE;
@@ -255,7 +236,11 @@ export class Snapshots {
     if (snapshot?.parts === undefined) return GONE;
     if (snapshot.isExact) return TAKEN;
     const now = this.#host.now();
-    const isHeld = isHeldNow(this.#host.state, name, now) && this.#host.isAwake();
+    const isLocked = [...snapshot.parts.values()].some(({ replica }) =>
+      hasLocks(replica, snapshot.barrier?.lost),
+    );
+    if (isLocked) snapshot.why = 'was in the middle of a transaction';
+    const isHeld = !isLocked && isHeldNow(this.#host.state, name, now) && this.#host.isAwake();
     if (isHeld) {
       snapshot.stored?.store.close();
       snapshot.stored = new StoredSnapshot(this.#host.state.host.tables, snapshot.parts.values());
@@ -263,7 +248,7 @@ export class Snapshots {
       snapshot.usedAt = now;
     }
     this.#host.submit({ kind: 'resume', name });
-    return isHeld ? TAKEN : this.#no(snapshot.why ?? TOO_SHORT);
+    return isHeld ? TAKEN : no(this.#host.state, snapshot.why ?? TOO_SHORT);
   }
 
   /** Handles OPEN. A backup has one snapshot per slave, so an OPEN repeated after a lost reply replaces the first. */
@@ -345,13 +330,13 @@ export class Snapshots {
     snapshot.usedAt = this.#host.now();
     if (snapshot.parts === undefined) return WAIT;
     const { host } = this.#host.state;
-    if (snapshot.stored === undefined && this.#checkpointAll(snapshot.parts))
+    if (snapshot.stored === undefined && checkpointAll(this.#host, snapshot.parts))
       snapshot.stored = new StoredSnapshot(host.tables, snapshot.parts.values());
     const part = snapshot.parts.get(partition);
     if (part === undefined) return GONE;
     const asked = { time: part.time, ...place };
     if (snapshot.salvaged.get(partition) === true) return this.#salvagedPage(part, asked, from);
-    const read = (): Reply => snapshot.stored?.pageOf(asked, from, snapshot.usedAt) ?? WAIT;
+    const read = (): Reply => storedPage(snapshot, asked, from);
     const page = host.damage === undefined ? unlessBroken(host, part.table, read) : undefined;
     return page ?? this.#refusalOf([part], snapshot.salvaged.has(partition));
   }
@@ -384,17 +369,6 @@ export class Snapshots {
     return last === undefined || maySalvage ? GONE : refusalForDamage(state, last.replica);
   }
 
-  /** Whether all parts are checkpointed. Starts the missing checkpoints, and drops the parts that were wiped. */
-  #checkpointAll(parts: Map<Partition, Part>): boolean {
-    const lacking: Partition[] = [];
-    for (const [partition, part] of parts) {
-      if (isVoid(part)) parts.delete(partition);
-      else if (!isCheckpointed(part)) lacking.push(partition);
-    }
-    if (lacking.length > 0) this.#host.submit({ kind: 'checkpoint', partitions: lacking });
-    return lacking.length === 0;
-  }
-
   #end(name: string): void {
     const snapshot = this.#open.get(name);
     if (snapshot === undefined) return;
@@ -402,8 +376,15 @@ export class Snapshots {
     snapshot.stored?.store.close();
     snapshot.held?.answer(GONE);
     const isPaused = snapshot.held !== undefined || this.#host.state.pauses.has(name);
-    if (isPaused) this.#host.submit({ kind: 'resume', name });
+    if (isPaused || snapshot.barrier !== undefined) this.#host.submit({ kind: 'resume', name });
   }
+}
+
+function storedPage(snapshot: Snapshot, asked: PartRequest, from: StoredPlace): Reply {
+  const { stored, isExact, barrier, salvaged, usedAt } = snapshot;
+  if (stored === undefined) return WAIT;
+  const isAllowed = isExact || barrier?.stage === 'released' || salvaged.has(asked.partition);
+  return stored.hasParticipated && !isAllowed ? needsBarrier : stored.pageOf(asked, from, usedAt);
 }
 
 /** `slot [key [element]]` */
@@ -417,14 +398,4 @@ export function placeIn(
   const element = elementArg === undefined ? 0 : countOf(elementArg, 0);
   if (slot === undefined || element === undefined || (after?.length ?? 0) > KEY_BYTES_MAX) return undefined;
   return { slot: scanStartOf(slot, partitions), after: after && key(after), element };
-}
-
-const isCheckpointed = ({ table, seq }: Part): boolean =>
-  !table.hasLeftovers && table.checkpointed.seq >= seq;
-
-/** Whether a part is unusable: its table was wiped, or a new owner may truncate entries that it needs. */
-function isVoid(part: Part): boolean {
-  const { replica, table, seq } = part;
-  const isElsewhere = replica.role.kind !== 'owner' || replica.log.end.seq < seq;
-  return replica.table !== table || (isElsewhere && !isCheckpointed(part));
 }

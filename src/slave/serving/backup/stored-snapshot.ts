@@ -12,6 +12,7 @@ import { lacksPages } from './collection-probe.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import type { LongSnapshot, TableStore } from '../../../storage/table-store.ts';
 import { backupPageOf } from './backup-page.ts';
+import { hasParticipated } from './lock-barrier.ts';
 
 /**
  * The reply if a read was interrupted, because it had to skip too many keys added since the snapshot. The backup client
@@ -25,6 +26,8 @@ export interface PartRequest extends Pick<StoredPart, 'database' | 'time'> {
 
 export class StoredSnapshot {
   readonly store: LongSnapshot;
+  /** Whether the snapshot may have writes of a cross-partition transaction. */
+  readonly hasParticipated: boolean;
   readonly #checks: ReadonlyMap<TableId, SnapshotCheck>;
   readonly #tables: TableStore;
   readonly #cold = new ColdRanges();
@@ -36,7 +39,9 @@ export class StoredSnapshot {
   #wasInterrupted = false;
 
   constructor(tables: TableStore, parts: Iterable<{ readonly replica: Replica }>) {
-    this.#ids = new Map(Array.from(parts, ({ replica }) => [replica.partition, replica.table.id]));
+    const replicas = Array.from(parts, ({ replica }) => replica);
+    this.hasParticipated = replicas.some(hasParticipated);
+    this.#ids = new Map(replicas.map((replica) => [replica.partition, replica.table.id]));
     const store = tables.longSnapshot((key) => this.#isNeeded(key)) ?? lasting(tables);
     this.store = store;
     this.#tables = tables;

@@ -17,7 +17,7 @@ export interface CopyBudget {
   bytes: number;
 }
 
-const shifted = ({ value, isCollection, expiresAt }: Entry, ms: number): Entry => ({
+export const shiftedEntry = ({ value, isCollection, expiresAt }: Entry, ms: number): Entry => ({
   value: isCollection ? shiftedRecord(value, ms) : value,
   isCollection,
   expiresAt: expiresAt === NEVER ? NEVER : expiresAt + ms,
@@ -35,7 +35,7 @@ export function exported(
   const whole = writeSet.whole(entry);
   if (whole.value.length > limit) return undefined;
   budget.bytes -= whole.value.length;
-  return shifted(whole, -writeSet.aheadMs);
+  return shiftedEntry(whole, -writeSet.aheadMs);
 }
 
 function hasPagesBeyond(entry: Entry, { pages, typeOfRecord }: WriteSet, bytes: number): boolean {
@@ -46,7 +46,7 @@ function hasPagesBeyond(entry: Entry, { pages, typeOfRecord }: WriteSet, bytes: 
 
 /** A copy arrives alive, since only the key's own partition may find that it has expired. */
 export function imported(copy: Entry, { now, aheadMs }: Time): Entry {
-  const entry = shifted(copy, aheadMs);
+  const entry = shiftedEntry(copy, aheadMs);
   return isPast(entry.expiresAt, now) ? { ...entry, expiresAt: Math.floor(now) + 1 } : entry;
 }
 

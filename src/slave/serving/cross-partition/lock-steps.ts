@@ -25,9 +25,10 @@ import { oom } from '../../../redis/resp/errors.ts';
 import { lockAmong } from '../../replication/locks.ts';
 import { isStarving } from '../requests/lock-waits.ts';
 import { exported } from './copies.ts';
-import { barOf } from './settling-steps.ts';
+import { barOf, noteParticipation } from './settling-steps.ts';
 import { isForeign } from './step-view.ts';
 import { replicaAt, type RunStep, type Trial, trialOf } from './trial.ts';
+import { holdsLocksBack } from '../backup/lock-barrier.ts';
 
 type Decide = RunMessage & { readonly kind: 'decide' };
 
@@ -51,7 +52,11 @@ export function lockStep(step: RunStep, base: WriteSet): Outcome | Failure {
 /** Whether others go first, although they hold no lock on the keys. */
 function isContended({ state, share, attempt, claims }: RunStep, keys: readonly Key[]): boolean {
   const { transaction, priority = Infinity } = attempt;
-  return isStarving(state, replicaAt(state, share)) || claims.isOutranked({ transaction, priority }, keys);
+  return (
+    holdsLocksBack(state) ||
+    isStarving(state, replicaAt(state, share)) ||
+    claims.isOutranked({ transaction, priority }, keys)
+  );
 }
 
 /** Returns `busy` if the step must give way. A transaction that has ever been refused claims its keys. */
@@ -93,6 +98,7 @@ export function decideStep(
   const writes = copiedWritesOf(step, trial, base);
   if (typeof writes === 'string') return { kind: 'needs', keys: [writes] };
   applyOwn(trial, base);
+  noteParticipation(base);
   const decision = { at: base.now, others, replies: trial.replies, writes };
   base.set(decisionKeyOf(name), recordOf(DECISION, decision));
   return { kind: 'decided', decision };

@@ -6,16 +6,19 @@ import {
   BAR,
   barKeyOf,
   type BarRecord,
+  commitKeyOf,
   type CopiedWrites,
   DECISION,
   decisionKeyOf,
   LOCK,
   lockKeyOf,
+  PARTICIPATION_KEY,
   PREPARED,
 } from '../../../redis/keyspace/locks/records.ts';
 import type { FinishStep, NamedStep, Outcome } from '../../../redis/keyspace/locks/steps.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { imported } from './copies.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 
 function recordAt<T>(key: Key, layout: Layout<T>, writeSet: WriteSet): T | undefined {
   const entry = writeSet.find(key);
@@ -37,11 +40,19 @@ function raiseBar(field: keyof BarRecord, name: string, writeSet: WriteSet): voi
   if (name > bar[field]) writeSet.set(barKeyOf(name), encoded(BAR, { ...bar, [field]: name }));
 }
 
+/** If a commit has written anything here, backups need a barrier from now on (Y9). */
+export function noteParticipation(writeSet: WriteSet): void {
+  if (writeSet.effects.length > 0 && writeSet.find(PARTICIPATION_KEY) === undefined)
+    writeSet.set(PARTICIPATION_KEY, EMPTY);
+}
+
 export function finishStep({ name, isCommitted, writes }: FinishStep, writeSet: WriteSet): Outcome {
   const lock = isCommitted ? recordAt(lockKeyOf(name), LOCK, writeSet) : undefined;
   if (lock !== undefined) {
     writeSet.replay(valueOf(PREPARED, lock.prepared));
     if (writes !== undefined) storeCopies(writes, writeSet);
+    noteParticipation(writeSet);
+    writeSet.replay({ effects: [{ kind: 'delete', key: commitKeyOf(name) }] });
   }
   writeSet.delete(lockKeyOf(name));
   return { kind: 'ok' };

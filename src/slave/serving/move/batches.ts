@@ -49,12 +49,14 @@ export function batchWrite(state: State, args: readonly Buffer[]): ClientCommand
   const batch = batchIn(args, partitions);
   if (batch instanceof Failure) return batch;
   const { partition, pieces } = batch;
+  // A move waits for earlier writes by reading the applied offset, and a lock may hold such a write (Y9).
+  const awaitsLocks = batch.from === batch.to;
   return {
     partition,
     slot: slotsOf(partition, partitions ?? 1).first,
     keys: [],
     args: [APPLY, ...args],
-    run: { kind: 'write', isLocal: true, write: (_, writeSet) => apply(state, batch, writeSet) },
+    run: { kind: 'write', isLocal: true, awaitsLocks, write: (_, writeSet) => apply(state, batch, writeSet) },
     grows: pieces.length > 0,
   };
 }

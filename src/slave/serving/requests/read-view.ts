@@ -24,7 +24,7 @@ import type { Failure, Reply } from '../../../common/reply.ts';
 import { UNSHARDED, partitionOfKey } from '../../../common/slot.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { typeOfRecord } from '../../../redis/datatypes/table.ts';
-import { lockAmong, lockOn, mayHaveLocks } from '../../replication/locks.ts';
+import { anyLock, lockAmong, lockOn, mayHaveLocks } from '../../replication/locks.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { watchedKeysOf } from '../../replication/role.ts';
@@ -177,8 +177,9 @@ export class PartitionReadView implements ReadView {
   }
 
   /** The lock on a key that the command has read or written, if any. Its result must then be dropped (Y2). */
-  lockMetBy(writeSet: WriteSet, { step }: Run): Lock | undefined {
-    if (step !== undefined || !mayHaveLocks(this.#replica)) return undefined;
+  lockMetBy(writeSet: WriteSet, run: Run): Lock | undefined {
+    if (run.step !== undefined || !mayHaveLocks(this.#replica)) return undefined;
+    if (run.kind === 'write' && run.awaitsLocks === true) return anyLock(this.#replica);
     return (
       this.#metLock ??
       lockAmong(

@@ -1,6 +1,7 @@
 /**
- * Reads the whole cluster as it was at one instant. The capitals are snapshot commands and the slaves' replies: OPEN
- * registers a snapshot, FILL writes the slave's in-memory data to its store, and GONE means that the snapshot is lost.
+ * Reads the whole cluster from snapshots that all slaves take together: at one instant (*exact*), or at least between
+ * cross-partition transactions. The capitals are snapshot commands and the slaves' replies: OPEN registers a snapshot,
+ * FILL writes the slave's in-memory data to its store, and GONE means that the snapshot is lost. An exact backup goes:
  *
  *     OPEN ─► FILL, until little is left to write ─► HOLD ─► all have answered HELD ─► TAKE ─► pages, by turns
  *       ▲                                             └───────── a slave says no ◄──────┘          │
@@ -10,6 +11,10 @@
  * slaves have answered HELD. A slave takes its snapshot only if its writes have stayed paused since then, so all slaves
  * were paused when the last HELD arrived. `slave/serving/backup/pause.ts` has the slaves' side.
  *
+ * In a ring with cross-partition transactions, QUIESCE follows FILL: it raises a *barrier* against new locks, and waits
+ * for the others to end (Y9). A backup that need not be exact then sends CAPTURE and RELEASE instead of HOLD and TAKE,
+ * so that other writes never pause (`slave/serving/backup/barrier-commands.ts`).
+ *
  * All snapshots stay open until the end. A lost snapshot cannot be retaken for the same instant, so everything must
  * then be read again.
  */
@@ -18,13 +23,21 @@ import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 import { Backoff } from './backoff.ts';
 import { pagesOf } from './snapshot-pages.ts';
-import type { SnapshotCommands } from './snapshot-commands.ts';
+import type { SnapshotCommands, SnapshotStep } from './snapshot-commands.ts';
 import type { SnapshotPlan } from './snapshots.ts';
 import type { PipelineChunk } from '../pipeline.ts';
+import { usesTransactions } from './participation.ts';
 
 /** The maximum number of attempts to pause writes on all slaves. Each attempt blocks clients. */
 const TRIES = 3;
 const REST_MS = 300;
+
+/**
+ * How long the barrier may last in each attempt. A backup that vanishes blocks transactions for that long, so the first
+ * is short. A large store may need the last for its checkpoints.
+ */
+const BARRIERS_MS = [3_000, 12_000, 48_000];
+const POLL_MS = 5;
 
 /** The partitions of one owner. */
 interface Share {
@@ -38,19 +51,21 @@ interface Share {
 /** The prefix of a refusal, which continues with the slave's name and reason. */
 const NO = 'NO ';
 
-export class ExactSnapshots {
+export class JointSnapshots {
   readonly #context: Context;
   readonly #commands: SnapshotCommands;
   readonly #plan: SnapshotPlan;
+  readonly #isExact: boolean;
   #shares: Share[] = [];
 
-  constructor(context: Context, plan: SnapshotPlan) {
+  constructor(context: Context, plan: SnapshotPlan, isExact: boolean) {
+    this.#isExact = isExact;
     this.#context = context;
     this.#commands = plan.commands;
     this.#plan = plan;
   }
 
-  /** @throws RefusedError, before yielding anything, if the slaves cannot take their snapshots at one instant. */
+  /** @throws RefusedError, before yielding anything, if the slaves cannot take their snapshots together. */
   async *records(): AsyncGenerator<PipelineChunk> {
     try {
       await this.#takeAll();
@@ -75,12 +90,25 @@ export class ExactSnapshots {
     const { world, call } = this.#context;
     for (let tries = 1; ; tries += 1) {
       await this.#openAll();
-      const why = (await this.#sayToAll('HOLD', 'HELD')) ?? (await this.#sayToAll('TAKE', 'TAKEN'));
+      const why = (await this.#quiesce(BARRIERS_MS[tries - 1] ?? 0)) ?? (await this.#take());
       if (why === undefined) return;
       await this.#closeAll();
       if (tries === TRIES) throw new RefusedError('TRYAGAIN', why);
       await world.sleep(REST_MS, call.signal);
     }
+  }
+
+  async #quiesce(barrierMs: number): Promise<string | undefined> {
+    if (this.#isExact && !(await usesTransactions(this.#context, this.#commands))) return undefined;
+    const read = new Set(this.#shares.flatMap(({ partitions }) => partitions));
+    const lost = [...Array(this.#plan.partitions).keys()].filter((index) => !read.has(index));
+    return this.#sayToAll('QUIESCE', 'QUIET', [barrierMs, ...lost].map(String));
+  }
+
+  async #take(): Promise<string | undefined> {
+    return this.#isExact
+      ? ((await this.#sayToAll('HOLD', 'HELD')) ?? (await this.#sayToAll('TAKE', 'TAKEN')))
+      : ((await this.#sayToAll('CAPTURE', 'TAKEN')) ?? (await this.#sayToAll('RELEASE', 'RELEASED')));
   }
 
   /** Opens a snapshot at each owner, and waits until each has checkpointed as much as it can without pausing writes. */
@@ -132,14 +160,27 @@ export class ExactSnapshots {
   }
 
   /** Returns undefined if all slaves answer `wanted`, and otherwise the reason why one did not. */
-  async #sayToAll(arg: 'HOLD' | 'TAKE', wanted: string): Promise<string | undefined> {
-    const replies = await allOf(this.#shares.map(({ first, name }) => this.#commands.say(arg, first, name)));
+  async #sayToAll(
+    arg: SnapshotStep,
+    wanted: string,
+    rest: readonly string[] = [],
+  ): Promise<string | undefined> {
+    const replies = await allOf(this.#shares.map((share) => this.#say(arg, share, rest)));
     const place = replies.findIndex((reply) => reply !== wanted);
     const reply = replies[place];
     if (reply === undefined) return undefined;
     return reply.startsWith(NO)
       ? reply.slice(NO.length)
       : `${this.#shares[place]?.owner ?? ''} has transferred partitions to another owner`;
+  }
+
+  /** Repeats a command while the slave answers WAIT, which it does at most until its barrier is over. */
+  async #say(arg: SnapshotStep, { first, name }: Share, rest: readonly string[]): Promise<string> {
+    const { world, call } = this.#context;
+    for (; ; await world.sleep(POLL_MS, call.signal)) {
+      const reply = await this.#commands.say(arg, first, name, rest);
+      if (reply !== 'WAIT') return reply;
+    }
   }
 
   async *#pages({ partitions, name }: Share): AsyncGenerator<PipelineChunk, undefined> {
