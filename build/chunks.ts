@@ -14,7 +14,7 @@ import { writeCodeCache } from './code-cache.ts';
 const SHARED = 'shared';
 
 const CHUNK_IMPORT = /^import (?:(\{[^}]*\}) from )?("\.[./\w]*\/chunk-\w+\.cjs");$/gm;
-const CHUNK_EXPORT = /^export (\{[^}]*\});$/m;
+const CHUNK_EXPORT = /^export \{([^}]*)\};$/m;
 
 /**
  * Makes a chunk copy its imports into variables. esbuild's own conversion would call a getter at each use, also on hot paths. A copy
@@ -27,7 +27,9 @@ const withCopiedImports = (text: string): string =>
     )
     .replace(
       CHUNK_EXPORT,
-      (_, names: string) => `module.exports = ${names.replace(/(\S+) as ([\w$]+)/g, '$2: $1')};`,
+      // Without a prototype, V8 makes the object a hash table. Otherwise it would build a hidden class for each name.
+      (_, names: string) =>
+        `module.exports = { __proto__: null, ${names.replace(/(\S+) as ([\w$]+)/g, '$2: $1')} };`,
     );
 
 async function writeScript(path: string, text: string, options: TransformOptions): Promise<void> {
