@@ -18,7 +18,8 @@ DEMOS='counting damage machines move-by-scan move-in moving queue sentinel strea
 TRIALS='archive archive-bases console damages memory scenarios sick'
 
 build_programs() {
-  tsc -p tsconfig.build.json
+  # Only the declarations are needed here. `npm run check` checks the types.
+  tsc -p tsconfig.build.json --noCheck
   cp dist/testing/io/start.d.ts dist/testing/io/start.d.cts
   node --import tsx build/bundles.ts
   chmod +x dist/*/main.js
@@ -34,6 +35,13 @@ build_simulator() {
 first() { [ "${npm_config_ignore_scripts:-}" = true ] || "$@"; }
 
 run() { exec node --import tsx "$@"; }
+
+# Runs a tool with the settings of the unit tests (test/support/v8-options.ts), which save processor time.
+run_tool() {
+  options=--max-semi-space-size=64
+  case $(node --version) in v20.*) options="$options --interrupt-budget=1000000" ;; esac
+  exec env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 node $options "$@"
+}
 
 build_and_run() {
   first build_programs
@@ -83,8 +91,13 @@ case $task in
     ;;
   format)
     [ "${1:-}" = --check ] || set -- --write "$@"
-    exec prettier "$@" .
+    run_tool node_modules/.bin/prettier "$@" .
     ;;
+  check)
+    (run_tool node_modules/.bin/tsc -p tsconfig.json)
+    run_tool node_modules/.bin/tsc -p src/dashboard "$@"
+    ;;
+  lint) run_tool node_modules/.bin/eslint . "$@" ;;
   facts)
     case $name in
       '' | commands) run test/tools/redis-metadata.ts "$@" ;;
