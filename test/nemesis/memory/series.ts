@@ -26,8 +26,14 @@ export type Command = string | readonly (string | Buffer)[];
 const encoded = (command: Command): Buffer =>
   encodeCommand(typeof command === 'string' ? command.split(' ') : command);
 
-const titleOf = (command: Command): string =>
-  (typeof command === 'string' ? command : command.map((arg) => arg.slice(0, 80)).join(' ')).slice(0, 120);
+const TITLE_LENGTH = 120;
+
+/** A command may have millions of arguments, so only the first are turned into text. */
+function titleOf(command: Command): string {
+  if (typeof command === 'string') return command.slice(0, TITLE_LENGTH);
+  const args = command.slice(0, TITLE_LENGTH).map((arg) => arg.slice(0, 80));
+  return titleOf(args.join(' '));
+}
 
 export const inputOf = (...commands: readonly Command[]): Input => ({
   title: commands.map(titleOf).join(' ; '),

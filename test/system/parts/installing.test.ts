@@ -25,6 +25,7 @@ import { freePort } from '../../support/processes/free-port.ts';
 import { PATIENCE_MS, until } from '../../support/processes/program.ts';
 import { guardGroup } from '../../support/processes/session.ts';
 import { hasTool, toolOutput } from '../../support/processes/tools.ts';
+import { COMPUTING_OPTIONS } from '../../support/v8-options.ts';
 
 const run = promisify(execFile);
 
@@ -86,15 +87,7 @@ const { createClient } = require(process.env.CLIENTS + '/redis');`;
   writeFileSync(join(home, 'one.mts'), suiteWith([start, ownRequire, clients].join('\n')));
   writeFileSync(join(home, 'two.cts'), suiteWith([start, clients].join('\n')));
   // With node16, CommonJS cannot use the types of an ES module either.
-  const types = [
-    ...TYPES,
-    '--module',
-    'node16',
-    '--skipLibCheck',
-    '--typeRoots',
-    resolve('node_modules/@types'),
-  ];
-  await run(resolve('node_modules/.bin/tsc'), [...types, 'one.mts', 'two.cts'], { cwd: home });
+  await compile(home, '--module', 'node16', '--skipLibCheck', 'one.mts', 'two.cts');
   const temporary = join(home, 'tmp');
   mkdirSync(temporary);
   const env = { ...process.env, TMPDIR: temporary, CLIENTS: resolve('node_modules') };
@@ -109,6 +102,11 @@ const { createClient } = require(process.env.CLIENTS + '/redis');`;
 }
 
 const TYPES = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
+
+async function compile(cwd: string, ...args: readonly string[]): Promise<void> {
+  const tsc = [resolve('node_modules/.bin/tsc'), ...TYPES, '--typeRoots', resolve('node_modules/@types')];
+  await run(process.execPath, [...COMPUTING_OPTIONS, ...tsc, ...args], { cwd });
+}
 
 const DEBIAN_CONF = '/etc/redis/redis.conf';
 
@@ -191,8 +189,8 @@ describe('a package that is installed', function () {
       expect(testedVersions).to.include.members(bundled);
 
       writeFileSync(join(home, 'use.mts'), PROGRAM);
-      const types = [...TYPES, '--typeRoots', resolve('node_modules/@types')];
-      await run(resolve('node_modules/.bin/tsc'), [...types, 'use.mts'], { cwd: home });
+      // The package's declarations are checked, but not those that come with TypeScript.
+      await compile(home, '--skipDefaultLibCheck', 'use.mts');
 
       const address = `127.0.0.1:${await freePort()}`;
       const server = spawn(
