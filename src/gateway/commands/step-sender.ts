@@ -7,7 +7,7 @@ import { addTo } from '../../common/util/add-to.ts';
 import { ownerOf, type View } from '../../common/view.ts';
 import { decoded, encoded } from '../../common/wire/layout.ts';
 import { carrying } from '../../redis/commands/piazza/in-database.ts';
-import { OUTCOME, type Step, STEPS, type StepsMessage } from '../../redis/keyspace/locks/steps.ts';
+import { OUTCOME, OUTCOMES, type Step, STEPS, type StepsMessage } from '../../redis/keyspace/locks/steps.ts';
 import { decodeReply, MALFORMED } from '../../redis/resp/decoder.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Routed } from '../routing.ts';
@@ -37,7 +37,9 @@ export function sendSteps(
   let left = byOwner.size;
   const commands = Array.from(byOwner, ([slave, places]): Routed => {
     const hear = (reply: Reply): void => {
-      places.forEach((place, index) => (results[place] = resultIn(isList(reply) ? reply[index] : reply)));
+      const heard = resultsIn(reply);
+      const missing = reply instanceof Failure ? resultIn(reply) : unreadable;
+      places.forEach((place, index) => (results[place] = heard[index] ?? missing));
       if ((left -= 1) === 0) then(results);
     };
     const some = places.map((place) => steps[place] as Step); // In bounds.
@@ -59,6 +61,11 @@ function bytesOf(message: StepsMessage, job: Job | undefined): Buffer {
   for (let at = 0; at < bytes.length; at += PART_BYTES_MAX)
     args.push(bytes.subarray(at, at + PART_BYTES_MAX));
   return carrying(0, encodeCommand(args), job);
+}
+
+function resultsIn(reply: Reply): readonly StepResult[] {
+  if (isList(reply)) return reply.map(resultIn);
+  return (Buffer.isBuffer(reply) ? decoded(OUTCOMES, reply) : undefined) ?? [];
 }
 
 function resultIn(reply: Reply): StepResult {

@@ -21,6 +21,7 @@ import { earlier } from '../state.ts';
 import { commit } from './committing.ts';
 import type { Job } from './job.ts';
 import { KeyQueues, type Turn } from './key-queues.ts';
+import { isPlainMget, plainMget } from './plain-mget.ts';
 import { planOf } from './plan.ts';
 import {
   type Awaited,
@@ -32,7 +33,7 @@ import {
 } from './procedure.ts';
 import { readWithoutLocks } from './reading.ts';
 import { recover } from './settling.ts';
-import { type CopiesSize, type Txn, txnOf } from './txn.ts';
+import { type CopiesSize, NO_COPIES, type Txn, txnOf } from './txn.ts';
 
 export interface Config {
   readonly gateway: GatewayName;
@@ -134,10 +135,10 @@ export const wakeAt = ({ pausedUntil, forgetAt }: State): Instant | undefined =>
 
 function dispatch(state: State, input: Input): void {
   switch (input.kind) {
-    case 'job': {
-      const txn = txnOf(state, input.job, input.sharding);
-      return begin(state, transact(state, txn, input.request), txn);
-    }
+    case 'job':
+      return isPlainMget(input.job)
+        ? begin(state, getPlainly(state, input), undefined)
+        : beginTxn(state, input);
     case 'results':
       return resume(state, state.tasks.get(input.task), input.results);
     case 'orphans':
@@ -172,6 +173,21 @@ function* recoverOnce(state: State, orphan: Orphan, report: string): Procedure<v
 
 function onClientClosed({ tasks }: State, client: number): void {
   for (const { txn } of tasks.values()) if (txn?.job.client === client) txn.isAbandoned = true;
+}
+
+type JobInput = Input & { readonly kind: 'job' };
+
+function beginTxn(state: State, { request, job, sharding }: JobInput): void {
+  const txn = txnOf(state, job, sharding);
+  begin(state, transact(state, txn, request), txn);
+}
+
+function* getPlainly(state: State, input: JobInput): Procedure<void> {
+  const { request, job, sharding } = input;
+  const reply = yield* plainMget(job, sharding);
+  if (reply === undefined) return beginTxn(state, input);
+  state.counts.read += 1;
+  state.effects.push({ kind: 'answer', request, job, reply, copies: NO_COPIES });
 }
 
 function* transact(state: State, txn: Txn, request: number): Procedure<void> {

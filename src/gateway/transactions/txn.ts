@@ -49,6 +49,8 @@ export interface CopiesSize {
   readonly largest: Key | undefined;
 }
 
+export const NO_COPIES: CopiesSize = { bytes: 0, largest: undefined };
+
 /** At first, a larger value makes its partition the host instead of being copied. */
 const FIRST_COPY_BYTES_MAX = 64 << 10;
 
@@ -83,7 +85,7 @@ export function txnOf(context: Context, job: Job, sharding: Sharding): Txn {
     discoveries: 0,
     losses: 0,
     tooLarge: [],
-    copies: { bytes: 0, largest: undefined },
+    copies: NO_COPIES,
     marks: [],
   };
 }
@@ -138,7 +140,7 @@ export function copiesFor(txn: Txn, lists: readonly (readonly Copy[])[]): readon
   const copies = flat(lists).map((copy): Copy =>
     copy.kind === 'value' && (left -= copy.value.length) < 0 ? { kind: 'withheld', key: copy.key } : copy,
   );
-  txn.copies = { bytes: 0, largest: undefined };
+  txn.copies = NO_COPIES;
   noteCopied(txn, copies);
   return copies;
 }

@@ -3,6 +3,7 @@
  * a slave's partitions.
  *
  *     PIAZZA STEPS piece …     ─►     a list with an encoded `Outcome`, or an error, for each step
+ *                                     or, from the fast path, all `OUTCOMES` in one string
  */
 import { fault } from '../../../common/fault.ts';
 import type { Key, Partition } from '../../../common/ids.ts';
@@ -73,6 +74,10 @@ export interface Check extends Step {
   readonly keys: readonly Key[];
 }
 
+export interface GetStep extends Step {
+  readonly key: Key;
+}
+
 export interface NamedStep extends Step {
   readonly name: string;
 }
@@ -96,6 +101,7 @@ export type RunMessage =
 
 export type StepsMessage =
   | RunMessage
+  | { readonly kind: 'get'; readonly steps: readonly GetStep[] }
   | { readonly kind: 'check'; readonly steps: readonly Check[] }
   | { readonly kind: 'finish'; readonly steps: readonly FinishStep[] }
   | { readonly kind: 'close'; readonly steps: readonly NamedStep[] }
@@ -113,6 +119,9 @@ export type Outcome =
       readonly copies: readonly Copy[];
       readonly refusalToGrow: string | undefined;
     }
+  | { readonly kind: 'value'; readonly seq: number; readonly value: Buffer | undefined }
+  /** The keys are being read from the disk. */
+  | { readonly kind: 'cold' }
   | { readonly kind: 'decided'; readonly decision: DecisionRecord }
   /** The attempt has no decision, and never will. */
   | { readonly kind: 'barred' }
@@ -165,6 +174,7 @@ export const STEPS = oneOf<StepsMessage>({
   close: { steps: named },
   forget: { isHeard: flag, steps: named },
   unclaim: { transaction: latin1, steps: listOf(struct<Step>({ partition })) },
+  get: { steps: listOf(struct<GetStep>({ partition, key: qualifiedKey })) },
 });
 
 export const OUTCOME = oneOf<Outcome>({
@@ -176,7 +186,11 @@ export const OUTCOME = oneOf<Outcome>({
   busy: { priority: f64 },
   changed: {},
   needs: { keys },
+  value: { seq: f64, value: maybe(bytes) },
+  cold: {},
 });
+
+export const OUTCOMES = listOf(OUTCOME);
 
 /** An attempt whose gateway seems to have given it up (Y7). */
 export interface Orphan {

@@ -21,6 +21,7 @@ import {
   ORPHANS,
   type Outcome,
   OUTCOME,
+  OUTCOMES,
   type RunMessage,
   type Share,
   type Step,
@@ -40,6 +41,7 @@ import { KeyClaims } from './claims.ts';
 import type { CopyBudget } from './copies.ts';
 import { decideStep, lockStep } from './lock-steps.ts';
 import { orphansOf } from './orphans.ts';
+import { getAll, whileOwner } from './plain-steps.ts';
 import { checkStep, readStep } from './read-steps.ts';
 import { closeStep, finishStep, forgetStep } from './settling-steps.ts';
 import type { Run } from '../../../redis/datatypes/row.ts';
@@ -95,7 +97,17 @@ export class StepCommands {
     const message = decoded(STEPS, pieces.length > 1 ? Buffer.concat(pieces) : (pieces[0] ?? EMPTY));
     if (message === undefined || client.order === undefined || connection.isForReads)
       return connection.reply(malformed);
-    this.#submit(this.#commandsOf(client, message), connection.defer());
+    const outcomes = this.#outcomesAtOnce(message);
+    if (outcomes === undefined) this.#submit(this.#commandsOf(client, message), connection.defer());
+    else connection.reply(encoded(OUTCOMES, outcomes));
+  }
+
+  #outcomesAtOnce(message: StepsMessage): readonly Outcome[] | undefined {
+    if (message.kind === 'check')
+      return whileOwner(this.#host, message.steps, (step) => checkStep(this.#state, step));
+    if (message.kind !== 'get') return undefined;
+    this.#data.tellUse(this.#host.now());
+    return getAll(this.#host, message.steps);
   }
 
   /** Tells the gateways which attempts to end. Call it from time to time. */
@@ -159,6 +171,8 @@ export class StepCommands {
         );
       case 'unclaim':
         this.#claims.end(message.transaction);
+        return [];
+      case 'get':
         return [];
     }
   }
