@@ -144,7 +144,8 @@ export function init(config: Config): State {
 }
 
 export function step(state: State, input: Input): readonly Effect[] {
-  dispatch(state, input);
+  if (isOfReadLink(input)) dispatchReadLink(state, input);
+  else dispatch(state, input);
   return takeEffects(state);
 }
 
@@ -170,8 +171,7 @@ type ReadLinkInput = Extract<
 const isOfReadLink = (input: Input): input is ReadLinkInput =>
   input.kind === 'read-replies' || input.kind === 'read-link-opened' || input.kind === 'read-link-closed';
 
-function dispatch(state: State, input: Input): void {
-  if (isOfReadLink(input)) return dispatchReadLink(state, input);
+function dispatch(state: State, input: Exclude<Input, ReadLinkInput>): void {
   switch (input.kind) {
     case 'commands':
       return onCommands(state, input.client, input.commands, input.now);

@@ -18,11 +18,12 @@ import { fault } from '../common/fault.ts';
 import {
   type Key,
   key,
+  keysIn,
   type Partition,
   partition,
   type SlaveId,
+  type Slot,
   slot as slotAt,
-  keysIn,
 } from '../common/ids.ts';
 import { Failure } from '../common/reply.ts';
 import type { NamedText } from '../redis/frontend/scripting/script-cache.ts';
@@ -167,12 +168,7 @@ export function routeCommand(
   const only = command.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
     return single(request, spec, command, partitionOfKey(key(only), sharding, database));
-  const slots =
-    spec.splits === undefined
-      ? (command.keys ?? keysIn(database, keysOf(spec, command.args))).map((name) =>
-          slotOfKey(name, sharding),
-        )
-      : slotsOfArgs(command.args, sharding, database, lastKeyOf(spec));
+  const slots = slotsOfCommand(spec, command, sharding, database);
   if (partitions === 1 && isOnOnlyPartition(spec))
     return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));
   const [slot] = slots;
@@ -187,6 +183,16 @@ export function routeCommand(
   const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
   return { kind: 'split', request, write: spec.kind === 'write', form, parts };
 }
+
+const slotsOfCommand = (
+  spec: CommandSpec,
+  command: Request & { readonly keys?: readonly Key[] },
+  sharding: Sharding,
+  database: number,
+): readonly Slot[] =>
+  spec.splits === undefined
+    ? (command.keys ?? keysIn(database, keysOf(spec, command.args))).map((name) => slotOfKey(name, sharding))
+    : slotsOfArgs(command.args, sharding, database, lastKeyOf(spec));
 
 /** The position of a splittable command's last key, counted from the end. */
 const lastKeyOf = ({ keys }: CommandSpec): number | undefined => keys[0]?.last;

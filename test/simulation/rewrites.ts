@@ -17,6 +17,7 @@ import type { Cluster } from './cluster.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Workload } from './workload.ts';
 import type { World } from './world.ts';
+import { flushAllBut } from '../../src/slave/serving/commands/flush.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 
@@ -65,7 +66,10 @@ function flush({ state }: SlaveProcess, { table, prepared }: Replica, writeSet: 
   for (const [name, { stored }] of prepared)
     if (stored === undefined) latest.delete(name);
     else latest.set(name, stored);
-  writeSet.flush(Array.from(latest, ([name, stored]): Effect => ({ ...stored, kind: 'put', key: name })));
+  flushAllBut(
+    writeSet,
+    Array.from(latest, ([name, stored]): Effect => ({ ...stored, kind: 'put', key: name })),
+  );
 }
 
 function edit(world: World, writeSet: WriteSet): void {

@@ -1,45 +1,102 @@
 /**
  * Keeps a connection's commands in order within each partition, although cross-partition transactions bypass the lanes.
  * A command waits for its connection's replies if it shares a partition with an unanswered one, and either of the two is
- * such a transaction.
+ * such a transaction. Beside a script that is known to stray, only commands of its own lane may be unanswered (Y15).
  */
 import type { Partition } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOf, partitionOfKey, type Sharding } from '../../common/slot.ts';
+import { flat } from '../../common/util/add-to.ts';
 import { checkCommand, keysOf } from '../../redis/commands/check.ts';
 import { qualifiedKeysOf } from '../../redis/commands/part.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Client } from '../../redis/frontend/session/role.ts';
 import { commandIn } from '../../redis/resp/piazza/wrapped.ts';
 import { awaitsReplies } from '../../redis/resp/suspension/suspended-command.ts';
-import type { Job } from '../transactions/job.ts';
+import { isMget, type Job } from '../transactions/job.ts';
+import type { StrayingCommands } from './straying-commands.ts';
 
-/** The partitions that a connection has used since it last had all its replies. */
+/** Two commands that go the same way keep their order without waiting here, unless both are transactions. */
+type Way = 'lane' | 'mget' | 'transaction';
+
+/** Stands for the lane of a command that has none, or several. */
+const NO_LANE = -1;
+
+/** What a connection has sent since it last had all its replies. */
 interface Used {
-  readonly byTransactions: Set<Partition>;
-  readonly byOthers: Set<Partition>;
+  readonly ways: Map<Partition, Way>;
+  /** The first transaction, until another command makes its partitions matter. */
+  first: Job | undefined;
+  /** Set behind a command that may reach any partition: the only lane that others may use. */
+  only: Partition | typeof NO_LANE | undefined;
+}
+
+export interface OrderDeps {
+  readonly sharding: () => Sharding;
+  /** False if reads such as MGET are split into the lanes. */
+  readonly keepsReadsWhole: () => boolean;
 }
 
 export class CrossPartitionOrder {
-  readonly #sharding: () => Sharding;
-  /** Only connections with a transaction among those commands are here. */
+  readonly #deps: OrderDeps;
+  readonly #straying: StrayingCommands;
+  /** Connections that have used only the lanes are not here. */
   readonly #used = new Map<number, Used>();
 
-  constructor(sharding: () => Sharding) {
-    this.#sharding = sharding;
+  constructor(deps: OrderDeps, straying: StrayingCommands) {
+    this.#deps = deps;
+    this.#straying = straying;
   }
 
   /** Suspends the command, and returns true, if it must wait. `spec` is undefined for a command of Piazza's own. */
   holds(client: Client, spec: CommandSpec | undefined, args: readonly Buffer[]): boolean {
     const { connection } = client;
     if (connection.pending === 0) this.forget(connection.id);
-    if (connection.pending === 0 || !isOnData(client, spec)) return false;
-    const used = this.#used.get(connection.id);
-    if (used === undefined && !maySpan(spec, args)) return false;
+    return isOnData(client, spec) && !this.#admits(client, spec, args) && awaitsReplies(connection);
+  }
+
+  #admits(client: Client, spec: CommandSpec | undefined, args: readonly Buffer[]): boolean {
+    const { id, pending } = client.connection;
+    const used = this.#used.get(id);
+    if (used?.only !== undefined || this.#strays(client, spec, args))
+      return this.#admitsToOnlyLane(client, laneAmong(this.#partitionsOf(client, spec, args)));
+    const spanningWay = this.#wayIfSpanning(spec, args);
+    if (pending === 0 || (used === undefined && spanningWay === 'lane')) return true;
     const partitions = this.#partitionsOf(client, spec, args);
-    const isTransaction = maySpan(spec, args) && partitions.some((other) => other !== partitions[0]);
-    const mustWait = used === undefined ? isTransaction : !admit(used, partitions, isTransaction);
-    return mustWait && awaitsReplies(connection);
+    const way = partitions.length > 0 && laneAmong(partitions) === NO_LANE ? spanningWay : 'lane';
+    return used === undefined ? way === 'lane' : admit(this.#waysOf(used), partitions, way);
+  }
+
+  #admitsToOnlyLane({ connection: { id, pending } }: Client, lane: Partition | typeof NO_LANE): boolean {
+    if (pending > 0) return lane !== NO_LANE && lane === this.#used.get(id)?.only;
+    this.#used.set(id, { ways: new Map(), first: undefined, only: lane });
+    return true;
+  }
+
+  #strays({ transaction }: Client, spec: CommandSpec | undefined, args: readonly Buffer[]): boolean {
+    if (!this.#straying.areAny || spec === undefined) return false;
+    return transaction.isOpen
+      ? transaction.queued.some((command) => this.#straying.has(command))
+      : this.#straying.has({ spec, args });
+  }
+
+  /** WATCH and a plain DEL go through the lanes, whatever their keys are. */
+  #wayIfSpanning(spec: CommandSpec | undefined, args: readonly Buffer[]): Way {
+    if (spec === undefined || spec.onlyKey > 0 || spec.name === 'watch') return 'lane';
+    if (spec.splits === undefined) return 'transaction';
+    if (args.length <= 2 || spec.kind === 'write' || !this.#deps.keepsReadsWhole()) return 'lane';
+    return spec.name === 'mget' ? 'mget' : 'transaction';
+  }
+
+  #waysOf(used: Used): Used['ways'] {
+    const { first, ways } = used;
+    if (first === undefined) return ways;
+    used.first = undefined;
+    const sharding = this.#deps.sharding();
+    const way = isMget(first) ? 'mget' : 'transaction';
+    for (const key of flat(first.commands.map(qualifiedKeysOf))) ways.set(partitionOfKey(key, sharding), way);
+    for (const { slot } of first.watches) ways.set(partitionOf(slot, sharding.partitions), way);
+    return ways;
   }
 
   /** Like `holds`, for a subcommand of PIAZZA, which may carry a command. */
@@ -50,13 +107,14 @@ export class CrossPartitionOrder {
   }
 
   /** Notes a transaction that begins now. */
-  began({ client, commands, watches }: Job): void {
-    const sharding = this.#sharding();
-    const used = this.#used.get(client) ?? { byTransactions: new Set(), byOthers: new Set() };
-    this.#used.set(client, used);
-    for (const command of commands)
-      for (const key of qualifiedKeysOf(command)) used.byTransactions.add(partitionOfKey(key, sharding));
-    for (const { slot } of watches) used.byTransactions.add(partitionOf(slot, sharding.partitions));
+  began(job: Job): void {
+    if (!this.#used.has(job.client))
+      this.#used.set(job.client, { ways: new Map(), first: job, only: undefined });
+  }
+
+  /** Makes all further commands of the connection wait for its replies. */
+  holdAll(client: number): void {
+    this.#used.set(client, { ways: new Map(), first: undefined, only: NO_LANE });
   }
 
   forget(client: number): void {
@@ -70,7 +128,7 @@ export class CrossPartitionOrder {
     args: readonly Buffer[],
   ): readonly Partition[] {
     if (transaction.isOpen && spec !== undefined) return transaction.partitions;
-    const sharding = this.#sharding();
+    const sharding = this.#deps.sharding();
     return spec === undefined
       ? []
       : keysOf(spec, args).map((key) => partitionOfKey(key, sharding, connection.database));
@@ -85,16 +143,16 @@ function isOnData({ transaction }: Client, spec: CommandSpec | undefined): boole
     : kind === 'read' || kind === 'write' || kind === 'ring' || name === 'watch';
 }
 
-/** WATCH and a plain DEL go through the lanes, whatever their keys are. */
-function maySpan(spec: CommandSpec | undefined, args: readonly Buffer[]): boolean {
-  if (spec === undefined || spec.onlyKey > 0 || spec.name === 'watch') return false;
-  return spec.name === 'exec' || (args.length > 2 && (spec.splits === undefined || spec.kind === 'read'));
+function laneAmong(partitions: readonly Partition[]): Partition | typeof NO_LANE {
+  const [first = NO_LANE] = partitions;
+  return partitions.every((other) => other === first) ? first : NO_LANE;
 }
 
 /** Returns whether the command may begin now, and if so notes its partitions. */
-function admit(used: Used, partitions: readonly Partition[], isTransaction: boolean): boolean {
-  if (partitions.length === 0 || partitions.some((one) => used.byTransactions.has(one))) return false;
-  if (isTransaction) return !partitions.some((one) => used.byOthers.has(one));
-  for (const one of partitions) used.byOthers.add(one);
+function admit(ways: Used['ways'], partitions: readonly Partition[], way: Way): boolean {
+  const isFree = (one: Partition): boolean =>
+    !ways.has(one) || (way !== 'transaction' && ways.get(one) === way);
+  if (partitions.length === 0 || !partitions.every(isFree)) return false;
+  for (const one of partitions) ways.set(one, way);
   return true;
 }

@@ -5,7 +5,7 @@ import type { Partition } from '../../common/ids.ts';
 import { hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/drawing.ts';
 import { Failure } from '../../common/reply.ts';
 import { type Clock, Runner } from '../../common/runner.ts';
-import { partitionOf, type Sharding } from '../../common/slot.ts';
+import { partitionOf } from '../../common/slot.ts';
 import { after } from '../../common/time.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
@@ -17,7 +17,7 @@ import { crossSlot } from '../../redis/resp/errors.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { encodeUsersError, usersErrorIn } from '../../redis/resp/users-errors.ts';
 import { encodeCommand, encodeReply } from '../../redis/resp/writer.ts';
-import { isError } from '../refusal.ts';
+import { isError, TOO_MANY } from '../refusal.ts';
 import type { Routed } from '../routing.ts';
 import { STEPS_CLIENT } from '../step-links.ts';
 import {
@@ -32,14 +32,16 @@ import {
 import type { Job } from '../transactions/job.ts';
 import type { TransactionCounts } from '../transactions/procedure.ts';
 import type { CopiesSize } from '../transactions/txn.ts';
-import { CrossPartitionOrder } from './cross-partition-order.ts';
+import { CrossPartitionOrder, type OrderDeps } from './cross-partition-order.ts';
 import type { GatewayHost } from './gateway-host.ts';
-import { type ForwardedReply, PendingReplies } from './pending-replies.ts';
+import type { ForwardedReply, PendingReplies } from './pending-replies.ts';
 import { sendSteps, type StepsHost } from './step-sender.ts';
+import type { Client, Dispatcher } from '../../redis/frontend/session/dispatcher.ts';
+import { StrayingCommands } from './straying-commands.ts';
 
-interface CrossPartitionDeps extends Config {
+interface CrossPartitionDeps extends Config, OrderDeps {
   readonly host: Omit<StepsHost, 'expect'> & Pick<GatewayHost, 'feed'>;
-  readonly sharding: () => Sharding;
+  readonly dispatcher: Pick<Dispatcher<Client>, 'scripts' | 'sessionOf'>;
   readonly clock: Clock;
   readonly replies: PendingReplies;
 }
@@ -50,10 +52,14 @@ const VIEW_POLL_MS = 20;
 /** The heap that a job takes for each of its commands, and for each argument of a single command. */
 const PIECE_BYTES = 300;
 
+/** Connections have limits of their own. This one also covers the jobs of those that have closed. */
+const TASKS_MAX = 100_000;
+
 export class CrossPartition {
   /** Called after each transaction that has copied values, or could not. */
   onCopies: (job: Job, copies: CopiesSize) => void = () => undefined;
   readonly order: CrossPartitionOrder;
+  readonly #straying: StrayingCommands;
   readonly #steps = new SequenceBuffer<Ticket>();
   readonly #deps: CrossPartitionDeps;
   readonly #runner: Runner<State, Input, Effect>;
@@ -62,7 +68,8 @@ export class CrossPartition {
 
   constructor(deps: CrossPartitionDeps) {
     this.#deps = deps;
-    this.order = new CrossPartitionOrder(deps.sharding);
+    this.#straying = new StrayingCommands(deps.dispatcher.scripts);
+    this.order = new CrossPartitionOrder(deps, this.#straying);
     const host: StepsHost = { ...deps.host, expect: (ticket) => this.#steps.add(ticket) };
     this.#runner = new Runner(
       { step, wakeAt },
@@ -74,7 +81,8 @@ export class CrossPartition {
             sendSteps(host, message, job, (results) => {
               if (task !== undefined) this.#runner.feed({ kind: 'results', task, results });
             }),
-          answer: ({ request, job, reply, copies }) => {
+          answer: ({ request, job, reply, copies, hasStrayed }) => {
+            if (hasStrayed) this.#straying.note(job.commands);
             if (copies.bytes > 0) this.onCopies(job, copies);
             this.#answer(request, job, reply);
           },
@@ -116,20 +124,31 @@ export class CrossPartition {
       PIECE_BYTES *
       job.commands.reduce((sum, command) => sum + (command.spec.onlyKey > 0 ? 1 : command.args.length), 0);
     if (heapBytes >= MEASURED_BYTES && !hasRoom(0, heapBytes)) this.#answer(request, job, memoryFailure());
-    else this.#runner.feed({ kind: 'job', request, job, sharding });
+    else if (this.#runner.state.tasks.size >= TASKS_MAX)
+      this.#answer(request, job, fault('TRYAGAIN', TOO_MANY));
+    else this.#runner.feed({ kind: 'job', request, job, sharding, holdsLane: this.#heldLanes.has(request) });
   }
 
   /**
    * Takes a reply of the gateway's state machine, and returns true, if it is not for a client yet: it answers steps, or
-   * a command that has reached into another partition. That command becomes a job, and its lane waits (Y15).
+   * a command that has reached into another partition. That command becomes a job (Y15).
    */
   takes(forwarded: ForwardedReply): boolean {
     const { request, client, raw = EMPTY, lane, job } = forwarded;
     if (client === STEPS_CLIENT) this.#steps.take(request)?.answerRaw(raw);
     if (job === undefined || lane?.heldBy !== forwarded) return client === STEPS_CLIENT;
-    this.#heldLanes.set(request, lane.partition);
-    this.run(request, job);
+    this.#takeOver(request, job, lane.partition);
     return true;
+  }
+
+  /** The lane serves all clients, so it is held only if it may have later commands of this one. */
+  #takeOver(request: number, job: Job, partition: Partition): void {
+    const { host, dispatcher } = this.#deps;
+    this.#straying.note(job.commands);
+    if (host.isConnected(job.client)) this.order.holdAll(job.client);
+    if (dispatcher.sessionOf(job.client)?.pending === 1) host.feed({ kind: 'lane-released', partition });
+    else this.#heldLanes.set(request, partition);
+    this.run(request, job);
   }
 
   onOrphans(bytes: Buffer): void {

@@ -2,7 +2,7 @@
 import type { Partition } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
+import type { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
 import { slotOfKeys } from '../../redis/commands/check.ts';
 import { qualifiedKeysOf } from '../../redis/commands/part.ts';
 import type { Command, Wait } from '../../redis/frontend/blocking/wait.ts';
@@ -13,9 +13,9 @@ import { encodeCommand } from '../../redis/resp/writer.ts';
 import type { Asker } from '../direct/direct.ts';
 import type { Route } from '../direct/route.ts';
 import { routeCommand } from '../routing.ts';
-import { type Args, Forwarder, stopping } from './forwarder.ts';
-import { HeldWrites } from './held-writes.ts';
-import { NotificationOrder } from './notification-order.ts';
+import { type Args, type Forwarder, stopping } from './forwarder.ts';
+import type { HeldWrites } from './held-writes.ts';
+import type { NotificationOrder } from './notification-order.ts';
 import { OwnerWaits } from './owner-waits.ts';
 
 interface ForwardedWaitsDeps extends Omit<ConstructorParameters<typeof OwnerWaits>[0], 'write'> {

@@ -26,7 +26,7 @@ import { NO_SCRIPTS } from '../state.ts';
 import { type Job, mayStray } from '../transactions/job.ts';
 import type { PassingOn } from '../wrapped-commands.ts';
 import { type Asker, askerWith } from '../direct/direct.ts';
-import { CrossPartition } from './cross-partition.ts';
+import type { CrossPartition } from './cross-partition.ts';
 import { type NotificationOrder } from './notification-order.ts';
 import { type HeldWrites } from './held-writes.ts';
 import {
@@ -177,7 +177,7 @@ export class Forwarder {
   }
 
   /** Followers that lag show no single instant anyway, so MGET and the like stay split for them. */
-  get #keepsReadsWhole(): boolean {
+  get keepsReadsWhole(): boolean {
     const view = this.#deps.view();
     const mayLag = view === undefined || !traits[view.settings.replication].isReadAnywhere;
     return this.maySpan && !(this.#deps.options.readFrom === 'any' && mayLag);
@@ -293,7 +293,7 @@ export class Forwarder {
   /** A standalone Redis runs MGET and DEL atomically, and a ring MGET, so they are not split by slot. */
   #isWhole({ kind }: CommandSpec): boolean {
     if (this.#deps.options.isStandalone === true) return this.supports('cross-slot-commands');
-    return kind === 'read' && this.#keepsReadsWhole;
+    return kind === 'read' && this.keepsReadsWhole;
   }
 
   /** The command is split after all if the first view shows an unfinished upgrade. */

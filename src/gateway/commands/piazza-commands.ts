@@ -24,7 +24,7 @@ import type {
 import { readOnlyReplica } from '../../redis/frontend/session/standalone.ts';
 import { isLibrariesChange } from '../../redis/frontend/session/functions.ts';
 import { type Carried, numberedCommandIn, tracedCommandIn } from '../wrapped-commands.ts';
-import { Forwarder } from './forwarder.ts';
+import type { Forwarder } from './forwarder.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { routeCommand, routeScan, routeSnapshot } from '../routing.ts';
 import type { Sharding } from '../../common/slot.ts';
@@ -179,7 +179,7 @@ export class GatewayPiazzaCommands {
     });
     const scope = this.#router.forwarder.scopeOf(
       connection,
-      spec.kind === 'read' && this.#router.forwarder.maySpan,
+      spec.kind === 'read' && this.#router.forwarder.keepsReadsWhole,
     );
     const routed = routeCommand(this.#router.nextRequest(), spec, { args, raw }, scope);
     this.#router.forwarder.whole(connection, command, routed, carried);

@@ -9,8 +9,9 @@
  */
 import { definiteError, uncertain } from '../../common/fault.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { Failure, NO_LIST } from '../../common/reply.ts';
+import { type Failure, NO_LIST } from '../../common/reply.ts';
 import { partitionOfKey } from '../../common/slot.ts';
+import { sooner } from '../../common/time.ts';
 import { flat } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { DecisionRecord } from '../../redis/keyspace/locks/records.ts';
@@ -25,7 +26,7 @@ import {
   resultsOf,
   type StepResult,
 } from './procedure.ts';
-import { afterSetback } from './setbacks.ts';
+import { afterSetback, unanswered } from './setbacks.ts';
 import { finish, close } from './settling.ts';
 import {
   copiesFor,
@@ -52,6 +53,8 @@ const unfinished = uncertain(
 
 export function* commit(txn: Txn): Procedure<Buffer | Failure> {
   yield { kind: 'turn', keys: keysToQueueAt(txn) };
+  // The client may have connected anew, and written these keys since.
+  if (txn.isAbandoned) return hasLeft;
   trace(txn, 'had its turn');
   for (;;) {
     const plan = planOf(txn);
@@ -92,7 +95,7 @@ function* attemptAt(txn: Txn, plan: Plan): Procedure<AttemptEnd> {
     (_, place) => isOutcome(results[place], 'ran') || isUnknown(results[place]),
   );
   yield* finish(
-    { context, name: attempt.name, deadline: txn.deadline },
+    { context, name: attempt.name, deadline: sooner(txn.deadline, txn.lastTryAt) },
     locked.map(({ partition }) => partition),
   );
   return end;
@@ -133,7 +136,8 @@ function* decide(
   const result = isUnknown(first)
     ? yield* close({ context, name, deadline: deadlineFrom(context) }, host.partition)
     : first;
-  if (result === undefined || isOutcome(result, 'forgotten')) return { reply: undecided };
+  if (result === undefined || isOutcome(result, 'forgotten'))
+    return { reply: txn.isRead ? unanswered : undecided };
   if (!isOutcome(result, 'decided')) return { setbacks: [first] };
   noteReplies(host, result.decision.replies);
   return { reply: yield* complete(txn, attempt, result.decision) };
@@ -145,7 +149,7 @@ function* complete(txn: Txn, { name, host }: Attempt, decision: DecisionRecord):
   context.counts.committed += 1;
   noteCopied(txn, flat(decision.writes.map(({ effects }) => effects)));
   if (!(yield* finish({ context, name, deadline: deadlineFrom(context) }, decision.others, decision)))
-    return unfinished;
+    return txn.isRead ? replyOfTxn(txn) : unfinished;
   context.finished.push({ partition: host, name });
   trace(txn, 'finished');
   return replyOfTxn(txn);

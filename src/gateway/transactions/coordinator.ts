@@ -11,17 +11,18 @@
  */
 import { invariant, unreachable } from '../../common/invariant.ts';
 import { Failure } from '../../common/reply.ts';
-import type { Sharding } from '../../common/slot.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
+import { addTo } from '../../common/util/add-to.ts';
 import { Deque } from '../../common/util/deque.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { attemptName } from '../../redis/keyspace/locks/records.ts';
 import type { Orphan, StepsMessage } from '../../redis/keyspace/locks/steps.ts';
 import type { GatewayName } from '../greeting.ts';
 import { earlier } from '../state.ts';
 import { commit } from './committing.ts';
-import type { Job } from './job.ts';
+import { isMget, type Job, type JobRequest } from './job.ts';
 import { KeyQueues, type Turn } from './key-queues.ts';
-import { isPlainMget, plainMget } from './plain-mget.ts';
+import { mergeableAmong, plainMgets } from './plain-mget.ts';
 import { planOf } from './plan.ts';
 import {
   type Awaited,
@@ -42,7 +43,7 @@ export interface Config {
 }
 
 export type Input = { readonly now: Instant } & (
-  | { readonly kind: 'job'; readonly request: number; readonly job: Job; readonly sharding: Sharding }
+  | ({ readonly kind: 'job' } & JobRequest)
   | { readonly kind: 'results'; readonly task: number; readonly results: readonly StepResult[] }
   | { readonly kind: 'orphans'; readonly orphans: readonly Orphan[] }
   | { readonly kind: 'client-closed'; readonly client: number }
@@ -66,6 +67,8 @@ export type Effect =
       readonly job: Job;
       readonly reply: Buffer | Failure;
       readonly copies: CopiesSize;
+      /** Whether a command has used undeclared keys of another partition. */
+      readonly hasStrayed: boolean;
     };
 
 interface Task {
@@ -81,6 +84,8 @@ export interface State extends Context {
   readonly queues: KeyQueues<Task>;
   readonly tasks: Map<number, Task>;
   lastTask: number;
+  /** The clients with an MGET under way, and their MGETs that have no transaction and no answer yet. */
+  readonly mgets: Map<number, JobRequest[]>;
   /** The tasks that can go on in this step. */
   readonly ready: Deque<Task>;
   readonly paused: Map<Task, Instant>;
@@ -111,6 +116,7 @@ export function init({ gateway, requestTimeoutMs, random }: Config): State {
     newName: () => attemptName(gateway.id, gateway.start, (names += 1)),
     tasks: new Map(),
     lastTask: 0,
+    mgets: new Map(),
     ready: new Deque(),
     paused: new Map(),
     pausedUntil: undefined,
@@ -136,9 +142,7 @@ export const wakeAt = ({ pausedUntil, forgetAt }: State): Instant | undefined =>
 function dispatch(state: State, input: Input): void {
   switch (input.kind) {
     case 'job':
-      return isPlainMget(input.job)
-        ? begin(state, getPlainly(state, input), undefined)
-        : beginTxn(state, input);
+      return isMget(input.job) ? onMget(state, input) : beginTxn(state, input);
     case 'results':
       return resume(state, state.tasks.get(input.task), input.results);
     case 'orphans':
@@ -175,19 +179,41 @@ function onClientClosed({ tasks }: State, client: number): void {
   for (const { txn } of tasks.values()) if (txn?.job.client === client) txn.isAbandoned = true;
 }
 
-type JobInput = Input & { readonly kind: 'job' };
-
-function beginTxn(state: State, { request, job, sharding }: JobInput): void {
-  const txn = txnOf(state, job, sharding);
-  begin(state, transact(state, txn, request), txn);
+function beginTxn(state: State, asked: JobRequest): void {
+  const txn = txnOf(state, asked);
+  begin(state, transact(state, txn, asked.request), txn);
 }
 
-function* getPlainly(state: State, input: JobInput): Procedure<void> {
-  const { request, job, sharding } = input;
-  const reply = yield* plainMget(job, sharding);
-  if (reply === undefined) return beginTxn(state, input);
-  state.counts.read += 1;
-  state.effects.push({ kind: 'answer', request, job, reply, copies: NO_COPIES });
+function onMget(state: State, asked: JobRequest): void {
+  const { client } = asked.job;
+  const isIdle = !state.mgets.has(client);
+  addTo(state.mgets, client, asked);
+  if (isIdle) nextMgets(state, client);
+}
+
+/** Begins a client's waiting MGETs together, or only the first if the fast path has just failed for it. */
+function nextMgets(state: State, client: number, isPlain = true): void {
+  const waiting = state.mgets.get(client) ?? [];
+  const merged = isPlain ? mergeableAmong(waiting) : [];
+  if (merged.length > 0) return begin(state, getPlainly(state, client, merged), undefined);
+  const first = waiting.shift();
+  if (first === undefined) state.mgets.delete(client);
+  else beginTxn(state, first);
+}
+
+function* getPlainly(state: State, client: number, merged: readonly JobRequest[]): Procedure<void> {
+  const replies = yield* plainMgets(merged);
+  state.counts.read += replies.length;
+  for (const [place, { request, job }] of state.mgets.get(client)?.splice(0, replies.length).entries() ?? [])
+    state.effects.push({
+      kind: 'answer',
+      request,
+      job,
+      reply: replies[place] ?? EMPTY,
+      copies: NO_COPIES,
+      hasStrayed: false,
+    });
+  nextMgets(state, client, replies.length === merged.length);
 }
 
 function* transact(state: State, txn: Txn, request: number): Procedure<void> {
@@ -201,7 +227,15 @@ function* transact(state: State, txn: Txn, request: number): Procedure<void> {
   }
   // The transactions that wait for their turn inherit the deadline, so only a queue that makes no progress times out.
   if (!(reply instanceof Failure)) txn.deadline = deadlineFrom(state);
-  state.effects.push({ kind: 'answer', request, job: txn.job, reply, copies: txn.copies });
+  state.effects.push({
+    kind: 'answer',
+    request,
+    job: txn.job,
+    reply,
+    copies: txn.copies,
+    hasStrayed: txn.found.size > 0,
+  });
+  if (isMget(txn.job)) nextMgets(state, txn.job.client);
 }
 
 function begin(state: State, procedure: Procedure<void>, txn: Txn | undefined): void {

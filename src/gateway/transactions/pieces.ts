@@ -3,6 +3,7 @@
  * such as `MSET`, becomes a piece for each partition, and so needs no copies. Any other command is one piece.
  */
 import { type Key, keysIn, type Partition } from '../../common/ids.ts';
+import { ARG_BYTES } from '../../common/limits.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOfKey, type Sharding } from '../../common/slot.ts';
@@ -88,6 +89,11 @@ const SPLITTINGS: ReadonlyMap<string, Splitting> = new Map([
   ['xreadgroup', STREAMS],
 ]);
 
+/** Each piece repeats the command's options. A command whose pieces would be this many times its size stays whole. */
+const GROWTH_MAX = 16;
+
+const weightOfArgs = (args: readonly Buffer[]): number => ARG_BYTES * args.length + totalLength(args);
+
 export function cutOf(command: Part, sharding: Sharding, isInExec: boolean): Cut {
   const { spec, args, database = 0 } = command;
   const keys = keysIn(database, keysOf(spec, args));
@@ -100,6 +106,8 @@ export function cutOf(command: Part, sharding: Sharding, isInExec: boolean): Cut
     return { command, keys, partition: undefined, reply: EMPTY };
   const groups = new Map<number, number[]>();
   partitions.forEach((partition, place) => addTo(groups, splitting.isByKey ? place : partition, place));
+  if (groups.size * weightOfArgs(splitting.argsFor(args, [], keys.length)) > GROWTH_MAX * weightOfArgs(args))
+    return { command, keys, partition: undefined, reply: EMPTY };
   const places = [...groups.values()];
   const pieces = places.map((some) => {
     noteProgress();

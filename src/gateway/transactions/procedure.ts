@@ -5,9 +5,9 @@
 import { isUncertain } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
 import { after, type Instant } from '../../common/time.ts';
-import { KeyMap } from '../../common/util/key-map.ts';
+import type { KeyMap } from '../../common/util/key-map.ts';
 import type { NamedStep, Outcome, StepsMessage } from '../../redis/keyspace/locks/steps.ts';
-import { KeyQueues } from './key-queues.ts';
+import type { KeyQueues } from './key-queues.ts';
 
 export type StepResult = Outcome | Failure;
 
@@ -48,8 +48,8 @@ export interface Context {
 /** A transaction has one request timeout for each of its rounds. */
 const ROUNDS = 3;
 
-export const deadlineFrom = ({ now, requestTimeoutMs }: Context): Instant =>
-  after(now, ROUNDS * requestTimeoutMs);
+export const deadlineFrom = ({ now, requestTimeoutMs }: Context, since = now): Instant =>
+  after(since, ROUNDS * requestTimeoutMs);
 
 export const isPastDeadline = ({ now, isStopping }: Context, deadline: Instant): boolean =>
   isStopping || now >= deadline;

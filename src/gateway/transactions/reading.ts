@@ -7,7 +7,7 @@
  * A partition that passes a check was unchanged and unlocked from its read on. So all are of the instant at which the
  * last of them was read.
  */
-import { Failure } from '../../common/reply.ts';
+import type { Failure } from '../../common/reply.ts';
 import { flat } from '../../common/util/add-to.ts';
 import type { Copy, Outcome } from '../../redis/keyspace/locks/steps.ts';
 import { mayStray } from './job.ts';
@@ -37,7 +37,8 @@ export function* readWithoutLocks(txn: Txn): Procedure<Buffer | Failure | undefi
     const error = yield* afterSetback(txn, plan, setbacks);
     if (error !== undefined) return error;
     if (setbacks.every((result) => isOutcome(result, 'changed'))) conflicts += 1;
-    if (setbacks.some((result) => isOutcome(result, 'needs'))) [plan, reads] = [planOf(txn), new Map()];
+    if (setbacks.some((result) => isOutcome(result, 'needs')))
+      [plan, reads] = [planOf(txn), new Map<Assignment, Ran>()];
   }
   return undefined;
 }

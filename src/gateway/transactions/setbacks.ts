@@ -3,6 +3,7 @@ import { type Key, keyBytes } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { quoted } from '../../common/text/quoted.ts';
+import { sooner } from '../../common/time.ts';
 import { flat } from '../../common/util/add-to.ts';
 import { doublingPauseMs } from '../../common/util/doubling-pause.ts';
 import { COPIES_BYTES_MAX } from '../../redis/keyspace/locks/steps.ts';
@@ -32,7 +33,7 @@ const contended = fault(
   'TRYAGAIN',
   'other transactions over several partitions have held its keys for too long',
 );
-const unanswered = fault('CLUSTERDOWN', 'a slave did not answer a step of the transaction');
+export const unanswered = fault('CLUSTERDOWN', 'a slave did not answer a step of the transaction');
 
 const namesOf = (keys: readonly Key[]): string =>
   [...new Set(keys)].map((key) => quoted(keyBytes(key).subarray(0, NAME_BYTES_MAX))).join(', ');
@@ -55,7 +56,8 @@ export function* afterSetback(
   if (needed.length > 0) return provideFor(txn, plan, needed);
   const [failure] = failures;
   noteConflicts(txn, results);
-  if (txn.isAbandoned || isPastDeadline(txn.context, txn.deadline)) return lastErrorOf(failure);
+  if (txn.isAbandoned || isPastDeadline(txn.context, sooner(txn.deadline, txn.lastTryAt)))
+    return lastErrorOf(failure);
   const ms = doublingPauseMs(failure === undefined ? BUSY_PAUSE : PAUSE, txn.pauses);
   txn.pauses += 1;
   trace(txn, failure === undefined ? 'met a conflict' : 'was refused');

@@ -3,9 +3,9 @@ import { hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/draw
 import { encodeSpans, type Mark, rounded } from '../../common/message/trace.ts';
 import { type Key, type Partition, partition } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { Failure } from '../../common/reply.ts';
+import type { Failure } from '../../common/reply.ts';
 import { partitionOf, partitionOfKey, type Sharding } from '../../common/slot.ts';
-import type { Instant } from '../../common/time.ts';
+import { after, FOREVER, type Instant } from '../../common/time.ts';
 import { flat } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
@@ -14,7 +14,7 @@ import { replyTooLarge } from '../../redis/keyspace/reply-size.ts';
 import { REPLY_BYTES_MAX } from '../../redis/resp/scanner.ts';
 import { encodeReply } from '../../redis/resp/writer.ts';
 import { isError } from '../refusal.ts';
-import type { Job } from './job.ts';
+import type { Job, JobRequest } from './job.ts';
 import { type Cut, cutOf, encodedList, type Piece, piecesIn, replyOfCut } from './pieces.ts';
 import type { Planned } from './plan.ts';
 import { type Context, deadlineFrom } from './procedure.ts';
@@ -28,6 +28,8 @@ export interface Txn extends Planned {
   host: Partition;
   /** No attempt begins after this time, except the first. */
   deadline: Instant;
+  /** Like `deadline`, but no progress postpones it. */
+  readonly lastTryAt: Instant;
   /** Whether the client has left. */
   isAbandoned: boolean;
   priority: number | undefined;
@@ -58,10 +60,13 @@ const FIRST_COPY_BYTES_MAX = 64 << 10;
 const TTL_SHARE = 1 / 3;
 const TTL_MS_PER_KEY = 0.1;
 
+/** A transaction that holds a lane gives up after this share of the request timeout, before the lane's commands do. */
+const HOLDING_SHARE = 2 / 3;
+
 /** A trace has room for 64 marks. */
 const MARKS_MAX = 60;
 
-export function txnOf(context: Context, job: Job, sharding: Sharding): Txn {
+export function txnOf(context: Context, { job, sharding, holdsLane, now }: JobRequest): Txn {
   const cuts = job.commands.map((command) => cutOf(command, sharding, job.form === 'exec'));
   const pieces = flat(cuts.map(piecesIn));
   const keyCount = pieces.reduce((sum, { keys }) => sum + keys.length, 0);
@@ -76,7 +81,8 @@ export function txnOf(context: Context, job: Job, sharding: Sharding): Txn {
     found: new KeyMap(),
     beganAt: context.now,
     host: hostOf(context, pieces, job, sharding),
-    deadline: deadlineFrom(context),
+    deadline: deadlineFrom(context, now),
+    lastTryAt: holdsLane ? after(now, HOLDING_SHARE * context.requestTimeoutMs) : FOREVER,
     isAbandoned: false,
     priority: undefined,
     ttlMs: TTL_SHARE * context.requestTimeoutMs + TTL_MS_PER_KEY * keyCount,

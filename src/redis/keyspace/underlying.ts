@@ -6,6 +6,7 @@ import type { Conditions } from './conditions.ts';
 import type { Changed, Committed, Entry } from './entry.ts';
 import type { TypeOfRecord } from './stored-type.ts';
 import type { Time } from './time.ts';
+import type { Failure, Reply } from '../../common/reply.ts';
 
 export interface Underlying extends Time, Conditions {
   /** The source of randomness for commands such as SRANDMEMBER. */
@@ -28,4 +29,12 @@ export interface Underlying extends Time, Conditions {
    * committed keys. Omitted, or returns undefined, if the partition does not hold all keys.
    */
   below?(changed: Changed): Committed | undefined;
+}
+
+/** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
+export interface ScriptRunner<On> {
+  run(args: readonly Buffer[], writeSet: On): Reply;
+  /** The error for a script's commands that need space, and a runner that has another one. */
+  readonly refusalToGrow?: Failure | undefined;
+  under?(refusalToGrow: Failure): ScriptRunner<On>;
 }

@@ -24,7 +24,7 @@
  */
 import { noteWork, draw, MEASURED_BYTES } from '../../common/memory/drawing.ts';
 import type { Message } from '../../common/pubsub.ts';
-import { type DatabaseMap, FLUSH_KEY, UNSWAPPED } from './database-map.ts';
+import { type DatabaseMap, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
@@ -34,7 +34,7 @@ import type { Prng } from '../../common/util/prng.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from './dumped-keys.ts';
-import type { Prepared } from './locks/records.ts';
+import type { Replayed } from './locks/records.ts';
 import { maySee, type User } from './rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../common/limits.ts';
 import type { ReplyPart } from './reply-part.ts';
@@ -58,7 +58,7 @@ import { isLargeEntry, type Large, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import type { TypeOfRecord } from './stored-type.ts';
-import type { Underlying } from './underlying.ts';
+import type { ScriptRunner, Underlying } from './underlying.ts';
 import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './command-error.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
@@ -66,13 +66,7 @@ import { wholeOf, wholeStringOf, movedToPages, needsPages, copyOfLarge } from '.
 
 export type { Effect, Entry } from './entry.ts';
 
-/** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
-export interface Scripts {
-  run(args: readonly Buffer[], writeSet: WriteSet): Reply;
-  /** The error for a script's commands that need space, and a runner that has another one. */
-  readonly refusalToGrow?: Failure | undefined;
-  under?(refusalToGrow: Failure): Scripts;
-}
+export type Scripts = ScriptRunner<WriteSet>;
 
 /** The data underneath a write set, with the runners for its scripts and searches. */
 export interface ReadView extends Underlying {
@@ -82,8 +76,6 @@ export interface ReadView extends Underlying {
 }
 
 export type Write = (args: readonly Buffer[], writeSet: WriteSet) => Reply;
-
-type Replayed = { readonly [Name in keyof Prepared]?: Prepared[Name] | undefined };
 
 const NOTHING: readonly never[] = [];
 
@@ -398,11 +390,6 @@ export class WriteSet implements Data, ReadView {
     if (effect?.kind === 'put') this.#effects?.set(effect.key, { isEdit: true, ...effect });
   }
 
-  /** Deletes everything in the partition except the records in `kept`. The command must do nothing else. */
-  flush(kept: readonly Effect[]): void {
-    for (const effect of [{ kind: 'delete', key: FLUSH_KEY } as const, ...kept]) this.#add(effect);
-  }
-
   put(name: Key, { value, isCollection, expiresAt }: Entry): void {
     if (isPast(expiresAt, this.expiredUpTo)) return this.expire(name);
     const key = this.keyOf(name);
@@ -557,17 +544,15 @@ export class WriteSet implements Data, ReadView {
   }
 
   /** Takes over what commands have done on another write set, on top of the same data. */
-  replay({ effects = NOTHING, planted = NOTHING, changes, messages = NOTHING }: Replayed): void {
-    if (planted.length > 0) this.#collections.notePlanted(planted);
-    for (const effect of effects) this.#take(effect);
-    if (changes !== undefined) addAll((this.#changes ??= []), changes);
-    if (messages.length > 0) addAll((this.#messages ??= []), messages);
+  replay(done: Replayed): void {
+    if (done.changes !== undefined) addAll((this.#changes ??= []), done.changes);
+    this.#takeWrites(done);
   }
 
-  #takeWrites(part: WriteSet): void {
-    if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
-    if (part.#effects !== undefined) for (const effect of part.#effects.list()) this.#take(effect);
-    if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
+  #takeWrites({ effects = NOTHING, planted = NOTHING, messages = NOTHING }: Replayed): void {
+    if (planted.length > 0) this.#collections.notePlanted(planted);
+    for (const effect of effects) this.#take(effect);
+    if (messages.length > 0) addAll((this.#messages ??= []), messages);
     this.#opened?.closeIfFull();
     this.#checkBytes();
   }

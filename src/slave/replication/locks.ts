@@ -1,9 +1,12 @@
 /** The locks of a partition as its owner's next write sees them, that is, with all uncommitted entries (protocol, Y2). */
 import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
+import type { Stamp } from '../../common/time.ts';
 import { FLUSH_KEY } from '../../redis/keyspace/database-map.ts';
+import { isGone } from '../../redis/keyspace/field-times.ts';
 import type { Replica } from './replica.ts';
 import type { Lock } from '../log/lock-table.ts';
+import type { Entry } from '../../redis/keyspace/entry.ts';
 
 type Locking = Pick<Replica, 'prepared' | 'table'>;
 
@@ -41,3 +44,7 @@ export const anyLock = (replica: Locking): Lock | undefined =>
 /** Whether a lock names the key, even one whose beginning or end is not committed yet. */
 export const mayBeLocked = ({ prepared, table }: Locking, key: Key): boolean =>
   (prepared.locks?.lockOn(key) ?? table.transactions?.lockOn(key)) !== undefined;
+
+/** Whether a scan shows the key. A locked key has not expired, since its transaction may prolong it (Y10). */
+export const isListed = (replica: Locking, key: Key, stored: Entry, now: Stamp): boolean =>
+  !isGone(stored, now) || mayBeLocked(replica, key);

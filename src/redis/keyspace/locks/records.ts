@@ -51,6 +51,9 @@ export interface Prepared {
   readonly messages: readonly Message[];
 }
 
+/** Any parts of a `Prepared`. */
+export type Replayed = { readonly [Name in keyof Prepared]?: Prepared[Name] | undefined };
+
 export interface DecisionRecord {
   /** When the attempt was decided, by the host's clock. */
   readonly at: number;

@@ -28,8 +28,8 @@ import {
 } from '../../../redis/commands/scatter-gather.ts';
 import { deleteIfFew, emptyBesideOthers } from '../../../redis/commands/generic/flush.ts';
 import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
-import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
-import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { DATABASE_MAP_KEY, FLUSH_KEY } from '../../../redis/keyspace/database-map.ts';
+import type { Effect, Entry, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
 import type { Replica } from '../../replication/replica.ts';
@@ -37,7 +37,6 @@ import type { State } from '../../state.ts';
 import { latestOf } from '../requests/read-view.ts';
 import type { ClientCommand } from '../requests/request.ts';
 import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
-import type { Entry } from '../../../redis/keyspace/write-set.ts';
 
 /** `args`: what follows FLUSH. */
 export function flushWriteIn(state: State, [index, arg, swaps]: readonly Buffer[]): ClientCommand | Failure {
@@ -121,7 +120,10 @@ function flush(
   const kept = catalogOf({ committed, changed }).filter(([key]) => outlastsFlush(key, database));
   if (map !== undefined) kept.unshift([DATABASE_MAP_KEY, map]);
   addAll(kept, transactionRecordsOf(replica, committed, changed));
-  writeSet.flush(kept.map(([key, entry]) => ({ ...entry, kind: 'put', key })));
+  flushAllBut(
+    writeSet,
+    kept.map(([key, entry]) => ({ ...entry, kind: 'put', key })),
+  );
   return true;
 }
 
@@ -136,4 +138,9 @@ function transactionRecordsOf(
   for (const [key, entry] of changed)
     if (entry !== undefined && isOfTransaction(key)) records.push([key, entry]);
   return records;
+}
+
+/** Deletes everything in the partition except the records in `kept`. The command must do nothing else. */
+export function flushAllBut(writeSet: WriteSet, kept: readonly Effect[]): void {
+  writeSet.replay({ effects: [{ kind: 'delete', key: FLUSH_KEY }, ...kept] });
 }

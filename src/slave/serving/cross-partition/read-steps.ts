@@ -1,10 +1,10 @@
 /** The steps with which a transaction reads several partitions without locks (protocol, Y8). */
 import type { Key } from '../../../common/ids.ts';
-import { Failure } from '../../../common/reply.ts';
+import type { Failure } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { FLUSH_KEY } from '../../../redis/keyspace/database-map.ts';
 import type { Check, Outcome } from '../../../redis/keyspace/locks/steps.ts';
-import { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { EffectReader } from '../../log/entry.ts';
 import { mayBeLocked, mayHaveLocks } from '../../replication/locks.ts';
 import type { Replica } from '../../replication/replica.ts';

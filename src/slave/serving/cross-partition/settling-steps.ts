@@ -16,7 +16,7 @@ import {
   PREPARED,
 } from '../../../redis/keyspace/locks/records.ts';
 import type { FinishStep, NamedStep, Outcome } from '../../../redis/keyspace/locks/steps.ts';
-import { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { imported } from './copies.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 

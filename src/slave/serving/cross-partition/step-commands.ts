@@ -29,14 +29,15 @@ import {
   type StepsMessage,
 } from '../../../redis/keyspace/locks/steps.ts';
 import type { Write, WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { decodeReply } from '../../../redis/resp/decoder.ts';
 import type { Ticket } from '../../../redis/resp/reply-queue.ts';
 import { transactionFingerprintOf } from '../../quarantine/fingerprints.ts';
 import type { State } from '../../state.ts';
 import type { Notified } from '../blocking/gateway-waiters.ts';
-import { DataCommands, type DataHost } from '../commands/data-commands.ts';
+import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import { Client, nobody } from '../links/client.ts';
 import type { ClientCommand } from '../requests/request.ts';
-import { Transactions } from '../transactions/transactions.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { KeyClaims } from './claims.ts';
 import type { CopyBudget } from './copies.ts';
 import { decideStep, lockStep } from './lock-steps.ts';
@@ -46,6 +47,7 @@ import { checkStep, readStep } from './read-steps.ts';
 import { closeStep, finishStep, forgetStep } from './settling-steps.ts';
 import type { Run } from '../../../redis/datatypes/row.ts';
 import { commandsIn } from '../../../redis/frontend/transactions/packed-commands.ts';
+import { isWellFormed } from './well-formed.ts';
 
 const malformed = new Failure('ERR invalid steps from a gateway');
 const tooEarly = fault('TRYAGAIN', 'this slave has not heard yet that the upgrade is finished');
@@ -95,7 +97,12 @@ export class StepCommands {
     if (view === undefined || !supports(view, 'cross-partition-transactions'))
       return connection.reply(tooEarly);
     const message = decoded(STEPS, pieces.length > 1 ? Buffer.concat(pieces) : (pieces[0] ?? EMPTY));
-    if (message === undefined || client.order === undefined || connection.isForReads)
+    if (
+      message === undefined ||
+      !isWellFormed(message, view.settings) ||
+      client.order === undefined ||
+      connection.isForReads
+    )
       return connection.reply(malformed);
     const outcomes = this.#outcomesAtOnce(message);
     if (outcomes === undefined) this.#submit(this.#commandsOf(client, message), connection.defer());
@@ -131,17 +138,21 @@ export class StepCommands {
     const replies: Reply[] = commands.map(() => undefined);
     let left = commands.length;
     if (left === 0) return ticket.answer(replies);
-    const asker = new Client(nobody);
-    asker.isServer = true;
-    for (const [place, command] of commands.entries()) {
-      const finish = (reply: Reply): Reply => {
+    let next = 0;
+    const defer = (place = next): Ticket => {
+      const answer = (reply: Reply): void => {
         replies[place] = reply;
         if ((left -= 1) === 0) ticket.answer(replies);
-        return undefined;
       };
-      if (command instanceof Failure) finish(command);
-      else if (command.run.kind === 'write') this.#data.write(asker, command, finish);
-      else this.#data.ask(asker, command, finish);
+      return { answer, answerRaw: (raw) => answer(decodeReply(raw)) };
+    };
+    const asker = new Client({ ...nobody, reply: (reply) => defer().answer(reply), defer: () => defer() });
+    asker.isServer = true;
+    for (const command of commands) {
+      if (command instanceof Failure) asker.connection.reply(command);
+      else if (command.run.kind === 'write') this.#data.write(asker, command);
+      else this.#data.ask(asker, command);
+      next += 1;
     }
   }
 

@@ -13,7 +13,7 @@ import { type Effect, type Scripts, type Write, WriteSet } from '../../../redis/
 import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
-import { KeyClaims } from './claims.ts';
+import type { KeyClaims } from './claims.ts';
 import { type CopyBudget, copyOfKey } from './copies.ts';
 import { isForeign, type StepView, stepViewOf } from './step-view.ts';
 

@@ -95,20 +95,25 @@ function readTable(
   const reply = runInPart(state, writeSet, reading);
   if (readView.hasSpanned) return spansPartitions;
   const isStrong = state.host.protocol.strongReads !== undefined;
-  if ((isOwner || isStrong) && readView.lockMetBy(writeSet, reading.run) !== undefined)
-    return isOwner ? 'later' : redirect(state, reading);
-  // Only the declared keys were checked for uncommitted writes, so a read of other keys may be stale (L8).
+  const mayBeStale = !isOwner && !isStrong;
   const isAnswered =
-    (isSettled(writeSet, replica) || keepsExpired(state.move)) && !(isStrong && readView.hasStrayed);
+    isCurrent(state, replica, readView, writeSet) &&
+    (mayBeStale || readView.lockMetBy(writeSet, reading.run) === undefined);
   // Update the keyspace statistics and notifications, unless the read will be evaluated again, which would count it
   // twice.
-  if (isAnswered || !(isOwner || isStrong)) {
+  if (isAnswered || mayBeStale) {
     countLookups(state, writeSet.lookups);
     noteNotifications(state, reading, writeSet);
   }
   if (isAnswered) return isLong(writeSet) ? announceParts(state, reading, readView, now) : reply;
   if (isOwner) return 'later';
   return isStrong ? redirect(state, reading) : reply;
+}
+
+function isCurrent(state: State, replica: Replica, readView: PartitionReadView, writeSet: WriteSet): boolean {
+  const isStrong = state.host.protocol.strongReads !== undefined;
+  // Only the declared keys were checked for uncommitted writes, so a read of other keys may be stale (L8).
+  return (isSettled(writeSet, replica) || keepsExpired(state.move)) && !(isStrong && readView.hasStrayed);
 }
 
 function noteNotifications({ host }: State, { partition, args }: ReadCommand, writeSet: WriteSet): void {

@@ -6,7 +6,7 @@
  */
 import { isPagedString } from '../../../redis/keyspace/strings/pieces.ts';
 import { typeOfRecord } from '../../../redis/datatypes/table.ts';
-import { mayBeLocked } from '../../replication/locks.ts';
+import { isListed } from '../../replication/locks.ts';
 import type { NextEntries } from '../backup/collection-probe.ts';
 import type { StoredDatabases } from '../backup/stored-databases.ts';
 import { matcherOf } from '../../../common/glob/glob.ts';
@@ -116,7 +116,7 @@ export function pageOf(state: State, page: Page, time: Time): Reply {
   const pageTo = (end: Buffer | undefined): Reply => [Buffer.from(end?.toString('base64') ?? ''), items];
   let left = PAGE_BYTES;
   for (const { key: name, stored } of records) {
-    if (isGone(stored, time.now) && !mayBeLocked(replica, name)) continue;
+    if (!isListed(replica, name, stored, time.now)) continue;
     // A collection must reflect a single moment, so it is read whole.
     const whole = partOfEntry(
       stored,
@@ -188,11 +188,7 @@ export function keysPageOf(
   for (const { key: name, stored } of records) {
     noteProgress();
     const isWanted = type === undefined || typeOf(stored) === type;
-    if (
-      isWanted &&
-      (hasExpired || !isGone(stored, now) || mayBeLocked(replica, name)) &&
-      matches(nameOf(name))
-    )
+    if (isWanted && (hasExpired || isListed(replica, name, stored, now)) && matches(nameOf(name)))
       keys.push(keyBytes(name));
   }
   const page = [last === undefined ? undefined : keyBytes(last), records.length, keys];

@@ -6,7 +6,7 @@
  * that outlasts two request timeouts makes its keys fail at once, so that the partition's other keys stay available.
  */
 import { fault, shortage } from '../../../common/fault.ts';
-import { Failure } from '../../../common/reply.ts';
+import type { Failure } from '../../../common/reply.ts';
 import { after, sooner } from '../../../common/time.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
 import { isHeld } from '../../replication/locks.ts';
@@ -35,12 +35,17 @@ export function awaitLock(state: State, replica: Replica, request: Request, lock
     request.isFromGateway === true
       ? after(sooner(metAt, request.at), GATEWAY_WAIT * requestTimeoutMs)
       : after(request.at, requestTimeoutMs);
-  const queues = state.lockQueues.get(replica) ?? new Map<object, LockQueue>();
-  state.lockQueues.set(
-    replica,
-    queues.set(request.from, { lock, until, requests: [request], isRepeated: false }),
-  );
+  addQueue(state, replica, request, { lock, until, requests: [request], isRepeated: false });
   return undefined;
+}
+
+function addQueue({ lockQueues }: State, replica: Replica, { from }: Request, queue: LockQueue): void {
+  lockQueues.set(replica, (lockQueues.get(replica) ?? new Map<object, LockQueue>()).set(from, queue));
+}
+
+/** Refuses what follows this read on its link in this step. A write would overtake the read, which has no number (E8). */
+export function refuseBehind(state: State, replica: Replica, read: Request): void {
+  addQueue(state, replica, read, { lock: undefined, until: state.host.now, requests: [], isRepeated: false });
 }
 
 /** Queues the request, and returns true, if an earlier request of its connection waits for a lock. */
@@ -63,7 +68,7 @@ export function resumeUnlocked(
   const queues = lockQueues.get(replica);
   if (queues === undefined) return;
   for (const [from, { lock, requests }] of [...queues]) {
-    if (isHeld(replica, lock)) continue;
+    if (lock === undefined || isHeld(replica, lock)) continue;
     queues.delete(from);
     for (const request of requests) retry(request);
     const next = queues.get(from);

@@ -53,7 +53,7 @@ import {
 import { duringMove, evaluate } from './evaluation.ts';
 import { judge } from '../writes/known-writes.ts';
 import { isLong, announceParts, runInPart } from '../reads/long-replies.ts';
-import { awaitLock, queuesBehindLock, resumeUnlocked } from './lock-waits.ts';
+import { awaitLock, queuesBehindLock, refuseBehind, resumeUnlocked } from './lock-waits.ts';
 import { park, parkForCooldown, parksForCooldown, takeReleased } from './parked.ts';
 import { isPaused } from '../backup/pause.ts';
 import { isSettling, type Look, maySpan, type Request } from './request.ts';
@@ -182,18 +182,24 @@ const mayOvertake = (state: State, replica: Replica, { run, isBehind }: Request)
 
 function takeAsOwner(state: State, batch: WriteBatch, replica: Replica, request: Request): void {
   const { run } = request;
-  if (run.kind === 'read') {
-    const reply = request.isBehind ? 'later' : readCommitted(state, readingOf(request), state.host);
-    if (reply !== 'later') return state.host.out.answer(request.ticket, reply);
-    const evaluated = unlessDamaged(state, replica, () => evaluateRead(state, batch, replica, request));
-    if (evaluated instanceof Failure) return state.host.out.answer(request.ticket, evaluated);
-    return evaluated && waitOrAsk(state, replica, request, evaluated);
-  }
+  if (run.kind === 'read') return takeRead(state, batch, replica, request);
   if (run.kind === 'look') {
     const look: Look = (time) => unlessDamaged(state, replica, () => run.look(time));
     return answerWhenCommitted(state, replica, evaluateLook(batch, replica, request, look));
   }
   evaluateWrite(state, batch, replica, request);
+}
+
+function takeRead(state: State, batch: WriteBatch, replica: Replica, request: Request): void {
+  const reply = request.isBehind ? 'later' : readCommitted(state, readingOf(request), state.host);
+  const evaluated =
+    reply === 'later'
+      ? unlessDamaged(state, replica, () => evaluateRead(state, batch, replica, request))
+      : undefined;
+  if (reply === spansPartitions || evaluated === spansPartitions) refuseBehind(state, replica, request);
+  if (reply !== 'later') state.host.out.answer(request.ticket, reply);
+  else if (evaluated instanceof Failure) state.host.out.answer(request.ticket, evaluated);
+  else if (evaluated !== undefined) waitOrAsk(state, replica, request, evaluated);
 }
 
 function evaluateWrite(state: State, batch: WriteBatch, replica: Replica, request: Request): void {
@@ -266,8 +272,7 @@ function evaluateNew(
   if (pendingEntry.readView.hasSpanned) return spansPartitions;
   const lock = pendingEntry.readView.lockMetBy(writeSet, run);
   if (lock !== undefined) return awaitLock(state, replica, request, lock);
-  if (wokenBy(replica, writeSet, request.args).length > 0 && !areGatewaysHeard(state, replica, request.at))
-    return 'later';
+  if (awaitsProbe(state, replica, request, writeSet)) return 'later';
   countLookups(state, writeSet.lookups);
   const isKept = batch.kept.admit(dedupTable, request, found, writeSet.effects);
   if (typeof isKept !== 'boolean') return isKept;
@@ -287,6 +292,10 @@ function evaluateNew(
   batch.endIfLarge(pendingEntry);
   return undefined;
 }
+
+/** Whether the write would serve a waiter while a gateway may be dead (W15). */
+const awaitsProbe = (state: State, replica: Replica, request: Request, writeSet: WriteSet): boolean =>
+  wokenBy(replica, writeSet, request.args).length > 0 && !areGatewaysHeard(state, replica, request.at);
 
 function replyOf(state: State, writeSet: WriteSet, run: Run, request: Request): Reply {
   if (hasLeft(request.waiter)) return NO_LIST;

@@ -9,7 +9,7 @@ import { type Host, isShort, type Replica } from '../../replication/replica.ts';
 import type { Ballot } from '../../replication/role.ts';
 import type { State } from '../../state.ts';
 import { lacksGoodReplicas, refusalWithoutReplicas } from '../writes/replicas-to-write.ts';
-import { WriteBatch } from '../writes/write-batch.ts';
+import type { WriteBatch } from '../writes/write-batch.ts';
 import { isSettling, type Request } from './request.ts';
 
 export const NOREPLICAS = fault('NOREPLICAS');
@@ -29,17 +29,26 @@ export function admit(
   const permission = permissionFor(replica, request, host);
   if (isSettling(request))
     return permission instanceof Failure && refusalIn(permission.text) === undefined ? 'granted' : permission;
-  if (permission !== 'granted') return permission;
+  return permission === 'granted' ? admitByLimits(state, batch, replica, request) : permission;
+}
+
+function admitByLimits(
+  state: State,
+  batch: WriteBatch,
+  replica: Replica,
+  request: Request,
+): Failure | 'granted' | 'later' {
+  const { host } = state;
   if (lacksGoodReplicas(state, replica.partition)) {
     batch.pendingEntry(replica).readView.refusalToGrow = noGoodReplicas;
-    return refusalWithoutReplicas(state, request.args) ?? permission;
+    return refusalWithoutReplicas(state, request.args) ?? 'granted';
   }
   const room = batch.eviction?.makeRoom(replica);
   if (room === 'later') return room;
   if (room === 'full' && request.grows) return isKeyword(request.args[0] ?? EMPTY, 'exec') ? oomInExec : oom;
   const growth = room === 'full' ? oom : permissionFor(replica, { at: request.at, grows: true }, host);
   batch.pendingEntry(replica).readView.refusalToGrow = typeof growth === 'string' ? undefined : growth;
-  return permission;
+  return 'granted';
 }
 
 /** Whether the replicas allow a write now. `later` means that a two-phase vote is pending. */
