@@ -1,7 +1,7 @@
 /**
  * Keeps a connection's commands in order within each partition, although cross-partition transactions bypass the lanes.
  * A command waits for its connection's replies if it shares a partition with an unanswered one, and either of the two is
- * such a transaction. Beside a script that is known to stray, only commands of its own lane may be unanswered (Y15).
+ * such a transaction. Beside a script that may stray, only commands of its own lane may be unanswered (Y15).
  */
 import type { Partition } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
@@ -13,7 +13,7 @@ import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Client } from '../../redis/frontend/session/role.ts';
 import { commandIn } from '../../redis/resp/piazza/wrapped.ts';
 import { awaitsReplies } from '../../redis/resp/suspension/suspended-command.ts';
-import { isMget, type Job } from '../transactions/job.ts';
+import { isMget, type Job, mayStray } from '../transactions/job.ts';
 import type { StrayingCommands } from './straying-commands.ts';
 
 /** Two commands that go the same way keep their order without waiting here, unless both are transactions. */
@@ -73,11 +73,15 @@ export class CrossPartitionOrder {
     return true;
   }
 
-  #strays({ transaction }: Client, spec: CommandSpec | undefined, args: readonly Buffer[]): boolean {
-    if (!this.#straying.areAny || spec === undefined) return false;
-    return transaction.isOpen
-      ? transaction.queued.some((command) => this.#straying.has(command))
-      : this.#straying.has({ spec, args });
+  #strays(
+    { transaction, connection }: Client,
+    spec: CommandSpec | undefined,
+    args: readonly Buffer[],
+  ): boolean {
+    if (spec === undefined) return false;
+    const isAlone = connection.pending === 0;
+    if (!transaction.isOpen) return mayStray(spec) && this.#straying.suspects({ spec, args }, isAlone);
+    return transaction.queued.some((command) => this.#straying.suspects(command, isAlone));
   }
 
   /** WATCH and a plain DEL go through the lanes, whatever their keys are. */
