@@ -102,10 +102,10 @@ export const work: readonly Bug[] = [
     rule: 'W16',
     leavesOut:
       'Who has waited long enough is told so, though the owner is just being asked: the element that it gives is lost.',
-    test: 'test/redis/frontend/compat/retrying-clients.test.ts',
+    test: 'test/redis/frontend/blocking/retrying-clients.test.ts',
     edits: [
       {
-        file: 'src/redis/frontend/compat/retrying-clients.ts',
+        file: 'src/redis/frontend/blocking/retrying-clients.ts',
         find: "    if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');\n",
         replace: "    this.#leave(waiter, 'timeout');\n",
       },

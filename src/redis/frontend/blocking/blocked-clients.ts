@@ -17,7 +17,7 @@ import { noteProgress } from '../../../common/progress.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { type BlockedRequest, type Ending, PAUSE_MS } from './request.ts';
-import { RetryingClients } from '../compat/retrying-clients.ts';
+import { RetryingClients } from './retrying-clients.ts';
 import type { Interruption, SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Finding } from '../../datatypes/blocking-rule.ts';
 
@@ -42,7 +42,7 @@ interface Blocked {
 }
 
 export class BlockedClients {
-  /** The clients that block by retrying their command, because owners of an older version cannot queue waits. */
+  /** The clients that block by retrying their command, because no owner can queue their waits. */
   readonly retrying: RetryingClients;
   readonly #clock: Pick<Clock, 'after'>;
   readonly #blocked = new Map<object, Blocked>();

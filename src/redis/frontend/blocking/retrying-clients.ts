@@ -1,7 +1,8 @@
 /**
- * The fallback for blocking commands during a rolling upgrade. Older owners cannot queue blocked clients, so the
- * client's server retries the command whenever a key changes (protocol, W16). A "round" is one batch of such retries. A
- * client "asks" by running its command without blocking, and "probes" by checking for data without popping it.
+ * Blocks the clients that no owner can keep waiting: those on keys of several partitions (protocol, Y13), and all
+ * during an upgrade from older owners (W16). The client's server retries the command whenever a key changes. A "round"
+ * is one batch of such retries. A client "asks" by running its command without blocking, and "probes" by checking for
+ * data without popping it.
  *
  *     BLPOP ─► nobody is blocked at its keys ─► it asks the owner ─► an element: answered
  *        └───► others are ─► it probes ─► something is there: it asks after them   │
@@ -26,7 +27,7 @@ import type { KeyChange } from '../../../common/key-change.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Clock } from '../../../common/runner.ts';
-import { type BlockedRequest, type Ending, type Group, PAUSE_MS } from '../blocking/request.ts';
+import { type BlockedRequest, type Ending, type Group, PAUSE_MS } from './request.ts';
 import { afterTimeout } from '../../../common/util/long-timer.ts';
 import type { Finding } from '../../datatypes/blocking-rule.ts';
 

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { type Key, key } from '../../../../src/common/ids.ts';
-import { RetryingClients } from '../../../../src/redis/frontend/compat/retrying-clients.ts';
+import { RetryingClients } from '../../../../src/redis/frontend/blocking/retrying-clients.ts';
 import { type Finding, mayAddElements } from '../../../../src/redis/datatypes/blocking-rule.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 
