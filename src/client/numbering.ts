@@ -5,7 +5,7 @@
  *     SET k v  ─►  PIAZZA ONCE 8a…f1 7 1766239200000 SET k v
  *                              writer id, sequence number, deadline
  *
- * Redis does not support this, and Piazza does not support it for commands that span several slots. Such writes are
+ * Redis does not support this, and Piazza does not support it for writes to several partitions. Such writes are
  * sent unwrapped, and their outcome is unknown if no reply arrives. This file does no I/O, and reads no clock.
  */
 import { isNotNumbered } from '../redis/commands/piazza/once.ts';

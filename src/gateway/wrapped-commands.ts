@@ -6,7 +6,7 @@ import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Clock } from '../common/runner.ts';
 import { crossSlot } from '../redis/resp/errors.ts';
-import { notNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
+import { spansWhenNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
 import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
 import type { Queued } from '../redis/frontend/transactions/transaction.ts';
 import { type TicketWrapper, completed, numbered } from './commands/tickets.ts';
@@ -45,7 +45,7 @@ export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
   if (write instanceof Failure) return write;
   return {
     command: { spec: write.spec, args: write.args },
-    split: notNumbered,
+    split: spansWhenNumbered,
     form: undefined,
     wrap: numbered,
   };

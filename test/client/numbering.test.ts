@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { WriteNumbering } from '../../src/client/numbering.ts';
-import { notNumbered } from '../../src/redis/commands/piazza/once.ts';
+import { notNumbered, spansWhenNumbered } from '../../src/redis/commands/piazza/once.ts';
 
 const NOW = 1_000_000;
 
@@ -47,6 +47,8 @@ describe('the numbering of writes', () => {
     const numbering = begun();
     expect(numbering.isPlain(['PIAZZA', 'DRAIN', 's1'])).to.equal(true);
     expect(numbering.isPlain(['mset', 'a', '1'])).to.equal(false);
+    expect(numbering.mayGoOn(spansWhenNumbered.text, ['MSET', 'a', '1', 'b', '2'], NOW)).to.equal(false);
+    expect(numbering.isPlain(['MSET', 'a', '1']), 'other keys may share a partition').to.equal(false);
     expect(numbering.mayGoOn(notNumbered.text, [Buffer.from('MSET'), 'a', '1'], NOW)).to.equal(false);
     expect(numbering.isPlain(['mset', 'a', '1'])).to.equal(true);
     numbering.learn(undefined, NOW);

@@ -1,5 +1,5 @@
 /** Wrappers for tickets (the callbacks that deliver a reply to a client), which observe or transform the reply. */
-import { notNumbered } from '../../redis/commands/piazza/once.ts';
+import { spansWhenNumbered } from '../../redis/commands/piazza/once.ts';
 import { usersErrorIn } from '../../redis/resp/users-errors.ts';
 import type { Finish } from '../../redis/frontend/session/dispatcher.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
@@ -70,7 +70,7 @@ export const onlyReply = (ticket: Ticket, isScript = false): Ticket => ({
 export const numbered = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),
   answerRaw: (raw) =>
-    raw.equals(CROSS_SLOT) ? ticket.answer(notNumbered) : ticket.answerRaw(forNumbering(raw)),
+    raw.equals(CROSS_SLOT) ? ticket.answer(spansWhenNumbered) : ticket.answerRaw(forNumbering(raw)),
 });
 
 const NULL3 = Buffer.from('_\r\n');

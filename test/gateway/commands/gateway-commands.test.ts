@@ -240,7 +240,9 @@ describe('commands at the gateway', () => {
     answer(0, ':1\r\n');
     expect(client.heard()).to.deep.equal([':1']);
     const refused = '-NOTONCE only writes to keys in one partition can be made idempotent; nothing was done';
-    expect(client.say(`${numbered} DEL a b c d`, `${numbered} PING`)).to.deep.equal([refused, refused]);
+    expect(client.say(`${numbered} PING`)).to.deep.equal([refused]);
+    for (const line of ['DEL a b c d', 'MSET a 1 b 2'])
+      expect(client.say(`${numbered} ${line}`)[0]).to.match(/^-NOTONCE a write that is split /);
   });
 
   it('wait behind a change of the users until it is in force, or has failed', () => {

@@ -31,6 +31,12 @@ const badNumbers = new Failure(
 
 export const notNumbered = fault('NOTONCE', 'only writes to keys in one partition can be made idempotent');
 
+/** This text differs from `notNumbered`, after which the library numbers no command of that name again. */
+export const spansWhenNumbered = fault(
+  'NOTONCE',
+  'a write that is split over slots or partitions cannot be made idempotent',
+);
+
 /** Compares only the start of the error, because earlier releases end it differently. */
 export const isNotNumbered = (error: string): boolean =>
   error.startsWith('NOTONCE only writes to keys in one ');
