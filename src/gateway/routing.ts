@@ -2,7 +2,7 @@
  * Routing: finds the partitions that a command concerns.
  *
  *    GET k            ► one partition; the bytes are forwarded unchanged
- *    MGET a b c       ► one part for each slot, newly encoded; `merge.ts` combines the replies
+ *    DEL a b c        ► one part for each slot, newly encoded; `merge.ts` combines the replies
  *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, for which `transactions/` takes over
  *
  * Commands are split by slot rather than by partition, because a slave of the previous version accepts only one slot

@@ -25,11 +25,11 @@ export function differenceRows(): Rows {
   ];
 }
 
-function remarkOf({ name, splits, remark, subcommands = [] }: CommandSpec): string {
+function remarkOf({ name, kind, splits, remark, subcommands = [] }: CommandSpec): string {
   const words = subcommands.map((spec) => `\`${spec.name.slice(name.length + 1).toUpperCase()}\``);
   return [
     ...(words.length > 0 ? [words.join(', ')] : []),
-    ...(splits ? ['*any slots*'] : []),
+    ...(splits && kind === 'write' ? ['in a ring, [atomic per slot](#keys-in-several-partitions)'] : []),
     ...[remark, ...subcommands.map((spec) => spec.remark)].filter((text) => text !== undefined),
   ].join('; ');
 }

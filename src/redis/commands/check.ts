@@ -165,8 +165,8 @@ function lastOf({ isCounted, last, step, limit }: KeySearch, start: number, args
 }
 
 /**
- * The slot of the first key; undefined if there are no keys. CROSSSLOT if the keys span several partitions, since a
- * command runs on a single slave. The keys must have their database prefix (`keysIn`).
+ * The slot of the first key; undefined if there are no keys. CROSSSLOT if the keys span several partitions, which a
+ * gateway takes as the sign for a transaction. The keys must have their database prefix (`keysIn`).
  */
 export function slotOfKeys(keys: readonly Key[], sharding: Sharding): Slot | undefined | Failure {
   const first = keys[0];

@@ -124,7 +124,7 @@ function blocking(name: string, { run, event, type }: Pop, syntax: Syntax, summa
     event: (args, key) => event(plain(args), key),
     takes: true,
     shaped: run === zmpop,
-    remark: 'all keys in one partition; an error, not nil, if no owner has answered by the timeout',
+    remark: 'an error, not nil, if no owner has answered by the timeout',
   });
 }
 

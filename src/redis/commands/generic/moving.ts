@@ -1,6 +1,6 @@
 /**
- * RENAME, RENAMENX, COPY and MOVE: a value gets another key in the same partition, or the same key in another database,
- * and keeps its time to live. Under `--together-database`, the key in the other database may be in another partition.
+ * RENAME, RENAMENX, COPY and MOVE: a value gets another key, or the same key in another database, and keeps its time
+ * to live. Under `--together-database`, the key in the other database may be in another partition.
  */
 import { key, type Key, keyElsewhere, keyIn } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
@@ -90,16 +90,13 @@ export const moving: readonly Row[] = [
   write('rename', rename, 'Rename a key', {
     event: 'rename_to',
     deletion: 'rename_from',
-    remark: 'both keys in one partition',
   }),
   write('renamenx', renamenx, 'Rename a key, unless the new name exists', {
     event: 'rename_to',
     deletion: 'rename_from',
-    remark: 'both keys in one partition',
   }),
   write('copy', copy, 'Copy a value to another key', {
     event: 'copy_to',
-    remark: 'both keys in one partition',
   }),
   write('move', move, 'Move a key to another database, unless it exists there', {
     event: 'move_to',

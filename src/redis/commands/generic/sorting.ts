@@ -145,8 +145,7 @@ const sort: Write = (args, writeSet) => {
   return texts.length;
 };
 
-const remark =
-  'all keys in one partition, including those of `BY` and `GET`; an empty weight is 0, as in Redis 7';
+const remark = 'an empty weight is 0, as in Redis 7';
 
 export const sorting: readonly Row[] = [
   write('sort', sort, 'Sort the elements of a list, a set or a sorted set, to read or to store them', {

@@ -158,10 +158,6 @@ export const values: readonly Row[] = [
   }),
   read('mget', mget, 'Read several values', { splits: 'mget' }),
   write('mset', mset, 'Write several values at once'),
-  write('msetex', msetex, 'Write several values at once, with one expiry time', {
-    remark: 'all keys in one partition',
-  }),
-  write('msetnx', msetnx, 'Write several values at once, unless one of the keys exists', {
-    remark: 'all keys in one partition',
-  }),
+  write('msetex', msetex, 'Write several values at once, with one expiry time'),
+  write('msetnx', msetnx, 'Write several values at once, unless one of the keys exists'),
 ];

@@ -101,12 +101,11 @@ const WEIGHED = ['weights', 'aggregate'] as const;
 
 /** The command table rows for a command such as ZUNION, and for its STORE variant. */
 function pair(name: string, form: Omit<Form, 'name'>, summary: string): readonly Row[] {
-  const remark = 'all keys in one partition';
   const stored = `${name}store`;
   const reading: Form = { ...form, name, accepted: [...form.accepted, 'withscores'] };
   return [
-    read(name, reader(reading), summary, { remark, shaped: true }),
-    write(stored, storer({ name: stored, ...form }), `${summary}, stored`, { remark, event: stored }),
+    read(name, reader(reading), summary, { shaped: true }),
+    write(stored, storer({ name: stored, ...form }), `${summary}, stored`, { event: stored }),
   ];
 }
 
@@ -114,7 +113,5 @@ export const sortedSetCombining: readonly Row[] = [
   ...pair('zunion', { combine: union, accepted: WEIGHED }, 'The union of sorted sets'),
   ...pair('zinter', { combine: intersection, accepted: WEIGHED }, 'The intersection of sorted sets'),
   ...pair('zdiff', { combine: difference, accepted: [] }, 'The difference of sorted sets'),
-  read('zintercard', zintercard, 'The size of the intersection of sorted sets', {
-    remark: 'all keys in one partition',
-  }),
+  read('zintercard', zintercard, 'The size of the intersection of sorted sets'),
 ];

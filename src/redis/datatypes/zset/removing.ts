@@ -90,6 +90,5 @@ export const sortedSetRemoving: readonly Row[] = [
     event: zmpopEvent,
     takes: true,
     shaped: true,
-    remark: 'all keys in one partition',
   }),
 ];

@@ -110,6 +110,5 @@ export const sortedSetSelecting: readonly Row[] = [
   ),
   write('zrangestore', zrangestore, 'Copy a part of a sorted set to another key', {
     event: 'zrangestore',
-    remark: 'both keys in one partition',
   }),
 ];
