@@ -42,7 +42,7 @@ describe('scripts of packages, while the owner of their keys is killed', functio
   let redis: Redis;
 
   before(async () => {
-    // The mutex locks one key and names another in the same script.
+    // With one partition, the slave that is killed owns every key.
     const coordination = ['--partitions', '1', ...PATIENT];
     cluster = await ClusterProcesses.start({ slaves: 3, coordination, slave: ['--durability', 'os'] });
     redis = new Redis({ host: HOST, port: cluster.ports.port });

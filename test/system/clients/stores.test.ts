@@ -1,9 +1,4 @@
-/**
- * What Node developers keep in Redis works in Piazza: caches, sessions and storages, with their own defaults.
- *
- * Keyv (and cache-manager on it) writes many keys in one transaction, which takes keys of one slot. So it gets a cluster client,
- * with which it sorts them by slot itself; at the gateway everything else of it works, too.
- */
+/** What Node developers keep in Redis works in Piazza: caches, sessions and storages, with their own defaults. */
 import KeyvRedis from '@keyv/redis';
 import { createCache } from 'cache-manager';
 import { expect } from 'chai';
@@ -32,22 +27,23 @@ describe('on a cluster', function () {
     value: `value ${number}`,
   }));
 
-  it('keyv keeps one value and many, finds them again and clears them', async () => {
-    const store = new KeyvRedis<string>({ rootNodes: [{ url }] });
-    const keyv = new Keyv<string>({ store, namespace: 'keyv' });
-    try {
-      await keyv.set('one', 'value', 60_000);
-      await keyv.setMany(many);
-      expect(await keyv.get('one')).to.equal('value');
-      expect(await keyv.getMany(many.map(({ key }) => key))).to.deep.equal(many.map(({ value }) => value));
-      expect(await keyv.has('one')).to.equal(true);
-      expect(await keyv.delete('one')).to.equal(true);
-      await keyv.clear();
-      expect(await keyv.get('key:7')).to.equal(undefined);
-    } finally {
-      await keyv.disconnect();
-    }
-  });
+  for (const way of ['at the gateway', 'as a cluster client'])
+    it(`keyv keeps one value and many, finds them again and clears them ${way}`, async () => {
+      const store = new KeyvRedis<string>(way === 'at the gateway' ? url : { rootNodes: [{ url }] });
+      const keyv = new Keyv<string>({ store, namespace: 'keyv' });
+      try {
+        await keyv.set('one', 'value', 60_000);
+        await keyv.setMany(many);
+        expect(await keyv.get('one')).to.equal('value');
+        expect(await keyv.getMany(many.map(({ key }) => key))).to.deep.equal(many.map(({ value }) => value));
+        expect(await keyv.has('one')).to.equal(true);
+        expect(await keyv.delete('one')).to.equal(true);
+        await keyv.clear();
+        expect(await keyv.get('key:7')).to.equal(undefined);
+      } finally {
+        await keyv.disconnect();
+      }
+    });
 
   it('cache-manager caches, wraps and expires', async () => {
     const store = new Keyv({ store: new KeyvRedis<string>(url), namespace: 'cache' });

@@ -93,10 +93,12 @@ describe('transactions', function () {
     expect(await reader.get('{t}sum')).to.equal('75');
   });
 
-  it('take keys of one slot only', async () => {
-    const client = connect(cluster.ports.port);
+  it('take keys of several partitions only at the gateway', async () => {
+    const [client, gateway] = [connect((await cluster.where('a')).owner.port), connect(cluster.ports.port)];
     const refused = await client.multi().set('a', '1').set('b', '1').exec().catch(String);
     expect(String(refused)).to.match(/EXECABORT/);
     expect(await client.exists('a')).to.equal(0);
+    await gateway.multi().set('a', '1').set('b', '2').exec();
+    expect(await gateway.mget('a', 'b')).to.deep.equal(['1', '2']);
   });
 });

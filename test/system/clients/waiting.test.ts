@@ -103,7 +103,8 @@ describe('clients that wait for an element', function () {
     await waiting(1);
     const said = (args: string): Promise<string> => heardBy(`${args}\r\nQUIT\r\n`);
     expect(await said('BLMOVE src {src}dst up down 0')).to.equal('-ERR syntax error\r\n+OK\r\n');
-    expect(await said('BLMOVE src other LEFT LEFT 0')).to.match(/^-CROSSSLOT /);
+    expect(await said('BLMOVE src other up down 0')).to.equal('-ERR syntax error\r\n+OK\r\n');
+    expect(await said('BLMOVE src other LEFT LEFT 0.01')).to.equal('*-1\r\n+OK\r\n');
     expect(await said('BLMOVE src {src}dst LEFT LEFT 0.01')).to.equal('*-1\r\n+OK\r\n');
     expect(await said('SET src x\r\nBLPOP src 0')).to.match(/^\+OK\r\n-WRONGTYPE /);
     await redis.del('src');

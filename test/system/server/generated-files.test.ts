@@ -158,7 +158,7 @@ describe('a single piazza-server', () => {
     const server = fresh();
     await startWith(server, ['cluster-enabled yes']);
     expect(await askOnce(server, 'CLUSTER INFO')).to.include('cluster_slots_assigned:16384');
-    expect(await askOnce(server, 'MSET a 1 b 2')).to.match(/^-CROSSSLOT/);
+    expect(await askOnce(server, 'MSET a 1 b 2')).to.equal('+OK');
   });
 
   it('does not take the place of one node of several', async () => {

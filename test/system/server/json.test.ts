@@ -151,12 +151,14 @@ describe('JSON documents', function () {
       }
     });
 
-    it('are set together only in one partition', async () => {
+    it('are set together, in any partitions', async () => {
       const talk = await talkTo(gateway);
-      expect((await talk.say('JSON.MSET a $ 1 b $ 2'))[0]).to.match(/^-CROSSSLOT/);
-      expect(
-        await talk.say('EXISTS a b', 'JSON.MSET {t}a $ 1 {t}b $ 2', 'JSON.MGET {t}a {t}b .'),
-      ).to.deep.equal([':0', '+OK', '*2 $1 1 $1 2']);
+      expect((await talk.say('JSON.MSET a $ 1 b $.missing 2'))[0]).to.match(/^-ERR /);
+      expect(await talk.say('EXISTS a b', 'JSON.MSET a $ 1 b $ 2', 'JSON.MGET a b .')).to.deep.equal([
+        ':0',
+        '+OK',
+        '*2 $1 1 $1 2',
+      ]);
     });
 
     it('pass the gateway with all their levels', async () => checkDeepest(await talkTo(gateway)));
