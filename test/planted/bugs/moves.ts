@@ -21,8 +21,8 @@ export const moves: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/requests.ts',
-        find: 'duringMove(state, writeSet, evaluate(state, writeSet, run, request))',
-        replace: 'evaluate(state, writeSet, run, request)',
+        find: 'duringMove(state, writeSet, reply)',
+        replace: 'reply',
       },
     ],
   },

@@ -194,8 +194,8 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: LANE,
-        find: '    if (!isDoubtful(forward)) forward.refusal = raw;\n',
-        replace: '    forward.refusal = raw;\n',
+        find: 'if (!isDoubtful(forward)) forward.refusal = raw;',
+        replace: 'forward.refusal = raw;',
       },
     ],
   },

@@ -67,7 +67,7 @@ export const streams: readonly Bug[] = [
     rule: 'X6',
     leavesOut: 'A woken reader may ask a replica that does not have the entry yet, and sleeps on.',
     test: 'test/gateway/commands/gateway-commands.test.ts',
-    edits: [{ file: 'src/gateway/commands/gateway-commands.ts', find: 'atOwner(routed)', replace: 'routed' }],
+    edits: [{ file: 'src/gateway/commands/forwarder.ts', find: 'atOwner(routed)', replace: 'routed' }],
   },
   {
     name: 'consumers-wake-each-other',

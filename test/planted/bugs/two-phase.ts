@@ -12,7 +12,7 @@ const bugs: readonly Bug[] = [
     leavesOut: 'A write is logged while the members are still being asked.',
     edits: [
       {
-        file: 'src/slave/serving/requests/requests.ts',
+        file: 'src/slave/serving/requests/write-admission.ts',
         find: "return ballot === undefined ? 'later' :",
         replace: "return ballot === undefined ? 'granted' :",
       },

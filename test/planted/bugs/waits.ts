@@ -14,7 +14,7 @@ export const waits: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/requests.ts',
-        find: '    if (state.ready.size > 0) serveIfHeard(state, batch, replica, at);\n',
+        find: '    else if (state.ready.size > 0) serveIfHeard(state, batch, replica, at);\n',
         replace: '',
       },
     ],
@@ -42,8 +42,8 @@ export const waits: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/requests.ts',
-        find: 'hasLeft(request.waiter) ?',
-        replace: 'false ?',
+        find: 'if (hasLeft(request.waiter))',
+        replace: 'if (false)',
       },
     ],
   },
