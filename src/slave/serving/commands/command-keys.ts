@@ -54,7 +54,7 @@ export class CommandKeys {
       client.user,
     );
     const begun: Beginning = scripts.begin(args, writeSet, view?.settings.partitions);
-    if (begun.kind === 'keys') return begun.keys;
+    if (begun.kind === 'keys') return routingKeysOf(client, begun.keys);
     if (writeSet.messages.length > 0) return this.#publishFor(client, writeSet.messages, begun.reply);
     connection.reply(begun.reply);
     return undefined;
@@ -71,6 +71,10 @@ export class CommandKeys {
     return undefined;
   }
 }
+
+/** A gateway routes a script by the first key that it uses, and takes over if the others are elsewhere (Y15). */
+const routingKeysOf = ({ isServer }: Client, keys: readonly Key[]): readonly Key[] =>
+  isServer ? keys.slice(0, 1) : keys;
 
 export function slotFor(keys: readonly Key[], sharding: Sharding): Slot | Failure {
   const first = keys.at(0);
