@@ -527,6 +527,30 @@ tests:
         eval_time: 14m
         exp_alerts: []
 
+  - name: PiazzaKeysLocked fires
+    interval: 1m
+    input_series:
+      - series: 'piazza_findings{job="piazza", instance="a:6459", level="error", check="locks"}'
+        values: 1x5
+    alert_rule_test:
+      - alertname: PiazzaKeysLocked
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: piazza, severity: critical }
+            exp_annotations:
+              summary: Keys of piazza stay locked by a transaction that cannot end
+              description: piazza-client doctor names the partitions that the locks wait for. Start the machines that are down.
+
+  - name: PiazzaKeysLocked is quiet if the locks end within a minute
+    interval: 1m
+    input_series:
+      - series: 'piazza_findings{job="piazza", instance="a:6459", level="error", check="locks"}'
+        values: 0 0 1 0
+    alert_rule_test:
+      - alertname: PiazzaKeysLocked
+        eval_time: 2m
+        exp_alerts: []
+
   - name: PiazzaCrossSlotErrors fires
     interval: 1m
     input_series:
@@ -541,7 +565,7 @@ tests:
           - exp_labels: { job: piazza, severity: warning }
             exp_annotations:
               summary: Commands to piazza keep failing with CROSSSLOT
-              description: 'piazza-client events names the client: give its keys a common hash tag, or use one partition.'
+              description: Connect the client to a gateway and finish any upgrade, or give its keys a common hash tag.
 
   - name: PiazzaCrossSlotErrors is quiet if one command was refused
     interval: 1m

@@ -104,7 +104,7 @@ groups:
 
       # Such as damaged data, a sick machine, or OOM. What is down has the alerts above.
       - alert: PiazzaDoctorError
-        expr: max by (namespace, job, check, machine) (piazza_findings{level="error", check!~"machines|indexes"}) > 0
+        expr: max by (namespace, job, check, machine) (piazza_findings{level="error", check!~"machines|indexes|locks"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -166,13 +166,21 @@ groups:
           summary: Clients of {{ $labels.job }} keep getting UNCERTAIN for writes
           description: The servers' logs name the cause, mostly a slow disk or a replica that cannot be reached.
 
+      - alert: PiazzaKeysLocked
+        expr: max by (namespace, job) (piazza_findings{level="error", check="locks"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Keys of {{ $labels.job }} stay locked by a transaction that cannot end
+          description: piazza-client doctor names the partitions that the locks wait for. Start the machines that are down.
+
       - alert: PiazzaCrossSlotErrors
         expr: sum by (namespace, job) (increase(piazza_error_replies_total{code="CROSSSLOT"}[15m])) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: Commands to {{ $labels.job }} keep failing with CROSSSLOT
-          description: 'piazza-client events names the client: give its keys a common hash tag, or use one partition.'
+          description: Connect the client to a gateway and finish any upgrade, or give its keys a common hash tag.
 
       - alert: PiazzaClockSkew
         expr: max by (namespace, job, machine) (piazza_findings{level="warning", check="clocks"}) > 0

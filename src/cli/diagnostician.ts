@@ -1,5 +1,6 @@
 /** Diagnoses the cluster from its status and, if the user may read it, its event log. */
 import { diagnose, type Diagnosis } from '../status/diagnosis/diagnosis.ts';
+import { networkFindings } from '../status/diagnosis/network.ts';
 import type { Observations } from '../status/diagnosis/observations.ts';
 import type { ClusterEvent, Status } from '../common/message/admin.ts';
 import { RefusedError } from '../client/errors.ts';
@@ -44,6 +45,9 @@ export class Diagnostician {
       this.#events = fresh && [...known, ...fresh].slice(-EVENTS_MAX);
     }
     const timeOfDay = (at: number): string => new Date(at).toTimeString().slice(0, 'hh:mm'.length);
-    return diagnose({ status, events: this.#events ?? [], reaches, now: world.wallMs(), timeOfDay });
+    return diagnose(
+      { status, events: this.#events ?? [], reaches, now: world.wallMs(), timeOfDay },
+      networkFindings,
+    );
   }
 }

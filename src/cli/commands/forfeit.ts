@@ -4,6 +4,7 @@ import type { Status } from '../../common/message/admin.ts';
 import { REPLICATIONS, traits } from '../../common/replication.ts';
 import { slotsOf } from '../../common/slot.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
+import { tornLines } from '../../status/text/transactions-text.ts';
 import { plainArg } from '../value-escaping.ts';
 import { exit } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
@@ -60,6 +61,7 @@ async function explain({ cluster, call, world }: Context, partitions: readonly n
     for (const number of partitions.slice(0, DESCRIBED_MAX)) world.complain(`  ${describe(status, number)}`);
     if (isKept(status)) world.complain('  what live slaves hold of them is kept');
     if (partitions.length > DESCRIBED_MAX) world.complain(`  and ${partitions.length - DESCRIBED_MAX} more`);
+    for (const line of tornLines(status, partitions)) world.complain(`  ${line}`);
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
     world.complain(`  the cluster cannot say what they hold: ${error.code} ${error.message}`);

@@ -1,16 +1,25 @@
-/** The status for a user who is limited to some keys. It lacks the search indexes, which may be those of others. */
+/** The status for a user who is limited to some keys. It names no search index or key, which may be another's. */
 import type { Reply } from '../reply.ts';
 import type { Status } from './admin.ts';
+import type { Usage } from './usage.ts';
 
-export const withoutIndexes = (status: Status): Status => ({
+export const limitedStatus = (status: Status): Status => ({
   ...status,
-  slaves: status.slaves.map(({ indexes: _, ...slave }) => slave),
+  slaves: status.slaves.map(({ indexes: _, ...slave }) => withoutKey(slave)),
+  ...(status.machines && {
+    machines: status.machines.map((machine) => ({ ...machine, servers: machine.servers.map(withoutKey) })),
+  }),
 });
 
+function withoutKey<Process extends { readonly usage?: Usage | undefined }>(one: Process): Process {
+  if (one.usage?.largeCopy === undefined) return one;
+  return { ...one, usage: { ...one.usage, largeCopy: { ...one.usage.largeCopy, key: undefined } } };
+}
+
 /** The same for the reply to `PIAZZA STATUS`. Fields of a later version pass unchanged. */
-export function replyWithoutIndexes(reply: Reply): Reply {
+export function limitedStatusReply(reply: Reply): Reply {
   if (!Buffer.isBuffer(reply)) return reply;
-  return Buffer.from(JSON.stringify(withoutIndexes(JSON.parse(reply.toString()) as Status))); // The leader wrote it.
+  return Buffer.from(JSON.stringify(limitedStatus(JSON.parse(reply.toString()) as Status))); // The leader wrote it.
 }
 
 /** The same for the text of `/metrics`. */

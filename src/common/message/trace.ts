@@ -19,7 +19,7 @@ export interface Mark {
 export interface Span {
   /** The process that measured the span. */
   readonly by: string;
-  /** Only a slave's span has a partition and an epoch. */
+  /** A slave's span has a partition and an epoch. That of a cross-partition transaction has only its host. */
   readonly partition?: number | undefined;
   readonly epoch?: number | undefined;
   readonly tookMs: number;

@@ -5,6 +5,14 @@ import type { Space } from '../disk-space.ts';
 import { DATABASES_MAX } from '../ids.ts';
 import { NAME_TROUBLES, type NameTrouble } from '../dns-cache.ts';
 import { flag, integer, list, number, oneOf, optional, record, text } from '../wire/shape.ts';
+import {
+  type LargeCopy,
+  largeCopy,
+  type LockUsage,
+  lockUsage,
+  type TransactionCounts,
+  transactionCounts,
+} from './transaction-usage.ts';
 
 /** The keys of a database that have a time to live. */
 export interface ExpiringKeys {
@@ -73,6 +81,10 @@ export interface Usage {
   readonly guards?: Guards | undefined;
   /** The host names of peers for which DNS does not work. Omitted if there are none. */
   readonly dns?: readonly TroubledName[] | undefined;
+  /** The cross-partition transactions of the process's gateway. Omitted without a gateway, or with one partition. */
+  readonly transactions?: Readonly<TransactionCounts> | undefined;
+  /** Omitted unless one of these transactions has copied 1 MiB in the last hour. */
+  readonly largeCopy?: LargeCopy | undefined;
   /** The file system of the server's directory. Omitted if there is no directory, or it cannot be read. */
   readonly disk?: Space | undefined;
   /**
@@ -91,6 +103,8 @@ export interface Usage {
   readonly appliedRecords?: number | undefined;
   /** The records of flushed or wiped tables that are still to be deleted. */
   readonly leftoverRecords?: number | undefined;
+  /** Omitted with one partition. */
+  readonly locks?: LockUsage | undefined;
   /** Scripts whose writes were rolled back after an error. */
   readonly undoneScripts?: number | undefined;
   readonly evictedKeys?: number | undefined;
@@ -142,12 +156,15 @@ export const usage = record<Usage>({
   dns: optional(
     list(record<TroubledName>({ name: text(1_024), trouble: oneOf(...NAME_TROUBLES) }), NAMES_MAX),
   ),
+  transactions: optional(transactionCounts),
+  largeCopy: optional(largeCopy),
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes, freeInodes: optional(bytes) })),
   dataBytes: optional(bytes),
   usedBytes: optional(bytes),
   isOutOfMemory: optional(flag),
   appliedRecords: optional(count),
   leftoverRecords: optional(count),
+  locks: optional(lockUsage),
   undoneScripts: optional(count),
   evictedKeys: optional(count),
   expiredKeys: optional(count),

@@ -242,6 +242,7 @@ export class Observer {
           ['piazza_partitions_waiting', waiting?.partitions ?? 0],
           ['piazza_partitions_lost', lost?.length ?? 0],
           ['piazza_records_applied', sumOf('appliedRecords')],
+          ...oldLocksFields(alive.map(({ id }) => contacts.get(slaveId(id))?.usage?.locks?.old)),
           ...slotRulesFields(together),
         ],
       ],
@@ -271,6 +272,12 @@ const alone = (args: readonly Buffer[], answer: () => Buffer): Reply =>
 const utcTimeOf = (at: number): string => new Date(at).toISOString().replace(/.*T(\d+:\d+).*/, '$1 UTC');
 
 const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
+
+/** The sum is left out unless every live slave has reported its count. */
+const oldLocksFields = (counts: readonly (number | undefined)[]): InfoSection[1] =>
+  counts.length > 0 && counts.every((count) => count !== undefined)
+    ? [['piazza_old_locks', counts.reduce((sum, count) => sum + count, 0)]]
+    : [];
 
 /** Blanks separate the rules, since clients split the values of INFO at commas. */
 const slotRulesFields = (rules: SlotRules | undefined): InfoSection[1] =>

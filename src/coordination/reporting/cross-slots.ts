@@ -1,5 +1,5 @@
 /**
- * Logs CROSSSLOT errors as events, to tell operators that an application needs all its keys in one partition.
+ * Logs CROSSSLOT errors as events, to tell operators that an application needs cross-partition transactions.
  *
  * Any client can cause this event, so it is rate-limited to keep it from flooding the event log. The limit counts the
  * events in that log, and so also holds across changes of leader.
@@ -17,7 +17,7 @@ export function noteCrossSlot(state: State, { command, client }: CrossSlot): voi
   const brief = `${command} of ${client}`;
   const text =
     `CROSSSLOT: ${brief} was refused, because its keys, or those of its transaction, are in different partitions. ` +
-    'Give keys that are used together the same {tag}, or use piazza-server, which by default has all keys in one partition';
+    'Give keys that are used together the same {tag}, or finish the upgrade, after which gateways take any keys together';
   const today = state.chronicle.events.filter(
     ({ kind, at }) => kind === 'cross-slot' && state.wall - at < DAY_MS,
   );

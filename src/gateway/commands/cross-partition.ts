@@ -3,6 +3,8 @@ import { fault } from '../../common/fault.ts';
 import { supports } from '../../common/feature-version.ts';
 import type { Partition } from '../../common/ids.ts';
 import { hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/drawing.ts';
+import type { TransactionCounts } from '../../common/message/transaction-usage.ts';
+import type { Usage } from '../../common/message/usage.ts';
 import { Failure } from '../../common/reply.ts';
 import { type Clock, Runner } from '../../common/runner.ts';
 import { partitionOf } from '../../common/slot.ts';
@@ -30,14 +32,13 @@ import {
   wakeAt,
 } from '../transactions/coordinator.ts';
 import type { Job } from '../transactions/job.ts';
-import type { TransactionCounts } from '../transactions/procedure.ts';
-import type { CopiesSize } from '../transactions/txn.ts';
 import { CrossPartitionOrder, type OrderDeps } from './cross-partition-order.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import type { ForwardedReply, PendingReplies } from './pending-replies.ts';
 import { sendSteps, type StepsHost } from './step-sender.ts';
 import type { Client, Dispatcher } from '../../redis/frontend/session/dispatcher.ts';
 import { StrayingCommands } from './straying-commands.ts';
+import { LargeCopies } from './transaction-stats.ts';
 
 interface CrossPartitionDeps extends Config, OrderDeps {
   readonly host: Omit<StepsHost, 'expect'> & Pick<GatewayHost, 'feed'>;
@@ -56,10 +57,9 @@ const PIECE_BYTES = 300;
 const TASKS_MAX = 100_000;
 
 export class CrossPartition {
-  /** Called after each transaction that has copied values, or could not. */
-  onCopies: (job: Job, copies: CopiesSize) => void = () => undefined;
   readonly order: CrossPartitionOrder;
   readonly #straying: StrayingCommands;
+  readonly #largeCopies = new LargeCopies();
   readonly #steps = new SequenceBuffer<Ticket>();
   readonly #deps: CrossPartitionDeps;
   readonly #runner: Runner<State, Input, Effect>;
@@ -83,7 +83,7 @@ export class CrossPartition {
             }),
           answer: ({ request, job, reply, copies, hasStrayed }) => {
             if (hasStrayed) this.#straying.note(job.commands);
-            if (copies.bytes > 0) this.onCopies(job, copies);
+            if (copies.bytes > 0) this.#largeCopies.note(job, copies, deps.clock.now());
             this.#answer(request, job, reply);
           },
         },
@@ -93,6 +93,12 @@ export class CrossPartition {
 
   get counts(): Readonly<TransactionCounts> {
     return this.#runner.state.counts;
+  }
+
+  get usage(): Pick<Usage, 'transactions' | 'largeCopy'> {
+    const { sharding, clock } = this.#deps;
+    if (sharding().partitions === 1) return {};
+    return { transactions: { ...this.counts }, largeCopy: this.#largeCopies.largestAt(clock.now()) };
   }
 
   /**

@@ -167,6 +167,7 @@ export interface Gateway {
   /** Serves connections. */
   readonly handler: RespHandler;
   readonly counters: GatewayCounters;
+  readonly usage: Pick<Usage, 'transactions' | 'largeCopy'>;
   readonly dispatcher: CountingDispatcher & { readonly pause: ClientPause };
   /** The latencies of forwarded commands. Whoever samples them must reset them afterwards. */
   readonly latencies: Latencies;

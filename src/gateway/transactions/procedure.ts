@@ -3,6 +3,7 @@
  * `coordinator.ts` resumes it. This file has the types and the waits that all procedures share.
  */
 import { isUncertain } from '../../common/fault.ts';
+import type { TransactionCounts } from '../../common/message/transaction-usage.ts';
 import { Failure } from '../../common/reply.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { KeyMap } from '../../common/util/key-map.ts';
@@ -19,18 +20,6 @@ export type Awaited =
   | { readonly kind: 'turn'; readonly keys: KeyMap<boolean> };
 
 export type Procedure<Result> = Generator<Awaited, Result, readonly StepResult[]>;
-
-/** What a gateway's cross-partition transactions have done since its start. */
-export interface TransactionCounts {
-  /** The transactions that have committed, and those that have read without locks. */
-  committed: number;
-  read: number;
-  /** The attempts that have met another transaction, or a write to keys that they read without locks. */
-  conflicts: number;
-  /** The attempts of any gateway that this one has ended in its place (Y7). */
-  recovered: number;
-  copiedBytes: number;
-}
 
 /** What procedures see of the coordinator. */
 export interface Context {

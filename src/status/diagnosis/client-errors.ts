@@ -20,7 +20,7 @@ const FAILOVER = 'piazza-client events shows when and why partitions had no owne
 
 const ADVICE: ReadonlyMap<string, string> = new Map([
   ['CLUSTERDOWN', FAILOVER],
-  ['TRYAGAIN', FAILOVER],
+  ['TRYAGAIN', `keys were locked, or a failover took long: ${FAILOVER}`],
   ['UNCERTAIN', 'look up the second word of the error in the manual: it names the cause'],
   ['NOREPLICAS', 'too few replicas were alive for writes: start the machines that are down'],
   ['NOSPACE', 'a disk was almost full: free space, or delete keys'],
@@ -67,7 +67,7 @@ function crossSlot(count: number, example: string | undefined): Finding {
     level: 'warning',
     check: 'crossslot',
     text: `${counted(count, 'command was', 'commands were')} refused with CROSSSLOT${example === undefined ? '' : `, such as ${example}`}`,
-    advice: `give keys that are used together the same {tag}, or move the data to a cluster with --partitions 1. ${RESET}`,
+    advice: `connect to a gateway and finish any upgrade, or give keys that are used together the same {tag}. ${RESET}`,
   };
 }
 

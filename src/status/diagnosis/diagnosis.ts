@@ -17,12 +17,12 @@ import { indexFindings } from './indexes.ts';
 import { isLed } from './machines.ts';
 import { lossyLinkFindings } from './lossy-links.ts';
 import { maintenanceFindings } from './maintenance.ts';
-import { networkFindings } from './network.ts';
 import type { Observations } from './observations.ts';
 import { quorumFindings } from './quorum.ts';
 import { resourceFindings } from './resources.ts';
 import { zoneFindings } from './zones.ts';
 import { sicknessFindings } from './sickness.ts';
+import { transactionFindings } from './transactions.ts';
 import { usersFindings } from './users.ts';
 
 /** Below this uptime, a coordination server may not have heard from all other processes yet. */
@@ -36,8 +36,10 @@ export interface Diagnosis {
   readonly archived?: string;
 }
 
+type FindingsOf = (seen: Observations) => readonly Finding[];
+
 /** The checks that need to know who is alive, or who holds what. Only a leader knows that. */
-const WITH_LEADER = [
+const withLeader = (networkFindings: FindingsOf): readonly FindingsOf[] => [
   damageFindings,
   sicknessFindings,
   lossyLinkFindings,
@@ -47,14 +49,16 @@ const WITH_LEADER = [
   dnsFindings,
   resourceFindings,
   indexFindings,
+  transactionFindings,
   archiveFindings,
 ];
 
 const ALWAYS = [quorumFindings, guardFindings, maintenanceFindings, usersFindings, errorFindings];
 
-export function diagnose(seen: Observations): Diagnosis {
+/** A caller that probes ports passes the checks of `network.ts`. The dashboard cannot probe, and so need not load them. */
+export function diagnose(seen: Observations, networkFindings: FindingsOf = () => []): Diagnosis {
   const { status } = seen;
-  const findings = [...(isLed(status) ? WITH_LEADER : []), ...ALWAYS]
+  const findings = [...(isLed(status) ? withLeader(networkFindings) : []), ...ALWAYS]
     .flatMap((findingsOf) => findingsOf(seen))
     .sort((a, b) => rankOf(a) - rankOf(b));
   const archived = isLed(status) ? archivedText(seen) : undefined;

@@ -34,6 +34,8 @@ export const checks = [
   'move',
   'pause',
   'users',
+  'locks',
+  'large-copies',
   'crossslot',
   'unknown-commands',
   'undone-scripts',

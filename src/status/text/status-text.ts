@@ -11,6 +11,7 @@ import { wordingOf } from './wording.ts';
 import { safetyText, zoneSafetyText } from './machines-text.ts';
 import type { Color, Paint } from './paint.ts';
 import { isMixed, statusTables, versionText } from './status-tables.ts';
+import { transactionsText } from './transactions-text.ts';
 import { upgradePhrase } from './upgrade-text.ts';
 import { waitingText } from '../../common/text/waiting-text.ts';
 
@@ -40,6 +41,7 @@ function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
     [zoneSafetyText(status), zoneSafety?.isSafe === true ? 'green' : 'yellow'],
     ...(isRing ? lostDetails(status) : []),
     [isRing ? journal && quorumText(journal) : undefined, 'dim'],
+    [transactionsText(status), 'dim'],
     [archived, 'dim'],
     [versionText(status), 'dim'],
     [upgrading && wordingOf(status)(upgradePhrase(status)), 'yellow'],

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { diagnose } from '../../../src/status/diagnosis/diagnosis.ts';
+import { networkFindings } from '../../../src/status/diagnosis/network.ts';
 import { DOWN, observationsOf, type Scene } from './scenes.ts';
 
 const HEALING = { state: 'healing', healing: { partitions: 1 } } as const;
@@ -58,7 +59,7 @@ const headlines: Readonly<Record<string, readonly [Scene, RegExp]>> = {
 describe('the headline says what clients notice', () => {
   for (const [name, [scene, pattern]] of Object.entries(headlines))
     it(`when ${name}`, () => {
-      const { tone, condition, effect } = diagnose(observationsOf(scene)).headline;
+      const { tone, condition, effect } = diagnose(observationsOf(scene), networkFindings).headline;
       expect(`${tone} ${condition}: ${effect}`).to.match(pattern);
     });
 });

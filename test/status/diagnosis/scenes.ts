@@ -1,5 +1,6 @@
 /** A healthy cluster of three machines as the doctor sees it, in which a test plants a fault. */
 import { diagnose } from '../../../src/status/diagnosis/diagnosis.ts';
+import { networkFindings } from '../../../src/status/diagnosis/network.ts';
 import {
   type Observations,
   probeName,
@@ -113,6 +114,6 @@ export function observationsOf(scene: Scene): Observations {
 }
 
 export const linesOf = (scene: Scene): readonly string[] =>
-  diagnose(observationsOf(scene)).findings.map(
+  diagnose(observationsOf(scene), networkFindings).findings.map(
     ({ level, check, text, advice }) => `${level} ${check}: ${text} → ${advice}`,
   );

@@ -80,6 +80,41 @@ export const processTable: Table<readonly Process[]> = {
     help: 'Keys removed because their time to live was over',
     read: each(({ expiredKeys }) => expiredKeys),
   },
+  transactions_committed_total: {
+    kind: 'counter',
+    help: 'Cross-partition transactions that this gateway has committed',
+    read: each(({ transactions }) => transactions?.committed),
+  },
+  transactions_read_total: {
+    kind: 'counter',
+    help: 'Cross-partition reads that this gateway has answered without locks',
+    read: each(({ transactions }) => transactions?.read),
+  },
+  transactions_recovered_total: {
+    kind: 'counter',
+    help: 'Cross-partition transactions whose old locks this gateway has ended',
+    read: each(({ transactions }) => transactions?.recovered),
+  },
+  transaction_conflicts_total: {
+    kind: 'counter',
+    help: 'Attempts at cross-partition transactions that met a lock or a concurrent write',
+    read: each(({ transactions }) => transactions?.conflicts),
+  },
+  transaction_copied_bytes_total: {
+    kind: 'counter',
+    help: 'Size of the values that transactions have copied between partitions',
+    read: each(({ transactions }) => transactions?.copiedBytes),
+  },
+  old_locks: {
+    kind: 'gauge',
+    help: 'Locks of cross-partition transactions that have outlived their time, at their owner',
+    read: each(({ locks }) => locks?.old),
+  },
+  old_lock_age_seconds: {
+    kind: 'gauge',
+    help: 'Age of the oldest lock that has outlived its time; 0 if there is none',
+    read: each(({ locks }) => locks && locks.oldestMs / 1_000),
+  },
   write_duration_seconds: {
     kind: 'histogram',
     help: 'Latency of writes at their owner, from arrival until replicated and committed; one is sampled every 50 ms at most',

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 
 import type { Status } from '../../../common/message/admin.ts';
-import { metricsWithoutIndexes, withoutIndexes } from '../../../common/message/limited-status.ts';
+import { metricsWithoutIndexes, limitedStatus } from '../../../common/message/limited-status.ts';
 import { type Address, dialHost, formatAddress, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
@@ -178,7 +178,7 @@ const namesOf = ({ httpName = [], advertise, coordination }: CoordinationConfig)
 ];
 
 const statusFor = (request: IncomingMessage, { observer, accounts }: Sources): Status =>
-  maySeeIndexes(accounts, request) ? observer.status() : withoutIndexes(observer.status());
+  maySeeIndexes(accounts, request) ? observer.status() : limitedStatus(observer.status());
 
 const metricsFor = (all: StatusSources['metrics'], accounts: Accounts): StatusSources['metrics'] => ({
   contentType: all.contentType,

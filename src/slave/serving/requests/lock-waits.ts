@@ -11,6 +11,7 @@ import { after, sooner } from '../../../common/time.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
 import { isHeld } from '../../replication/locks.ts';
 import { isOpen, type Replica } from '../../replication/replica.ts';
+import { mark } from '../../replication/tracing.ts';
 import type { LockQueue, State } from '../../state.ts';
 import type { Request } from './request.ts';
 import type { Lock } from '../../log/lock-table.ts';
@@ -61,7 +62,7 @@ export const isStarving = ({ lockQueues }: State, replica: Replica): boolean =>
 
 /** Passes the requests whose lock has ended to `retry`, in order. */
 export function resumeUnlocked(
-  { lockQueues }: State,
+  { lockQueues, host }: State,
   replica: Replica,
   retry: (request: Request) => void,
 ): void {
@@ -70,6 +71,7 @@ export function resumeUnlocked(
   for (const [from, { lock, requests }] of [...queues]) {
     if (lock === undefined || isHeld(replica, lock)) continue;
     queues.delete(from);
+    for (const { trace } of requests) if (trace !== undefined) mark(trace, 'waited for a lock', host.now);
     for (const request of requests) retry(request);
     const next = queues.get(from);
     if (next !== undefined) next.isRepeated = true;
