@@ -10,7 +10,7 @@ import { decodeReply } from '../../redis/resp/scanner.ts';
 import { type ChangeEvents, ChangeFeed } from '../change-feed.ts';
 import type { DialAddress } from '../dial-list.ts';
 import { CHANGES_GREETING } from '../change-subscription.ts';
-import { SlaveConnections } from './slave-connections.ts';
+import { KEEP_ALIVE_MS, SlaveConnections } from './slave-connections.ts';
 
 export class ChangeLinks {
   readonly feed: ChangeFeed;
@@ -26,6 +26,7 @@ export class ChangeLinks {
       name,
     );
     this.#slaves = new SlaveConnections(CHANGES_GREETING, secret, {
+      keepAliveMs: KEEP_ALIVE_MS,
       opened: (slave) => this.feed.opened(slave),
       replies: (slave, replies) => {
         for (const raw of replies)

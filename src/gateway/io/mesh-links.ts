@@ -26,7 +26,7 @@ import { frameIn, argsOfFrame } from '../../redis/mesh/frames.ts';
 import { GATEWAY_TIMEOUT_MS, type Link } from '../../redis/mesh/mesh.ts';
 import { PubSub, type PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
 import { dialListOf, type DialAddress } from '../dial-list.ts';
-import { SlaveConnections } from './slave-connections.ts';
+import { KEEP_ALIVE_MS, SlaveConnections } from './slave-connections.ts';
 
 /**
  * How long a slave may stay silent beyond the script time limit, or after it was last known to be busy. This can be
@@ -44,9 +44,6 @@ const GATEWAYS_MS_MAX = 1_000;
 /** How long a stopping server waits for the other servers to confirm its last messages. */
 const CLOSING_MS = 500;
 const LOOK_MS = 5;
-
-/** TCP keep-alive detects links that the other server closed unnoticed while the network was down. */
-const KEEP_ALIVE_MS = 2_000;
 
 const GATEWAY = 'gateway:';
 
