@@ -1,6 +1,7 @@
 /** Observes how a slave evaluates writes. The slave gets copies of the requests, whose handlers report each call. */
 import type { WriteSet } from '../../src/redis/keyspace/write-set.ts';
 import type { DedupTable } from '../../src/slave/log/dedup-table.ts';
+import { mayHaveLocks } from '../../src/slave/replication/locks.ts';
 import type { Replica } from '../../src/slave/replication/replica.ts';
 import { waitersOf } from '../../src/slave/replication/role.ts';
 import type { Request } from '../../src/slave/serving/requests/request.ts';
@@ -37,6 +38,8 @@ function observedRequest(state: State, request: Request, found: Evaluation[]): R
     const replica = state.replicas[partition];
     // While clients are blocked, the owner may drop an evaluation, and repeat it after a probe (W15).
     if (replica?.role.kind !== 'owner' || waitersOf(replica) !== undefined) return reply;
+    // The same holds for a command that meets a lock (Y2).
+    if (run.step === undefined && mayHaveLocks(replica)) return reply;
     const { dedupTable } = replica.role;
     const { incarnation } = replica.table;
     found.push({ request, writeSet, replica, logged: replica.log.end.seq, incarnation, dedupTable });

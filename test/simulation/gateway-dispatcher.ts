@@ -240,6 +240,13 @@ export class GatewayDispatcher {
     }
   }
 
+  /** Nothing else times out a link for changes that a cut has silenced. A real one is mended or ended by TCP. */
+  breakSilentFeeds(): void {
+    for (const link of this.#links.values())
+      if (link.purpose === 'changes' && (link.connection?.isStuck || link.connection?.isOpen === false))
+        this.process.to(() => this.#lose(link));
+  }
+
   #fresh(): Runner<State, Input, Effect> {
     const { partitions, requestTimeoutMs } = this.#settings;
     const state = init({

@@ -1,6 +1,6 @@
 /**
  * The gateway in a slave's process, as in `piazza-server`: worlds with one partition have one in each slave. It stands for one
- * Redis, and hands commands to its slave without a connection while that is the owner.
+ * Redis, and hands commands to its slave without a connection while that is the owner. With several partitions it uses links alone.
  */
 import type { SlaveId } from '../../src/common/ids.ts';
 import type { Instant } from '../../src/common/time.ts';
@@ -27,7 +27,7 @@ export function gatewayIn(
   slave: SlaveProcess,
   { slaves, cuts, settings, coverage }: SlaveGatewayDeps,
 ): GatewayDispatcher {
-  const within = new WithinSlave(slave, coverage);
+  const within = settings.partitions === 1 ? new WithinSlave(slave, coverage) : undefined;
   const options = { name: slave.id, id: () => slave.directory.store, cuts, settings, within };
   return new GatewayDispatcher(slave.process, slaves, { readFrom: 'owner', ...options });
 }

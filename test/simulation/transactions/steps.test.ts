@@ -1,0 +1,187 @@
+/** The rules of cross-partition transactions, each in the order of steps that needs it. */
+import { expect } from 'chai';
+
+import { greetingOf } from '../../../src/gateway/greeting.ts';
+import { errorIn, multi } from './clients.ts';
+import { type Call, Scene } from './scene.ts';
+
+/** Any gateway may end an attempt whose locks are so old. */
+const ORPHANED_MS = 1_600;
+
+const increment = (scene: Scene): Call => scene.send(1, ...multi(['INCR', scene.a], ['INCR', scene.b]));
+const valuesIn = (scene: Scene): unknown => scene.say('MGET', scene.a, scene.b);
+
+function restartGateway({ ring }: Scene): void {
+  const { cluster } = ring;
+  cluster.crashServer(cluster.servers[1]);
+  cluster.startServer(cluster.servers[1]);
+  ring.pass(ORPHANED_MS);
+}
+
+describe('a transaction over two partitions', () => {
+  it('is whole if its gateway dies after the decision, and absent if the next start dies before', () => {
+    const scene = new Scene();
+    for (const [step, key] of [
+      ['finish', scene.b],
+      ['decide', scene.a],
+    ] as const) {
+      scene.hold(step, key);
+      increment(scene);
+      restartGateway(scene);
+      expect(valuesIn(scene)).to.deep.equal(['1', '1']);
+    }
+    scene.ring.passUntil('all transactions end', () => scene.ring.openRecords);
+  });
+
+  it('is not decided late, when its locks are gone', () => {
+    const scene = new Scene();
+    const decide = scene.hold('decide', scene.a);
+    const call = increment(scene);
+    scene.ring.passUntil('the lock is released', () => scene.ring.openRecords);
+    decide.release();
+    expect(call.wait()).to.deep.equal([1, 1]);
+    expect(valuesIn(scene)).to.deep.equal(['1', '1']);
+  });
+
+  for (const [pauseMs, outcome] of [
+    [100, '1,1'],
+    [14_000, 'UNCERTAIN'],
+  ] as const)
+    it(`runs once if the reply to its decision is lost, and its gateway asks after ${pauseMs} ms`, () => {
+      const scene = new Scene();
+      const decide = scene.hold('decide', scene.a);
+      const call = increment(scene);
+      const [, gateway] = scene.ring.gateways;
+      gateway.process.pause(pauseMs);
+      gateway.breakLinks(scene.ring.membersOf(scene.a)[0]);
+      decide.release();
+      expect(errorIn(call.wait()) ?? `${call.reply}`).to.include(outcome);
+      expect(valuesIn(scene)).to.deep.equal(['1', '1']);
+    });
+
+  it('is answered when it is finished, and nobody uses its locked key before', () => {
+    const scene = new Scene();
+    const finish = scene.hold('finish', scene.b);
+    const calls = [increment(scene), scene.send(0, ['GET', scene.b]), scene.send(0, ['INCR', scene.b])];
+    expect(calls.filter((call) => 'reply' in call)).to.deep.equal([]);
+    finish.release();
+    expect(calls.map((call) => call.wait())).to.deep.equal([[1, 1], '1', 2]);
+  });
+
+  it('keeps its decision through a flush of the host, and makes a flush of the other partition wait', () => {
+    const scene = new Scene();
+    scene.say('SET', scene.a, 'v');
+    const finish = scene.hold('finish', scene.b);
+    scene.send(1, ['RENAME', scene.a, scene.b]);
+    const flushes = [scene.a, scene.b].map((key, start) =>
+      scene.send(scene.ring.membersOf(key)[0], greetingOf({ id: 'f'.repeat(32), start: start + 1 }, true), [
+        'PIAZZA',
+        'FLUSH',
+        scene.ring.partitionOf(key),
+      ]),
+    );
+    expect(flushes.map(({ reply }) => reply)).to.deep.equal([1, undefined]);
+    expect(scene.ring.openRecords.filter((record) => record.startsWith('d'))).to.not.deep.equal([]);
+    finish.release();
+    expect(flushes[1].wait()).to.equal(1);
+    expect(valuesIn(scene)).to.deep.equal([null, null]);
+  });
+
+  for (const isFinished of [true, false])
+    it(`is not seen in half by a read during which it is ${isFinished ? 'finished' : 'decided'}`, () => {
+      const scene = new Scene();
+      const read = scene.hold('read', scene.a);
+      const call = scene.send(0, ...multi(['GET', scene.a], ['GET', scene.b]));
+      if (!isFinished) scene.hold('finish', scene.b);
+      increment(scene);
+      read.release();
+      expect(call.wait()).to.deep.equal(['1', '1']);
+    });
+
+  it('is not seen in half at a follower that has only logged its lock', () => {
+    const scene = new Scene('two-phase');
+    const { ring, a, b } = scene;
+    const [owner, follower] = ring.membersOf(b);
+    const lock = scene.hold('lock', b);
+    scene.hold('finish', b);
+    increment(scene);
+    const { log } = follower.state.replicas[ring.partitionOf(b)];
+    const { seq } = log.end;
+    lock.release();
+    ring.world.runUntil(ring.world.now + 100, () => log.end.seq > seq);
+    ring.cluster.peers.lag(owner, follower, { until: ring.world.now + 400, ms: 400, isOfData: true });
+    ring.pass(80);
+    expect(scene.say('GET', a)).to.equal('1');
+    expect(scene.send(follower, ['READONLY'], ['GET', b]).wait()).to.not.equal(null);
+  });
+
+  it('keeps a locked key from expiring', () => {
+    const scene = new Scene();
+    scene.say('SET', scene.b, 'v', 'PX', 300);
+    const finish = scene.hold('finish', scene.b);
+    const call = scene.send(1, ...multi(['INCR', scene.a], ['PERSIST', scene.b]));
+    scene.ring.pass(600);
+    expect(scene.say('KEYS', scene.b)).to.deep.equal([scene.b]);
+    finish.release();
+    expect(call.wait()).to.deep.equal([1, 1]);
+  });
+
+  it('keeps a locked key from eviction, and finishes although the memory is full', () => {
+    const scene = new Scene();
+    scene.say('SET', scene.b, 1);
+    const finish = scene.hold('finish', scene.b);
+    const call = increment(scene);
+    scene.ring.cluster.coordination.order({ kind: 'maxmemory', change: { bytes: 1, policy: 'allkeys-lru' } });
+    scene.ring.pass(100);
+    expect(errorIn(scene.say('SET', `{${scene.b}}more`, 'v'))).to.match(/^OOM/);
+    expect(scene.say('KEYS', scene.b)).to.deep.equal([scene.b]);
+    finish.release();
+    expect(call.wait()).to.deep.equal([1, 2]);
+  });
+
+  it('finishes in spite of a veto', () => {
+    const scene = new Scene('two-phase');
+    const finish = scene.hold('finish', scene.b);
+    const call = increment(scene);
+    scene.ring.membersOf(scene.b)[1].feed({ kind: 'control', message: { kind: 'veto', isOn: true } });
+    finish.release();
+    expect(call.wait()).to.deep.equal([1, 1]);
+  });
+
+  it('keeps a blocked client from a locked destination, and lets it go on afterwards', () => {
+    const scene = new Scene();
+    const { a, b } = scene;
+    const blocked = scene.send(0, ['BLMOVE', `{${b}}source`, b, 'LEFT', 'RIGHT', 0]);
+    const finish = scene.hold('finish', b);
+    scene.send(1, ...multi(['INCR', a], ['RPUSH', b, 'first']));
+    scene.say('RPUSH', `{${b}}source`, 'second');
+    finish.release();
+    expect(blocked.wait()).to.equal('second');
+    expect(scene.say('LRANGE', b, 0, -1)).to.deep.equal(['first', 'second']);
+  });
+
+  it('goes before the rest of its pipeline if it is a script that turns out to need the other partition', () => {
+    const scene = new Scene();
+    const script = "redis.call('SET', KEYS[1], redis.call('INCR', ARGV[1]))";
+    const lock = scene.hold('lock', scene.b);
+    const call = scene.send(0, ['EVAL', script, 1, scene.a, scene.b], ['INCR', scene.a]);
+    lock.release();
+    expect(call.wait()).to.equal(2);
+  });
+
+  it('goes before a younger one once it has been refused', () => {
+    const scene = new Scene();
+    const finish = scene.hold('finish', scene.b);
+    increment(scene);
+    const older = scene.send(0, ...multi(['INCR', scene.a], ['INCR', scene.b]));
+    const retry = scene.hold('lock', scene.b);
+    scene.ring.pass(50);
+    finish.release();
+    const younger = increment(scene);
+    retry.release();
+    expect([older.wait(), younger.wait()]).to.deep.equal([
+      [2, 2],
+      [3, 3],
+    ]);
+  });
+});

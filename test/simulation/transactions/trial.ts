@@ -1,0 +1,103 @@
+/**
+ * Clients at several gateways use keys of several partitions together. They work in short bursts, so that each fault
+ * meets running transactions, and a seed stays cheap.
+ *
+ * Invariants, beside those of the workloads
+ *   1. No command fails before the first fault.
+ *   2. Every client is answered, unless its connection closes.
+ *   3. When the faults are over, all locks and decisions go, without a client that asks for their keys.
+ */
+import type { Replication } from '../../../src/common/replication.ts';
+import type { Answer } from '../../judge/history.ts';
+import type { Cluster } from '../cluster.ts';
+import { makePeace } from '../faults.ts';
+import { Appends } from './appends.ts';
+import { ask, Clients, type Command, outcomeOf, type Task, textOf } from './clients.ts';
+import { strikeAny } from './faults.ts';
+import { Queues } from './queues.ts';
+import { Ring } from './ring.ts';
+import { MAXMEMORY_BYTES, VolatileKeys } from './volatile-keys.ts';
+import type { Workload } from './workload.ts';
+
+const CLIENTS = 5;
+const OPERATIONS_PER_BURST = 3;
+
+export class TransactionTrial {
+  readonly cluster: Cluster;
+  readonly #ring: Ring;
+  readonly #clients: Clients;
+  /** A workload that is here twice gets twice the operations. */
+  readonly #workloads: readonly Workload[];
+  readonly #isEvicting: boolean;
+
+  constructor(seed: number, replication: Replication) {
+    const ring = (this.#ring = new Ring(seed, replication));
+    const clients = (this.#clients = new Clients(ring.world));
+    this.cluster = ring.cluster;
+    this.#isEvicting = ring.world.chance(12);
+    const [appends, queues] = [new Appends(ring, clients), new Queues(ring, clients)];
+    const volatile = new VolatileKeys(ring, clients, this.#isEvicting);
+    const mixes = [[appends], [appends], [appends, queues, volatile], [queues]];
+    this.#workloads = this.#isEvicting ? [appends, volatile, volatile] : ring.world.pick(mixes);
+  }
+
+  get counts(): Readonly<Record<string, number>> {
+    const evicted = this.#ring.slaves.reduce((sum, { state }) => sum + state.host.evictedKeys, 0);
+    const { failovers } = this.cluster.coverage;
+    return { ...this.#clients.counts, evicted, failovers, seconds: Math.round(this.#ring.world.now / 1_000) };
+  }
+
+  run(): this {
+    const ring = this.#ring;
+    ring.open();
+    if (this.#isEvicting)
+      this.cluster.coordination.order({
+        kind: 'maxmemory',
+        change: { bytes: MAXMEMORY_BYTES, policy: 'volatile-ttl' },
+      });
+    this.#burst(ring.world.pick([0, 0, 1]));
+    this.#burst(ring.world.pick([1, 1, 2]));
+    makePeace(this.cluster);
+    ring.heal();
+    ring.passUntil('all transactions end', () => ring.openRecords);
+    for (const workload of new Set(this.#workloads)) workload.audit((command) => this.#insist(command));
+    return this;
+  }
+
+  #burst(faults: number): void {
+    const ring = this.#ring;
+    for (let client = 0; client < CLIENTS; client += 1) this.#operate(OPERATIONS_PER_BURST);
+    for (let fault = 0; fault < faults; fault += 1) {
+      ring.pass(ring.world.between(3, 60));
+      this.#clients.mayFail = true;
+      strikeAny(ring);
+    }
+    this.#awaitClients();
+  }
+
+  #operate(left: number): void {
+    if (left === 0) return;
+    const { world, gateways } = this.#ring;
+    const up = gateways.filter(({ isUp }) => isUp);
+    const task = world.pick(this.#workloads).next();
+    this.#clients.start(world.pick(up.length > 0 ? up : gateways), task, () => this.#operate(left - 1));
+  }
+
+  #awaitClients(): void {
+    this.#ring.passUntil('every client is answered', () => this.#clients.unanswered);
+  }
+
+  #insist(command: Command): Answer {
+    const ring = this.#ring;
+    let answer: Answer;
+    function* task(): Task {
+      answer = yield* ask(command);
+    }
+    ring.passUntil('the data can be read', () => {
+      this.#clients.start(ring.world.pick(ring.gateways), task());
+      this.#awaitClients();
+      return outcomeOf(answer) === 'done' ? [] : [textOf([command], answer)];
+    });
+    return answer;
+  }
+}
