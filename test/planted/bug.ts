@@ -25,6 +25,8 @@ export interface Bug {
   readonly isOfStore?: true;
   /** Whether it is hunted in simulations of elections alone. */
   readonly isOfElections?: true;
+  /** Whether it is hunted in simulations of transactions over several partitions. */
+  readonly isOfTransactions?: true;
   /** The test that must fail with it, where simulated worlds show it too seldom. */
   readonly test?: string;
   /** Several, where the rule is guarded more than once: one guard left standing would hide the bug. */

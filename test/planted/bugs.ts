@@ -7,6 +7,7 @@ import { busy } from './bugs/busy.ts';
 import { memory } from './bugs/memory.ts';
 import { caching } from './bugs/caching.ts';
 import { clients } from './bugs/clients.ts';
+import { crossPartition } from './bugs/cross-partition.ts';
 import { damage } from './bugs/damage.ts';
 import { direct } from './bugs/direct.ts';
 import { engine } from './bugs/engine.ts';
@@ -42,6 +43,7 @@ export const bugs: readonly Bug[] = [
   ...direct,
   ...work,
   ...waits,
+  ...crossPartition,
   ...search,
   ...pages,
   ...streams,

@@ -84,8 +84,8 @@ function checkNames(complaint: string | undefined): void {
 const sound = new Map<string, Promise<Search>>();
 
 async function huntInWorlds(bug: Bug): Promise<Search> {
-  const { worlds, isOfStore, isOfElections } = bug;
-  const order = { worlds, isOfStore, isOfElections, seeds: seedsFor(bug) };
+  const { worlds, isOfStore, isOfElections, isOfTransactions } = bug;
+  const order = { worlds, isOfStore, isOfElections, isOfTransactions, seeds: seedsFor(bug) };
   const found = await search(await workshop.bundle(SEEDS, bug), order, bounds);
   if (found.seed === undefined || found.complaint === undefined) return found;
   checkNames(found.complaint);

@@ -4,13 +4,15 @@
  * Each line that it prints is a record: a seed that begins, or what is wrong with it. A bug may well end the process,
  * or keep it busy for ever; whoever started it sees to that.
  */
+import { REPLICATIONS } from '../../src/common/replication.ts';
 import { ElectionTrial } from '../simulation/elections.ts';
 import { planOf } from '../simulation/plan.ts';
+import { TransactionTrial } from '../simulation/transactions/trial.ts';
 import { attempt, complaintOf } from '../simulation/trial.ts';
 import type { Bug } from './bug.ts';
 import { tryStore } from '../simulation/storage/trial.ts';
 
-export interface Order extends Pick<Bug, 'worlds' | 'isOfStore' | 'isOfElections'> {
+export interface Order extends Pick<Bug, 'worlds' | 'isOfStore' | 'isOfElections' | 'isOfTransactions'> {
   readonly seeds: readonly number[];
 }
 
@@ -19,12 +21,15 @@ export interface Line {
   readonly complaint?: string;
 }
 
-const { seeds, worlds, isOfStore, isOfElections } = JSON.parse(process.argv[2] ?? '') as Order; // Written by search.ts.
+const { seeds, worlds, isOfStore, isOfElections, isOfTransactions } = JSON.parse(
+  process.argv[2] ?? '',
+) as Order; // Written by search.ts.
 
 function complaintAbout(seed: number): string | undefined {
   try {
     if (isOfStore) tryStore(seed);
     else if (isOfElections) new ElectionTrial(seed).run();
+    else if (isOfTransactions) new TransactionTrial(seed, REPLICATIONS[seed % REPLICATIONS.length]).run();
     else return complaintOf(attempt(planOf(seed, worlds)));
     return undefined;
   } catch (error) {
