@@ -71,8 +71,8 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: WRITE_SET,
-        find: 'for (const effect of part.#effects.list()) this.#take(effect);\n',
-        replace: `for (const [place, effect] of part.effects.entries())
+        find: 'for (const effect of effects) this.#take(effect);\n',
+        replace: `for (const [place, effect] of effects.entries())
       if (place === 0 || effect.kind !== 'put' || effect.isCollection || isHidden(effect.key)) this.#take(effect);
 `,
       },
