@@ -37,13 +37,12 @@ export class ForwardedWaits {
     this.waits = new OwnerWaits({ ...deps, write: (...call) => this.#writeForWaits(...call) });
   }
 
-  /** No single owner can keep a command on several partitions waiting (Y13). */
-  keepsWaiters({ database }: Asker, { spec, args }: Command): boolean {
+  spans({ database }: Asker, { spec, args }: Command): boolean {
     const { forwarder } = this.#deps;
-    const spans =
+    return (
       forwarder.maySpan &&
-      slotOfKeys(qualifiedKeysOf({ spec, args, database }), forwarder.sharding) === crossSlot;
-    return forwarder.supports('waiters') && !spans;
+      slotOfKeys(qualifiedKeysOf({ spec, args, database }), forwarder.sharding) === crossSlot
+    );
   }
 
   wait(

@@ -253,10 +253,18 @@ export class Forwarder {
       routed === crossSlot
         ? this.#jobFor(connection, { spec, args: request.args }, routed, AS_IT_IS)
         : undefined;
-    if (job !== undefined) return this.#span(job, ticket);
+    const expected = { mark: connection.mark, reports: 1, isBlocking: true } as const;
+    // A reported attempt would hold a blocked client's invalidations back until its reply (M10). So attempts go
+    // unmarked, and a read that finds something flushes the client's cache instead (M11).
+    if (job !== undefined) {
+      const isRead = spec.kind === 'read' && spec.blocks !== undefined;
+      return this.#span(
+        { ...job, mark: undefined },
+        isRead ? notificationOrder.reported(expected, false, ticket) : ticket,
+      );
+    }
     if (routed instanceof Failure) return ticket.answer(routed);
     if (this.isStopping) return ticket.answer(stopping);
-    const expected = { mark: connection.mark, reports: 1, isBlocking: true } as const;
     tickets.add(
       notificationOrder.reported(
         expected,

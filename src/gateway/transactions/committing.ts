@@ -41,7 +41,7 @@ import {
 /** An attempt ends with the client's reply, or with the results of the steps that failed. */
 type AttemptEnd = { readonly reply: Buffer | Failure } | { readonly setbacks: readonly StepResult[] };
 
-const hasLeft = definiteError('the client has left');
+export const hasLeft = definiteError('the client has left');
 const undecided = uncertain(
   'slave-silent',
   'the partition that decides the transaction did not answer in time',

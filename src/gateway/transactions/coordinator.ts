@@ -19,7 +19,7 @@ import { attemptName } from '../../redis/keyspace/locks/records.ts';
 import type { Orphan, StepsMessage } from '../../redis/keyspace/locks/steps.ts';
 import type { GatewayName } from '../greeting.ts';
 import { earlier } from '../state.ts';
-import { commit } from './committing.ts';
+import { commit, hasLeft } from './committing.ts';
 import { isMget, type Job, type JobRequest } from './job.ts';
 import { KeyQueues, type Turn } from './key-queues.ts';
 import { mergeableAmong, plainMgets } from './plain-mget.ts';
@@ -175,7 +175,9 @@ function* recoverOnce(state: State, orphan: Orphan, report: string): Procedure<v
   state.recovering.delete(report);
 }
 
-function onClientClosed({ tasks }: State, client: number): void {
+function onClientClosed({ tasks, mgets, effects }: State, client: number): void {
+  for (const { request, job } of mgets.get(client)?.splice(0) ?? [])
+    effects.push({ kind: 'answer', request, job, reply: hasLeft, copies: NO_COPIES, hasStrayed: false });
   for (const { txn } of tasks.values()) if (txn?.job.client === client) txn.isAbandoned = true;
 }
 
@@ -203,6 +205,8 @@ function nextMgets(state: State, client: number, isPlain = true): void {
 
 function* getPlainly(state: State, client: number, merged: readonly JobRequest[]): Procedure<void> {
   const replies = yield* plainMgets(merged);
+  // The MGETs of a client that has left meanwhile have their answers already.
+  if (state.mgets.get(client)?.[0] !== merged[0]) return nextMgets(state, client);
   state.counts.read += replies.length;
   for (const [place, { request, job }] of state.mgets.get(client)?.splice(0, replies.length).entries() ?? [])
     state.effects.push({

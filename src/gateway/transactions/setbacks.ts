@@ -26,6 +26,9 @@ const LOSSES_MAX = 2;
 /** Locks last a few milliseconds. */
 const BUSY_PAUSE = { firstMs: 2, maxMs: 20 };
 
+/** A transaction waits this long for backups. One backup raises its barriers for about a minute at most (Y9). */
+const BARRIERS_MS_MAX = 120_000;
+
 const NAME_BYTES_MAX = 100;
 
 const CURE = 'give the keys the same {tag}, or create the cluster with --together';
@@ -54,13 +57,22 @@ export function* afterSetback(
     return unanswered;
   const needed = flat(results.map((result) => (isOutcome(result, 'needs') ? result.keys : [])));
   if (needed.length > 0) return provideFor(txn, plan, needed);
-  const [failure] = failures;
-  noteConflicts(txn, results);
+  return yield* pauseOrGiveUp(txn, results, failures[0]);
+}
+
+function* pauseOrGiveUp(
+  txn: Txn,
+  results: readonly StepResult[],
+  failure: Failure | undefined,
+): Procedure<Failure | undefined> {
+  const isAtBarrier = results.some((result) => isOutcome(result, 'busy') && result.isAtBarrier);
+  if (isAtBarrier) outlastBarrier(txn);
+  else noteConflicts(txn, results);
   if (txn.isAbandoned || isPastDeadline(txn.context, sooner(txn.deadline, txn.lastTryAt)))
     return lastErrorOf(failure);
-  const ms = doublingPauseMs(failure === undefined ? BUSY_PAUSE : PAUSE, txn.pauses);
+  const ms = doublingPauseMs(failure === undefined && !isAtBarrier ? BUSY_PAUSE : PAUSE, txn.pauses);
   txn.pauses += 1;
-  trace(txn, failure === undefined ? 'met a conflict' : 'was refused');
+  trace(txn, isAtBarrier ? 'waited for a backup' : failure === undefined ? 'met a conflict' : 'was refused');
   yield { kind: 'pause', ms: ms * (0.5 + txn.context.random() / 2) };
   return undefined;
 }
@@ -70,6 +82,10 @@ function lastErrorOf(failure: Failure | undefined): Failure {
   if (failure === undefined) return contended;
   if (isUncertain(failure)) return unanswered;
   return refusalIn(failure.text) === 'MOVED' ? fault('TRYAGAIN') : failure;
+}
+
+function outlastBarrier(txn: Txn): void {
+  if (txn.context.now - txn.beganAt < BARRIERS_MS_MAX) txn.deadline = deadlineFrom(txn.context);
 }
 
 function noteConflicts(txn: Txn, results: readonly StepResult[]): void {

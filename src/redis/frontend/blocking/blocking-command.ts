@@ -40,8 +40,10 @@ export interface BlockingClient extends PolledClient {
 export interface Router<C> {
   /** Sends a command to the owner, after all the client's earlier commands. The reply goes to `ticket`. */
   ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
-  /** Whether an owner can keep this command waiting. Defaults to true. */
-  keepsWaiters?(client: C, command: Command): boolean;
+  /** Whether owners can keep blocked clients waiting. Defaults to true. */
+  keepsWaiters?(): boolean;
+  /** Whether the command runs over several partitions, so that no single owner can keep it waiting (Y13). */
+  spans?(client: C, command: Command): boolean;
   /**
    * Begins a wait at the owner, after all the client's earlier commands. Returns a function that withdraws the wait.
    */
@@ -85,7 +87,9 @@ export function block<C extends { readonly connection: BlockingClient }>(
     // An attempt is in flight. If it popped an element much later, the client might be gone and the element lost.
     if (why === 'hang-up' && blocked.isWaiting(connection)) router.withdraw?.(client);
   });
+  const spans = router.spans?.(client, command) === true;
   const request = new BlockingCommand(connection, command, {
+    spans,
     rule,
     timeoutMs,
     send,
@@ -93,7 +97,7 @@ export function block<C extends { readonly connection: BlockingClient }>(
     denial,
     suspended,
   });
-  if (router.keepsWaiters?.(client, command) === false) blocked.retrying.begin(request);
+  if (spans || router.keepsWaiters?.() === false) blocked.retrying.begin(request);
   else blocked.begin(request);
   // The client blocks only after the wait has begun, because a connection that is already closing interrupts at once.
   suspended.block();
@@ -101,6 +105,7 @@ export function block<C extends { readonly connection: BlockingClient }>(
 }
 
 interface Setup {
+  readonly spans: boolean;
   readonly suspended: SuspendedCommand;
   readonly rule: BlockingRule;
   readonly timeoutMs: number;
@@ -121,6 +126,7 @@ class BlockingCommand implements WaitingRequest {
   readonly isWokenBy: BlockedRequest['isWokenBy'];
   hasBlocked = false;
   readonly #spec: CommandSpec;
+  readonly #spans: boolean;
   readonly #rule: BlockingRule;
   /** All keys of the command, including those on which it does not block. */
   readonly #allKeys: readonly Key[];
@@ -141,7 +147,7 @@ class BlockingCommand implements WaitingRequest {
   constructor(
     client: BlockingClient,
     { spec, args }: Command,
-    { rule, timeoutMs, send, begin, denial, suspended }: Setup,
+    { rule, timeoutMs, send, begin, denial, suspended, spans }: Setup,
   ) {
     this.#allKeys = keysIn(client.database, keysOf(spec, args));
     this.client = client;
@@ -154,6 +160,7 @@ class BlockingCommand implements WaitingRequest {
     this.isWokenBy = rule.isWokenBy;
     this.endsWithKey = rule.endsWithKey === true;
     this.#spec = spec;
+    this.#spans = spans;
     this.#rule = rule;
     this.#send = send;
     this.#begin = begin;
@@ -261,17 +268,24 @@ class BlockingCommand implements WaitingRequest {
     if (ending === 'dismissed') this.client.closeAfterReplies();
   }
 
-  #attempt(hear: (finding: Finding) => void, ready: Key | undefined): void {
+  /**
+   * Partitions report their changes in any order, so a command on several is retried `withAllKeys`, which keeps the
+   * keys' priority. It names only the ready key if another one has the wrong type.
+   */
+  #attempt(hear: (finding: Finding) => void, ready: Key | undefined, withAllKeys = this.#spans): void {
     const { retry, onWrongType } = this.#rule;
     const ticket = this.#ticketFor((reply) => {
       const finding = findingOf(reply);
       if (finding !== 'other-type' || ready === undefined) hear(finding);
+      else if (withAllKeys && retry !== undefined && !this.suspended.isClosed)
+        this.#attempt(hear, ready, false);
       else if (onWrongType === undefined) hear('answer');
       else onWrongType(this.#allKeys, this.#query, hear);
     });
     const denial = this.#denial();
     if (denial !== undefined) return ticket.answer(denial);
-    const args = ready === undefined || retry === undefined ? this.#args : retry(this.#args, ready);
+    const args =
+      ready === undefined || retry === undefined || withAllKeys ? this.#args : retry(this.#args, ready);
     this.#send({ spec: this.#spec, args }, ticket);
   }
 

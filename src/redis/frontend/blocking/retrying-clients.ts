@@ -257,8 +257,8 @@ export class RetryingClients {
     });
   }
 
-  #wake(queue: Queue): void {
-    queue.due = Math.max(1, queue.due);
+  #wake(queue: Queue, clients = 1): void {
+    queue.due = Math.max(clients, queue.due);
     this.#serve(queue);
   }
 
@@ -294,7 +294,8 @@ export class RetryingClients {
     const finding = (['refused', 'other-type', 'nothing'] as const).find((each) => findings.includes(each));
     if (finding === undefined) queue.due = Math.max(queue.due, 2 * round.length);
     else this.#decide(queue, finding, queue.rounds);
-    if (finding === 'refused') this.#clock.after(PAUSE_MS, () => this.#wake(queue));
+    // A refusal may be due to a client's other keys, so the next round also asks a client behind it.
+    if (finding === 'refused') this.#clock.after(PAUSE_MS, () => this.#wake(queue, round.length + 1));
     // Serve these clients' other keys first, since their rounds had to wait for this one.
     for (const { queues } of round) for (const other of queues) if (other !== queue) this.#serve(other);
     this.#serve(queue);

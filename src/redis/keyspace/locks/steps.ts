@@ -127,7 +127,8 @@ export type Outcome =
   | { readonly kind: 'barred' }
   /** The attempt holds no lock that must be finished, but may have committed. */
   | { readonly kind: 'forgotten' }
-  | { readonly kind: 'busy'; readonly priority: number }
+  /** `isAtBarrier`: a backup is taking its snapshots (Y9). */
+  | { readonly kind: 'busy'; readonly priority: number; readonly isAtBarrier: boolean }
   /** A key that is watched or checked has changed. */
   | { readonly kind: 'changed' }
   /** The commands need these keys of other partitions, in the order of their first use. */
@@ -183,7 +184,7 @@ export const OUTCOME = oneOf<Outcome>({
   decided: { decision: DECISION },
   barred: {},
   forgotten: {},
-  busy: { priority: f64 },
+  busy: { priority: f64, isAtBarrier: flag },
   changed: {},
   needs: { keys },
   value: { seq: f64, value: maybe(bytes) },

@@ -37,7 +37,11 @@ const RECORD_TOO_LARGE = new CommandError(
 );
 
 export function lockStep(step: RunStep, base: WriteSet): Outcome | Failure {
-  const { name, host, ttlMs } = step.attempt;
+  const {
+    state,
+    attempt: { name, host, ttlMs },
+  } = step;
+  if (holdsLocksBack(state)) return { kind: 'busy', priority: base.now, isAtBarrier: true };
   const trial = trialOf(step, base);
   const { writeSet, effects, keys, replies, copies } = trial;
   const obstacle = busyFor(step, base, keys, isContended(step, keys)) ?? refusalOfTrial(step, trial);
@@ -52,11 +56,7 @@ export function lockStep(step: RunStep, base: WriteSet): Outcome | Failure {
 /** Whether others go first, although they hold no lock on the keys. */
 function isContended({ state, share, attempt, claims }: RunStep, keys: readonly Key[]): boolean {
   const { transaction, priority = Infinity } = attempt;
-  return (
-    holdsLocksBack(state) ||
-    isStarving(state, replicaAt(state, share)) ||
-    claims.isOutranked({ transaction, priority }, keys)
-  );
+  return isStarving(state, replicaAt(state, share)) || claims.isOutranked({ transaction, priority }, keys);
 }
 
 /** Returns `busy` if the step must give way. A transaction that has ever been refused claims its keys. */
@@ -71,7 +71,7 @@ function busyFor(
   const priority = isBusy ? Math.min(now, attempt.priority ?? now) : attempt.priority;
   if (priority === undefined) return undefined;
   claims.claim({ transaction: attempt.transaction, priority }, keys, after(state.host.now, attempt.ttlMs));
-  return isBusy ? { kind: 'busy', priority } : undefined;
+  return isBusy ? { kind: 'busy', priority, isAtBarrier: false } : undefined;
 }
 
 const refusalOfTrial = ({ state: { move } }: RunStep, { obstacle, effects }: Trial): Trial['obstacle'] =>
