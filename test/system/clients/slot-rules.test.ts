@@ -84,6 +84,16 @@ describe('a ring with slot rules', function () {
     }
   });
 
+  it('moves and copies them between databases', async () => {
+    const [from, to] = [connect(), connect(1)];
+    expect(await from.copy(NAMES[0], 'bull:plain:', 'DB', 1)).to.equal(1);
+    expect(await to.move('bull:plain:', 0)).to.equal(1);
+    expect([await from.getdel('bull:plain:'), await to.get('bull:plain:')]).to.deep.equal([
+      `${NAMES[0]} in 0`,
+      null,
+    ]);
+  });
+
   it('backs them up, flushes and restores them', async () => {
     const file = join(dir, 'backup.rdb');
     const redis = connect();

@@ -19,6 +19,7 @@
  *     format-15   commit a75222e0: `format-14` with search indexes, their documents, aliases and settings
  *     format-16   commit 45dd8b11: `format-15` with two more indexes, which have serial numbers
  *     format-17   commit 92827841: `format-16-0.4.0` with a `redis.conf`, saved users, and a later change that is not saved
+ *     format-18   commit f0e5e49f: a ring with slot rules, and with locks, decisions and a bar of transactions
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -46,6 +47,7 @@ import { runClient } from '../../support/moving/trial.ts';
 import { Program, until } from '../../support/processes/program.ts';
 import { describeWith, redis7, startServer } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { checkOpenTransactions, checkSlotRules } from './released-ring.ts';
 import { checkChangedUsers, checkSavedUsers } from './released-users.ts';
 
 const FIXTURES = 'test/fixtures';
@@ -380,6 +382,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   ],
   'format-16-0.4.0.tar.gz': [checkDocuments, checkIndexes, checkChangedUsers],
   'format-17.tar.gz': [checkDocuments, checkIndexes, checkChangedUsers, checkSavedUsers],
+  'format-18.tar.gz': [checkOpenTransactions, checkSlotRules],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,
