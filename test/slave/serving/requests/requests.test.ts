@@ -58,7 +58,7 @@ const refusal = (bench: SlaveBench): string =>
 describe('a client that is sent on', () => {
   it('goes to where the owner takes everything, also from the owner itself', () => {
     const moved = `MOVED ${slotOf(K1)} host:7000`;
-    const failures = pair().map(({ state }) => movedToOwner(state, P, slotOf(K1)).text);
+    const failures = pair().map(({ state }) => movedToOwner(state, { partition: P, slot: slotOf(K1) }).text);
     expect(failures).to.deep.equal([moved, moved]);
   });
 });
