@@ -346,7 +346,7 @@ export class GatewayDispatcher {
   #greetingFor(purpose: Purpose): readonly string[] {
     if (purpose === 'changes') return CHANGES_GREETING;
     return purpose === 'reads'
-      ? ['READONLY']
+      ? ['PIAZZA', 'READER']
       : greetingOf({ id: this.#id(), start: this.#starts }, this.isStandalone);
   }
 

@@ -26,6 +26,16 @@ const WIDE = [
   forms.undeclaredScript,
 ];
 
+const READS = [forms.get, forms.mget, forms.mget, forms.mget];
+
+/** Each command of a pipeline is one of some forms. */
+const PIPELINES = [
+  [PLAIN, PLAIN, PLAIN],
+  [PLAIN, WIDE, PLAIN],
+  [WIDE, WIDE],
+  [READS, READS, READS],
+];
+
 /** After so many transactions a new key takes the place of the oldest, so that values stay short. */
 const NEW_KEY_EVERY = 25;
 
@@ -52,7 +62,7 @@ export class Appends implements Workload {
     const world = this.#world;
     return world.pick([
       () => this.#send(this.#plan(world.pick(WIDE))),
-      () => this.#send(...[PLAIN, [...PLAIN, ...WIDE], PLAIN].map((some) => this.#plan(world.pick(some)))),
+      () => this.#send(...world.pick(PIPELINES).map((some) => this.#plan(world.pick(some)))),
       () => this.#observed(this.#plan(world.pick(WIDE)), forms.mget),
       () => this.#create(),
       () => this.#compareAndSet(),

@@ -21,6 +21,7 @@ const USUAL: readonly FaultKind[] = [
   'full-disk',
   'veto',
   'step-down',
+  'wipe',
   'join',
   'drain',
 ];

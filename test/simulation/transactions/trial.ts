@@ -20,6 +20,8 @@ import { MAXMEMORY_BYTES, VolatileKeys } from './volatile-keys.ts';
 import type { Workload } from './workload.ts';
 
 const CLIENTS = 5;
+const CROWD = 20;
+const CROWD_PERCENT = 4;
 const OPERATIONS_PER_BURST = 3;
 
 export class TransactionTrial {
@@ -66,7 +68,8 @@ export class TransactionTrial {
 
   #burst(faults: number): void {
     const ring = this.#ring;
-    for (let client = 0; client < CLIENTS; client += 1) this.#operate(OPERATIONS_PER_BURST);
+    const count = ring.world.chance(CROWD_PERCENT) ? CROWD : CLIENTS;
+    for (let client = 0; client < count; client += 1) this.#operate(OPERATIONS_PER_BURST);
     for (let fault = 0; fault < faults; fault += 1) {
       ring.pass(ring.world.between(3, 60));
       this.#clients.mayFail = true;
