@@ -1,5 +1,6 @@
 /**
- * An application with BullMQ, sessions with sliding times, and counters, which knows what must become of each.
+ * An application with BullMQ, sessions with sliding times, counters and transfers, which knows what must become of
+ * each. Its keys have no tags.
  *
  * It reaches its server through an address that can be switched, as a name in DNS can. When a fence refuses a write, ioredis connects
  * anew and sends it again.
@@ -16,6 +17,9 @@ import { HOST } from '../processes/cluster-processes.ts';
 import { pause, until } from '../processes/program.ts';
 
 const [SESSIONS, COUNTERS] = [20, 10];
+/** In a ring, these accounts are in different partitions. */
+const ACCOUNTS = ['a', 'b'];
+const TRANSFER = "redis.call('DECR', KEYS[1]) return redis.call('INCR', KEYS[2])";
 const SEND_AGAIN = 2;
 const RECONNECT_MS = 100;
 
@@ -37,6 +41,7 @@ export class Application {
   /** How often each job that was added was done. */
   readonly #jobs = new Map<number, number>();
   #rounds = 0;
+  #transfers = 0;
   #isStopped = false;
   #running: Promise<unknown> = Promise.resolve();
   #ends: { readonly redis: Redis; readonly queue: Queue } | undefined;
@@ -47,7 +52,7 @@ export class Application {
   }
 
   get figures(): string {
-    return `${this.#jobs.size} jobs, ${this.#rounds * COUNTERS} increments`;
+    return `${this.#jobs.size} jobs, ${this.#rounds * COUNTERS} increments, ${this.#transfers} transfers`;
   }
 
   async start(): Promise<void> {
@@ -65,8 +70,8 @@ export class Application {
     const redis = new Redis(connection).on('error', note);
     // ioredis listens to its socket once more for each command that is refused.
     redis.on('connect', () => redis.stream.setMaxListeners(0));
-    const queue = new Queue('{mail}', { connection }).on('error', note);
-    const worker = new Worker('{mail}', work, { connection, concurrency: 5 }).on('error', note);
+    const queue = new Queue('mail', { connection }).on('error', note);
+    const worker = new Worker('mail', work, { connection, concurrency: 5 }).on('error', note);
     this.#ends = { redis, queue };
     this.#closers.push(
       () => worker.close(true),
@@ -75,7 +80,12 @@ export class Application {
     );
     for (let session = 0; session < SESSIONS; session += 1)
       await redis.set(`session:${session}`, `user ${session}`, 'PX', this.#pace.sessionMs);
-    const loops = [() => this.#addJob(queue), () => this.#count(redis), () => this.#prolong(redis)];
+    const loops = [
+      () => this.#addJob(queue),
+      () => this.#count(redis),
+      () => this.#prolong(redis),
+      () => this.#transfer(redis),
+    ];
     this.#running = Promise.all(loops.map((round) => this.#repeat(round).catch(note)));
   }
 
@@ -98,6 +108,7 @@ export class Application {
     expect([...this.#jobs].filter(([, times]) => times !== 1)).to.deep.equal([]);
     for (let counter = 0; counter < COUNTERS; counter += 1)
       expect(await redis.get(`counter:${counter}`)).to.equal(`${this.#rounds}`);
+    expect((await redis.mget(ACCOUNTS)).map(Number)).to.deep.equal([-this.#transfers, this.#transfers]);
   }
 
   async end(): Promise<void> {
@@ -120,6 +131,11 @@ export class Application {
   async #count(redis: Redis): Promise<void> {
     await Promise.all(Array.from({ length: COUNTERS }, (_, counter) => redis.incr(`counter:${counter}`)));
     this.#rounds += 1;
+  }
+
+  async #transfer(redis: Redis): Promise<void> {
+    await redis.eval(TRANSFER, ACCOUNTS.length, ...ACCOUNTS);
+    this.#transfers += 1;
   }
 
   async #prolong(redis: Redis): Promise<void> {

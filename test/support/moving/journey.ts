@@ -1,12 +1,17 @@
 /** An application moves from Redis into piazza-server, on into a ring, and out to Valkey, while it works. Whatever is wrong is thrown. */
 import { join } from 'node:path';
 
+import { expect } from 'chai';
+
 import { type Address, formatAddress } from '../../../src/common/address.ts';
 import { ClusterProcesses, HOST } from '../processes/cluster-processes.ts';
 import { piazzaServers, removeAll } from '../processes/piazza-servers.ts';
 import { pause, Program } from '../processes/program.ts';
 import { type RealRedis, startServer } from '../processes/real-redis.ts';
 import { Application, type Pace } from './application.ts';
+import { manualStep } from '../manual-step.ts';
+
+const GROWING = 'moving.md#From `piazza-server` into a ring';
 
 export interface Journey extends Pace {
   /** The programs at its two ends. */
@@ -67,6 +72,17 @@ export async function travel(journey: Journey): Promise<void> {
   }
 }
 
+/** The manual's steps for growing into a ring, which the other legs follow as far as they can. */
+function stepsOf(command: Leg['command'], url: string, dir: string) {
+  const [ring, grow] = [{ 'redis://ring:7000': url }, { grow: dir }];
+  const out = manualStep(GROWING, '--to', { ...ring, ...grow }).args;
+  return {
+    follow: command === 'move-in' ? [command, '--from', url, '--dir', dir] : out,
+    compare: manualStep(GROWING, 'compare', ring),
+    cutOver: manualStep(GROWING, '--cut-over', grow),
+  };
+}
+
 async function move(leg: Leg, dir: string, application: Application, journey: Journey): Promise<void> {
   const { title, command, piazza, other } = leg;
   const { quietMs, pauseSeconds, tell } = journey;
@@ -76,17 +92,20 @@ async function move(leg: Leg, dir: string, application: Application, journey: Jo
     return programs[0] as Program; // It was just put there.
   };
   const url = `redis://${formatAddress(other)}`;
+  const steps = stepsOf(command, url, dir);
   try {
     await pause(quietMs);
-    await client(command, command === 'move-in' ? '--from' : '--to', url, '--dir', dir).line('caught up');
+    await client(...steps.follow).line('caught up');
     tell(`${title}: caught up`);
     await pause(quietMs);
-    const comparison = client('compare', '--with', url);
+    const comparison = client(...steps.compare.args);
     if ((await comparison.ended).status !== 0) throw new Error('compare has found differences');
+    expect(comparison.errors.at(-1)).to.match(steps.compare.output);
     tell(`${title}: ${comparison.errors.at(-1)}`);
-    const line = await client(command, '--dir', dir, '--cut-over', '--pause', `${pauseSeconds}`).line(
+    const line = await client(command, ...steps.cutOver.args.slice(1), '--pause', `${pauseSeconds}`).line(
       'cut over',
     );
+    expect(line).to.match(steps.cutOver.output);
     const { host, port } = command === 'move-in' ? piazza : other;
     application.switchTo({ host, port });
     tell(`${title}: ${line}; ${application.figures} so far`);

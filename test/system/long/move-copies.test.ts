@@ -18,6 +18,8 @@ const LINES = [
   'BITOP NOT {big}not {big}',
   'RPUSH a 1 2 3',
   'RENAME a b',
+  'LMOVE b a LEFT RIGHT',
+  "EVAL redis.call('LMOVE','b','a','LEFT','LEFT');redis.call('INCR','c') 0",
   'MOVE b 5',
 ];
 

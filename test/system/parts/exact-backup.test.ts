@@ -18,7 +18,8 @@ import { decodeKeyRanges } from '../../../src/common/message/admin.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { programFile } from '../../support/processes/program.ts';
-import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
+import { runTool, type ToolEnd, toolOutput } from '../../support/processes/tools.ts';
+import { archiveOutput, startArchiver, untilArchived } from '../../support/archive/programs.ts';
 
 const BACKUPS = Number(process.env['EXACT_BACKUPS'] ?? 5);
 const PAIRS = 48;
@@ -113,7 +114,62 @@ describe('an exact backup', function () {
     ).to.deep.equal([0, 0]);
     expect(readdirSync(dir)).to.include.members(['a.rdb', 'b.rdb']);
   });
+
+  it("has no part of a transaction, nor has a plain backup or an archive's dump", async () => {
+    await writers.stop();
+    const address = `${HOST}:${cluster.ports.port}`;
+    const [archive, spool, exact, plain, dump] = ['archive', 'spool', 'exact', 'plain', 'dump'].map((name) =>
+      join(dir, name),
+    );
+    const redis = new Redis(address);
+    const used = pairs.slice(0, 6);
+    await redis.mset(used.flat().flatMap((name) => [name, 0]));
+    const archiver = startArchiver('--connect', address, '--to', archive, '--dir', spool);
+    const over = new AbortController();
+    const running = Promise.all(used.map((pair) => incrementBoth(address, pair, over.signal)));
+    try {
+      await toolOutput(process.execPath, [
+        programFile('piazza-client'),
+        '--connect',
+        address,
+        'backup',
+        plain,
+      ]);
+      expect(await backup(exact)).to.include({ status: 0 });
+      await untilArchived(redis, archiver);
+    } finally {
+      redis.disconnect();
+      await archiver.kill();
+      over.abort();
+      await running;
+    }
+    await archiveOutput('dump', dump, '--from', archive);
+    for (const file of [plain, exact, dump]) {
+      const numbers = numbersIn(file);
+      for (const [first, second] of used)
+        expect(numbers.get(first), file).to.be.a('number').and.equal(numbers.get(second));
+    }
+  });
 });
+
+/** Runs transactions in parts and on copies, by turns. A barrier on a busy machine may outlast a request's time. */
+async function incrementBoth(
+  address: string,
+  [first, second]: readonly [string, string],
+  over: AbortSignal,
+): Promise<void> {
+  const script = "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2])";
+  const redis = new Redis(address);
+  const unlessLate = (error: unknown): void => void expect(String(error)).to.match(/TRYAGAIN|UNCERTAIN/);
+  try {
+    while (!over.aborted) {
+      await redis.multi().incr(first).incr(second).exec().catch(unlessLate);
+      await redis.eval(script, 2, first, second).catch(unlessLate);
+    }
+  } finally {
+    redis.disconnect();
+  }
+}
 
 /** Keys, the second always at another slave than the first. */
 async function pairsOf({ ids, ports }: ClusterProcesses): Promise<readonly (readonly [string, string])[]> {
