@@ -58,7 +58,10 @@ export function* commit(txn: Txn): Procedure<Buffer | Failure> {
   trace(txn, 'had its turn');
   for (;;) {
     const plan = planOf(txn);
-    const end = yield* attemptAt(txn, plan);
+    const attempt = nextAttemptOf(txn);
+    txn.context.running.add(attempt.name);
+    const end = yield* attemptAt(txn, plan, attempt);
+    txn.context.running.delete(attempt.name);
     if ('reply' in end) return end.reply;
     if (end.setbacks.some((result) => isOutcome(result, 'changed')))
       return encodeReply(NO_LIST, txn.job.protocol);
@@ -77,9 +80,8 @@ function keysToQueueAt({ pieces, host, sharding }: Txn): KeyMap<boolean> {
   return all;
 }
 
-function* attemptAt(txn: Txn, plan: Plan): Procedure<AttemptEnd> {
+function* attemptAt(txn: Txn, plan: Plan, attempt: Attempt): Procedure<AttemptEnd> {
   const { context } = txn;
-  const attempt = nextAttemptOf(txn);
   const beganAt = context.now;
   const results = yield resultsOf({
     kind: 'lock',
@@ -89,8 +91,7 @@ function* attemptAt(txn: Txn, plan: Plan): Procedure<AttemptEnd> {
   const refused = results.filter((result) => !isOutcome(result, 'ran'));
   const end = refused.length > 0 ? { setbacks: refused } : yield* decide(txn, plan, attempt, results);
   if ('reply' in end) return end;
-  // An attempt is barred if its locks outlive their time, so the next one gets more.
-  if (isOutcome(end.setbacks[0], 'barred')) txn.ttlMs = Math.max(txn.ttlMs, 2 * (context.now - beganAt));
+  if (isOutcome(end.setbacks[0], 'barred')) allowMoreTime(txn, context.now - beganAt);
   const locked = plan.others.filter(
     (_, place) => isOutcome(results[place], 'ran') || isUnknown(results[place]),
   );
@@ -99,6 +100,16 @@ function* attemptAt(txn: Txn, plan: Plan): Procedure<AttemptEnd> {
     locked.map(({ partition }) => partition),
   );
   return end;
+}
+
+/** The time of a lock stops growing at this many request timeouts. */
+const TTL_TIMEOUTS_MAX = 8;
+
+/** An attempt is barred if its locks outlive their time, as on overloaded servers. So the next one gets more. */
+function allowMoreTime(txn: Txn, tookMs: number): void {
+  if (txn.ttlMs >= TTL_TIMEOUTS_MAX * txn.context.requestTimeoutMs) return;
+  txn.ttlMs = 2 * Math.max(txn.ttlMs, tookMs);
+  txn.deadline = deadlineFrom(txn.context);
 }
 
 /** A blocking command would take an element that nobody gets. */

@@ -113,6 +113,7 @@ export function init({ gateway, requestTimeoutMs, random }: Config): State {
     counts: { committed: 0, read: 0, conflicts: 0, recovered: 0, copiedBytes: 0 },
     queues: new KeyQueues(),
     finished: [],
+    running: new Set(),
     newName: () => attemptName(gateway.id, gateway.start, (names += 1)),
     tasks: new Map(),
     lastTask: 0,
@@ -161,7 +162,7 @@ function dispatch(state: State, input: Input): void {
 
 function onOrphans(state: State, orphans: readonly Orphan[]): void {
   const { recovering } = state;
-  for (const orphan of orphans) {
+  for (const orphan of orphans.filter(({ name }) => !state.running.has(name))) {
     // Each slave reports only its own locks of an attempt.
     const report = `${orphan.name} ${orphan.locked[0]}`;
     if (state.isStopping || recovering.has(report) || recovering.size >= RECOVERIES_MAX) continue;

@@ -31,6 +31,8 @@ export interface Context {
   readonly queues: Pick<KeyQueues<unknown>, 'lengthAt'>;
   /** The decisions that may be forgotten. */
   readonly finished: NamedStep[];
+  /** The names of the attempts with locks that this gateway is still working on. */
+  readonly running: Set<string>;
   readonly newName: () => string;
 }
 

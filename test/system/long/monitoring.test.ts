@@ -176,7 +176,7 @@ describe('a ring that Prometheus watches', function () {
       (await fetch(`http://${HOST}:${cluster.ports.httpPort}/metrics`)).text();
     const redis = new Redis({ host: HOST, port: cluster.ports.port });
     await write(redis);
-    await redis.mset('a', 1, 'b', 2).catch(() => undefined);
+    await redis.call('PIAZZA', 'TRACE', 'DEL', 'a', 'b').catch(() => undefined);
     redis.disconnect();
     await until('counted', async () => (await metrics()).includes(`piazza_keys ${KEYS}\n`));
     const page = await metrics();

@@ -47,24 +47,24 @@ describe('three machines with a ring', () => {
     expect(text.match(/^[\d.:]+ +(leads|standby) +\S+ alive$/gm)).to.have.length(3);
   });
 
-  it('have an event for a client with keys in several partitions, whichever machine it uses', async () => {
+  it('take keys of several partitions, and have an event for a CROSSSLOT, whichever machine a client uses', async () => {
     const clients = servers.map(
       ({ host, port }, at) => new Redis({ host, port, connectionName: `app-${at}` }),
     );
-    await Promise.allSettled([
-      clients[0].mset('a', 1, 'b', 2),
-      clients[1].multi().set('a', 1).incr('b').exec(),
-      clients[2].eval("return redis.call('get', 'b')", 1, 'a'),
-    ]);
+    await clients[0].mset('a', 1, 'b', 2);
+    await clients[1].multi().set('a', 1).incr('b').exec();
+    expect(await clients[2].eval("return redis.call('get', 'b')", 1, 'a')).to.equal('3');
+    // A command that is split has no single trace.
+    await Promise.allSettled(clients.map((client) => client.call('PIAZZA', 'TRACE', 'DEL', 'a', 'b')));
     let told: readonly string[] = [];
     await until('three events', async () => {
       told = String(await clients[0].call('PIAZZA', 'EVENTS')).match(/(?<=CROSSSLOT: ).*?\)/g) ?? [];
       return told.length === 3;
     }).finally(() => clients.forEach((client) => client.disconnect()));
     expect(told.map((text) => text.replace(/ at \S+/, ''))).to.have.members([
-      'MSET of default (app-0)',
-      'INCR of default (app-1)',
-      'EVAL of default (app-2)',
+      'DEL of default (app-0)',
+      'DEL of default (app-1)',
+      'DEL of default (app-2)',
     ]);
   });
 

@@ -136,3 +136,7 @@ const digitsOf = (number: number): string => number.toString(36).padStart(10, '0
 /** `start` counts the gateway's starts, and `number` its attempts since then. Both are below 2^48. */
 export const attemptName = (gateway: string, start: number, number: number): string =>
   `${gateway}.${digitsOf(start)}${digitsOf(number)}`;
+
+/** Whether an attempt is of this start of the gateway whose id begins with `gateway`. */
+export const isAttemptOf = (name: string, gateway: string, start: number): boolean =>
+  name.startsWith(gateway) && name.includes(`.${digitsOf(start)}`);

@@ -10,9 +10,14 @@ import { ownersTime } from '../reads/committed-reads.ts';
 /** A decision is kept for this many request timeouts, which is longer than its gateway asks for it. */
 const DECISION_TIMEOUTS = 4;
 
+/** A lock lives for this many times its `ttlMs` while its gateway is connected, and so may only be slow. */
+const CONNECTED_TTLS = 2;
+
+/** `isConnected` says whether an attempt's gateway has a link to this slave. */
 export function orphansOf(
   { replicas, host }: State,
   at: { readonly now: Instant; readonly wall: Stamp },
+  isConnected: (attempt: string) => boolean,
 ): readonly Orphan[] {
   const locked = new Map<string, Orphan & { locked: Partition[] }>();
   const decided: Orphan[] = [];
@@ -22,6 +27,7 @@ export function orphansOf(
     const now = ownersTime(replica, at);
     for (const lock of [...locks.values()].filter((one) => now >= one.at + one.ttlMs)) {
       const name = attemptOf(lock.record);
+      if (now < lock.at + CONNECTED_TTLS * lock.ttlMs && isConnected(name)) continue;
       const orphan = locked.get(name) ?? { name, host: lock.host, locked: [] };
       orphan.locked.push(replica.partition);
       locked.set(name, orphan);

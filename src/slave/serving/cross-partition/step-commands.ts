@@ -15,6 +15,7 @@ import { qualifiedKeysOf } from '../../../redis/commands/part.ts';
 import { encodeNotice } from '../../../redis/frontend/blocking/link-messages.ts';
 import type { DispatcherConnection } from '../../../redis/frontend/session/role.ts';
 import type { Read } from '../../../redis/keyspace/data.ts';
+import { isAttemptOf } from '../../../redis/keyspace/locks/records.ts';
 import {
   COPIES_BYTES_MAX,
   type NamedStep,
@@ -76,6 +77,10 @@ const readingRun = (evaluation: Evaluation): Run => ({
   read: answering(evaluation) as Read,
 });
 
+const isLinkOf = (attempt: string, { order }: SlaveClient): boolean =>
+  order !== undefined &&
+  isAttemptOf(attempt, bytesOfText(order.sender.writer).toString('hex'), order.sender.start);
+
 export class StepCommands {
   readonly #host: DataHost;
   readonly #state: State;
@@ -121,7 +126,12 @@ export class StepCommands {
   review(clients: Iterable<SlaveClient>): void {
     const now = this.#host.now();
     this.#claims.endLapsed(now);
-    const all = orphansOf(this.#state, { now, wall: this.#host.wall() });
+    let links: readonly SlaveClient[] | undefined;
+    const gatewayLinks = (): readonly SlaveClient[] =>
+      (links ??= [...clients].filter(({ order }) => order !== undefined));
+    const all = orphansOf(this.#state, { now, wall: this.#host.wall() }, (name) =>
+      gatewayLinks().some((link) => isLinkOf(name, link)),
+    );
     if (all.length === 0) return;
     // The notices take turns, so that attempts with a lost host do not hide the others.
     const from = this.#orphansFrom < all.length ? this.#orphansFrom : 0;
@@ -131,7 +141,7 @@ export class StepCommands {
       partition: partition(0),
       bytes: encoded(ORPHANS, all.slice(from, this.#orphansFrom)),
     });
-    for (const { connection, order } of clients) if (order !== undefined) connection.notify(notice);
+    for (const { connection } of gatewayLinks()) connection.notify(notice);
   }
 
   #submit(commands: readonly (ClientCommand | Failure)[], ticket: Ticket): void {
