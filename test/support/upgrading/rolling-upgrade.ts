@@ -35,11 +35,7 @@ export function describeRollingUpgrade(
     before(async () => {
       earlier = await buildOf(release);
       useBuild(earlier);
-      const deployment = await start();
-      const { addresses } = deployment;
-      // A write must outlast the start of a ring's only gateway, so both have the same bound.
-      const timeoutMs = Math.ceil(PATIENCE_MS * slowness());
-      operator = new Operator(deployment, await PiazzaClient.connect({ addresses, timeoutMs }));
+      operator = await Operator.of(await start());
       if (release.hasArchiver) await operator.restartArchiver();
     });
 
@@ -77,7 +73,7 @@ export function describeRollingUpgrade(
   });
 }
 
-class Operator {
+export class Operator {
   readonly deployment: Deployment;
   readonly client: PiazzaClient;
   readonly load: GrowingKeys;
@@ -85,10 +81,17 @@ class Operator {
   readonly #archive = join(this.#dir, 'archive');
   #archiver: Program | undefined;
 
-  constructor(deployment: Deployment, client: PiazzaClient) {
+  private constructor(deployment: Deployment, client: PiazzaClient) {
     this.deployment = deployment;
     this.client = client;
     this.load = new GrowingKeys(client);
+  }
+
+  static async of(deployment: Deployment): Promise<Operator> {
+    const { addresses } = deployment;
+    // A write must outlast the start of a ring's only gateway, so both have the same bound.
+    const timeoutMs = Math.ceil(PATIENCE_MS * slowness());
+    return new Operator(deployment, await PiazzaClient.connect({ addresses, timeoutMs }));
   }
 
   /** Restarts the servers with the build in use. The second is ended by `middle`, and the others stop gracefully. */
