@@ -4,6 +4,8 @@
  *     seed ─► scene ─► steps ─┬─► the gateway, or the owner of the one partition ─► its copy
  *                             └─► valkey-server
  *
+ * At a ring, the keys have no tags, and all commands go to the gateway.
+ *
  * Each seed begins with empty servers, so it can be repeated alone. A server that ends or is declared dead is a difference.
  */
 import { type ClusterEvent, decodeEvents } from '../../src/common/message/admin.ts';
@@ -17,8 +19,6 @@ import { compareContents, play } from './steps.ts';
 const STEPS_SHOWN = 4;
 
 const OPTIONS = [
-  '--partitions',
-  '1',
   '--allow-flush',
   'yes',
   // A slave that is back owns at once what it should, and not in the midst of a later scene.
@@ -30,6 +30,8 @@ const OPTIONS = [
 ];
 
 export interface Setup {
+  /** The cluster has several partitions instead of one. Its scenes must be made for that. */
+  readonly isAtRing?: boolean;
   /** Further options of the coordination server. */
   readonly coordination?: readonly string[];
   /** After one in so many scenes the owner is killed, and the contents are compared again. */
@@ -61,7 +63,12 @@ export class Comparison {
   }
 
   static async start(setup: Setup = {}): Promise<Comparison> {
-    const coordination = [...OPTIONS, ...(setup.coordination ?? [])];
+    const coordination = [
+      ...OPTIONS,
+      '--partitions',
+      setup.isAtRing ? '16' : '1',
+      ...(setup.coordination ?? []),
+    ];
     const cluster = await ClusterProcesses.start({
       slaves: 3,
       coordination,
@@ -77,7 +84,7 @@ export class Comparison {
 
   async compare(scene: Scene, steps = play): Promise<Outcome> {
     const { dice } = scene;
-    const [protocol, isAtOwner] = [dice.pick(['2', '3']), dice.oneIn(3)];
+    const [protocol, isAtOwner] = [dice.pick(['2', '3']), dice.oneIn(3) && !scene.isAtRing];
     this.#steps = [];
     this.#totals = { compared: 0, kills: 0 };
     try {

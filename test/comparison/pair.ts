@@ -42,9 +42,15 @@ export class Pair {
     this.#expectParts('EXEC', commands, ours.at(-1), theirs.at(-1));
   }
 
-  async script(commands: readonly Command[]): Promise<void> {
+  async script(commands: readonly Command[], keys: Command = []): Promise<void> {
     const args = commands.flatMap((command) => [`${command.length}`, ...command]);
-    const scriptWith = (call: string): Command => ['EVAL', `${call}\n${CALLING}`, '0', ...args];
+    const scriptWith = (call: string): Command => [
+      'EVAL',
+      `${call}\n${CALLING}`,
+      `${keys.length}`,
+      ...keys,
+      ...args,
+    ];
     this.begin('a script', commands);
     const [ours, theirs] = await Promise.all([
       this.ours.ask(scriptWith('local call = redis.pcall')),

@@ -2,10 +2,11 @@
  * Compares Piazza with Valkey 9 (`VALKEY_9_SERVER`), one seed after the other.
  *
  *   npm run compare -- [--seed 1] [--count N | --seconds S] [--type zset|list|hash|set|string|stream] [--size N | --size-max N]
- *                      [--story] [--replication NAME] [--patient]
+ *                      [--ring] [--story] [--replication NAME] [--patient]
  *
  *     --type, --size   of the collections, instead of what the seed chooses
  *     --size-max       leaves out the largest, which take seconds each
+ *     --ring           at the gateway of a ring, with keys in different partitions
  *     --story          tells each seed and each step
  *     --patient        gives slaves three seconds for a heartbeat, for a machine that is overloaded
  *
@@ -25,6 +26,7 @@ const { values } = parseArgs({
     size: { type: 'string' },
     'size-max': { type: 'string' },
     replication: { type: 'string' },
+    ring: { type: 'boolean', default: false },
     story: { type: 'boolean', default: false },
     patient: { type: 'boolean', default: false },
   },
@@ -40,6 +42,7 @@ function numberOf(option: 'seed' | 'count' | 'seconds' | 'size' | 'size-max'): n
 }
 
 const sceneOptions = {
+  isAtRing: values.ring,
   type: TYPES.find((type) => type === values.type),
   size: numberOf('size'),
   sizeMax: numberOf('size-max'),
@@ -47,6 +50,7 @@ const sceneOptions = {
 if (sceneOptions.type !== values.type) throw new Error(`--type takes one of ${TYPES.join(', ')}`);
 
 const setup: Setup = {
+  isAtRing: values.ring,
   killEvery: KILL_EVERY,
   coordination: [
     ...(values.replication === undefined ? [] : ['--replication', values.replication]),
@@ -58,6 +62,7 @@ const setup: Setup = {
 const repeating = (seed: number): string =>
   [
     `npm run compare -- --story --seed ${seed}`,
+    ...(values.ring ? ['--ring'] : []),
     ...(['type', 'size', 'size-max', 'replication'] as const).flatMap((name) =>
       values[name] === undefined ? [] : [`--${name} ${values[name]}`],
     ),

@@ -19,7 +19,7 @@ export function describeScenes(title: string, scenes: readonly Scene[]): void {
 
     for (const scene of scenes)
       it(`are answered alike: ${scene.title}`, async () => {
-        comparison ??= await Comparison.start();
+        comparison ??= await Comparison.start({ isAtRing: scene.isAtRing });
         const { difference, compared } = await comparison.compare(scene);
         if (difference !== undefined) {
           await end();

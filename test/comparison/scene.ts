@@ -13,6 +13,7 @@ export interface SceneOptions {
   readonly type?: Type | undefined;
   readonly size?: number | undefined;
   readonly sizeMax?: number | undefined;
+  readonly isAtRing?: boolean;
 }
 
 /** Of a collection. Several of them together stay below 16 MiB, so that COPY and DUMP are quick. */
@@ -26,6 +27,8 @@ const SOME_BYTES_MAX = 256 << 10;
 
 export class Scene {
   readonly seed: number;
+  /** Its keys lie in several partitions, so it keeps to the limits of transactions over partitions. */
+  readonly isAtRing: boolean;
   readonly dice: Dice;
   readonly type: Type;
   readonly members: Shape;
@@ -42,6 +45,7 @@ export class Scene {
   constructor(seed: number, options: SceneOptions = {}) {
     const dice = new Dice(seed);
     this.seed = seed;
+    this.isAtRing = options.isAtRing ?? false;
     this.dice = dice;
     this.type = options.type ?? dice.pick([...TYPES, 'zset']);
     ({
@@ -149,8 +153,13 @@ type Contents = Pick<Scene, 'members' | 'values' | 'size' | 'elementBytes'>;
 const bytesMaxOf = (given = 0): number => Math.max(BYTES_MAX, given * 20);
 
 /** They are drawn until the size fits with the shapes: many elements are short, and long ones are few. */
-function contentsOf(dice: Dice, type: Type, { size: given, sizeMax = Infinity }: SceneOptions): Contents {
-  const isBulky = sizeMax === Infinity && type !== 'string' && dice.oneIn(30) && given === undefined;
+function contentsOf(
+  dice: Dice,
+  type: Type,
+  { size: given, sizeMax = Infinity, isAtRing }: SceneOptions,
+): Contents {
+  const isBulky =
+    !isAtRing && sizeMax === Infinity && type !== 'string' && dice.oneIn(30) && given === undefined;
   const [bytesMin, bytesMax] = isBulky ? [BYTES_MAX, BULKY_BYTES_MAX] : [0, bytesMaxOf(given)];
   for (;;) {
     const contents = anyContentsOf(dice, type, given);

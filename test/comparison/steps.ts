@@ -3,6 +3,7 @@
  *
  * Every step stays within the limits that Piazza documents, so any refusal that Redis does not share is a difference.
  */
+import { checkCommand, keysOf } from '../../src/redis/commands/check.ts';
 import { valuesIn } from './connection.ts';
 import { times } from './dice.ts';
 import { families } from './families.ts';
@@ -18,6 +19,9 @@ const BATCH_BYTES_MAX = 8 << 20;
 const BATCH_ELEMENTS_MAX = 100_000;
 
 const BATCH_COMMANDS_MAX = 30_000;
+
+/** At a ring, each key that a script has not declared may cost one of its limited attempts. */
+const UNDECLARED_MAX = 4;
 
 const bytesOf = (command: Command): number => command.reduce((sum, arg) => sum + arg.length + 8, 0);
 
@@ -123,10 +127,19 @@ function batchesOf(commands: readonly Command[]): readonly (readonly Command[])[
   return batches;
 }
 
-function send({ dice }: Scene, pair: Pair, commands: readonly Command[]): Promise<void> {
+function send({ dice, isAtRing }: Scene, pair: Pair, commands: readonly Command[]): Promise<void> {
   const way = dice.pick(['pipeline', 'pipeline', 'transaction', 'script'] as const);
   const isCallable = commands.every((command) => command.length <= CALL_ARGS_MAX);
-  return pair[way === 'script' && !isCallable ? 'transaction' : way](commands);
+  if (way !== 'script') return pair[way](commands);
+  if (!isCallable) return pair.transaction(commands);
+  const keys = isAtRing ? [...new Set(commands.flatMap(keysIn))].slice(dice.below(UNDECLARED_MAX + 1)) : [];
+  return pair.script(commands, keys);
+}
+
+function keysIn(command: Command): Command {
+  const args = command.map((arg) => Buffer.from(arg, 'latin1'));
+  const checked = checkCommand(args);
+  return 'spec' in checked ? keysOf(checked.spec, args) : [];
 }
 
 function takeStep(scene: Scene, pair: Pair): Promise<void> {
@@ -146,7 +159,7 @@ function batchOf(scene: Scene, largeEvery: number): readonly Command[] {
   const { dice, size, elementBytes } = scene;
   const { small, large, copying } = families[scene.type];
   const makers = dice.oneIn(4) ? [dice.pick(small)] : small;
-  const count = dice.upTo(dice.oneIn(20) ? BATCH_COMMANDS_MAX : 200);
+  const count = dice.upTo(dice.oneIn(20) && !scene.isAtRing ? BATCH_COMMANDS_MAX : 200);
   const commands: Command[] = [];
   let [bytes, elements, pushed] = [0, 0, 0];
   while (commands.length < count && bytes < BATCH_BYTES_MAX && elements < BATCH_ELEMENTS_MAX) {
