@@ -3,7 +3,8 @@
  * have this shape. With one partition, the two are one process, as in `piazza-server`.
  */
 import { slaveId, type SlaveId } from '../../src/common/ids.ts';
-import type { Cluster } from './cluster.ts';
+import type { ClusterSettings } from '../../src/common/view.ts';
+import type { Arrangement, Cluster } from './cluster.ts';
 import { type Place, serverAt } from './weather.ts';
 
 export const MACHINES = [0, 1, 2];
@@ -15,6 +16,10 @@ export const hasMachines = ({
   readonly servers: number;
   readonly slaves?: number;
 }): boolean => servers >= MACHINES.length && slaves === servers;
+
+/** Whether a machine's coordination server and slave share a process. */
+export const isOneProcess = ({ partitions }: ClusterSettings, arrangement: Arrangement): boolean =>
+  partitions === 1 || arrangement.hasGatewaysInSlaves === true || arrangement.sicknesses !== undefined;
 
 export const slaveAt = (place: number): SlaveId => slaveId(`s${place + 1}`);
 

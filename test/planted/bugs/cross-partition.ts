@@ -26,7 +26,7 @@ export const crossPartition: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/requests/read-view.ts',
-        find: 'step !== undefined || !mayHaveLocks(this.#replica)',
+        find: 'run.step !== undefined || !mayHaveLocks(this.#replica)',
         replace: 'true',
       },
     ],
