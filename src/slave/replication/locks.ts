@@ -48,3 +48,7 @@ export const mayBeLocked = ({ prepared, table }: Locking, key: Key): boolean =>
 /** Whether a scan shows the key. A locked key has not expired, since its transaction may prolong it (Y10). */
 export const isListed = (replica: Locking, key: Key, stored: Entry, now: Stamp): boolean =>
   !isGone(stored, now) || mayBeLocked(replica, key);
+
+/** Like `isListed`, for a scan of names alone. An uncommitted write may have prolonged the key in time (W4). */
+export const isNameListed = (replica: Locking, key: Key, stored: Entry, now: Stamp): boolean =>
+  isListed(replica, key, stored, now) || !isGone(replica.prepared.get(key)?.stored ?? stored, now);

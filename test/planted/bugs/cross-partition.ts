@@ -175,9 +175,23 @@ export const crossPartition: readonly Bug[] = [
     isOfTransactions: true,
     edits: [
       {
-        file: 'src/slave/serving/reads/scan.ts',
-        find: '|| isListed(replica,',
-        replace: '|| isListed({ prepared: {}, table: {} },',
+        file: 'src/slave/replication/locks.ts',
+        find: '|| mayBeLocked(replica, key)',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'scan-hides-a-prolonged-key',
+    rule: 'W4',
+    leavesOut: 'A scan takes a key for expired that an uncommitted write has made persistent.',
+    test: STEPS,
+    isOfTransactions: true,
+    edits: [
+      {
+        file: 'src/slave/replication/locks.ts',
+        find: 'replica.prepared.get(key)?.stored ?? stored',
+        replace: 'stored',
       },
     ],
   },

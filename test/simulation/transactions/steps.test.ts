@@ -126,6 +126,23 @@ describe('a transaction over two partitions', () => {
     expect(call.wait()).to.deep.equal([1, 1]);
   });
 
+  it('keeps a key of its host in scans while the decision that prolongs it is uncommitted', () => {
+    const scene = new Scene();
+    scene.say('SET', scene.a, 'v', 'PX', 400);
+    const [owner, follower] = scene.ring.membersOf(scene.a);
+    const decide = scene.hold('decide', scene.a);
+    const call = scene.send(1, ...multi(['PERSIST', scene.a], ['INCR', scene.b]));
+    scene.ring.cluster.peers.lag(owner, follower, {
+      until: scene.ring.world.now + 50,
+      ms: 300,
+      isOfData: true,
+    });
+    decide.release();
+    scene.ring.pass(150);
+    expect(scene.say('KEYS', scene.a)).to.deep.equal([scene.a]);
+    expect(call.wait()).to.deep.equal([1, 1]);
+  });
+
   it('keeps a locked key from eviction, and finishes although the memory is full', () => {
     const scene = new Scene();
     scene.say('SET', scene.b, 1);

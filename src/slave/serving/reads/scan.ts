@@ -6,7 +6,7 @@
  */
 import { isPagedString } from '../../../redis/keyspace/strings/pieces.ts';
 import { typeOfRecord } from '../../../redis/datatypes/table.ts';
-import { isListed } from '../../replication/locks.ts';
+import { isListed, isNameListed } from '../../replication/locks.ts';
 import type { NextEntries } from '../backup/collection-probe.ts';
 import type { StoredDatabases } from '../backup/stored-databases.ts';
 import { matcherOf } from '../../../common/glob/glob.ts';
@@ -188,7 +188,7 @@ export function keysPageOf(
   for (const { key: name, stored } of records) {
     noteProgress();
     const isWanted = type === undefined || typeOf(stored) === type;
-    if (isWanted && (hasExpired || isListed(replica, name, stored, now)) && matches(nameOf(name)))
+    if (isWanted && (hasExpired || isNameListed(replica, name, stored, now)) && matches(nameOf(name)))
       keys.push(keyBytes(name));
   }
   const page = [last === undefined ? undefined : keyBytes(last), records.length, keys];
