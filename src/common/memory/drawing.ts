@@ -132,6 +132,9 @@ export function memoryOfArguments(args: readonly Buffer[]): MemoryUse {
   return { heapBytes, bytes: args.reduce((sum, { length }) => sum + length, heapBytes) };
 }
 
+/** The most memory that all work together may use. */
+export const usableBytes = (): number => root?.refusalMark.bytes ?? Infinity;
+
 export const hasRoot = (): boolean => root !== undefined;
 
 /** The memory in use, including garbage. Only meaningful with a root. */

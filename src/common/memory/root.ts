@@ -46,7 +46,7 @@ const HEADROOM_BASE_MAX = 5 * 2 ** 30;
 /** While the memory is full of live data, collections take at most about a tenth of the time. */
 const PAUSE_FACTOR = 10;
 
-const TOO_LARGE = fault('LIMIT', 'this needs more memory than the server has: work on less at a time');
+export const TOO_LARGE = fault('LIMIT', 'this needs more memory than the server has: work on less at a time');
 export const CROWDED = shortage('other work holds the memory of the server');
 
 const NOTHING: MemoryUse = { heapBytes: 0, bytes: 0 };

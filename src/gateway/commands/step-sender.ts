@@ -2,6 +2,7 @@
 import { beginsWith, uncertain } from '../../common/fault.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { PART_BYTES_MAX } from '../../common/limits.ts';
+import { hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/drawing.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
 import { addTo } from '../../common/util/add-to.ts';
 import { ownerOf, type View } from '../../common/view.ts';
@@ -9,7 +10,7 @@ import { decoded, encoded } from '../../common/wire/layout.ts';
 import { carrying } from '../../redis/commands/piazza/in-database.ts';
 import { OUTCOME, OUTCOMES, type Step, STEPS, type StepsMessage } from '../../redis/keyspace/locks/steps.ts';
 import { decodeReply, MALFORMED } from '../../redis/resp/decoder.ts';
-import { encodeCommand } from '../../redis/resp/writer.ts';
+import { encodeCommand, weightOf } from '../../redis/resp/writer.ts';
 import type { Routed } from '../routing.ts';
 import { STEPS_CLIENT } from '../step-links.ts';
 import type { Job } from '../transactions/job.ts';
@@ -34,9 +35,11 @@ export function sendSteps(
   steps.forEach(({ partition }, place) => addTo(byOwner, view && ownerOf(view, partition)?.slave, place));
   const results: StepResult[] = steps.map(() => unreadable);
   const running = 'attempt' in message ? job : undefined;
+  const forEach = forOneOf(byOwner.size, message);
   let left = byOwner.size;
   const commands = Array.from(byOwner, ([slave, places]): Routed => {
-    const hear = (reply: Reply): void => {
+    const hear = (whole: Reply): void => {
+      const reply = refusalToHold(message, whole) ?? whole;
       const heard = resultsIn(reply);
       const missing = reply instanceof Failure ? resultIn(reply) : unreadable;
       places.forEach((place, index) => (results[place] = heard[index] ?? missing));
@@ -48,11 +51,23 @@ export function sendSteps(
       request: host.expect({ answer: hear, answerRaw: (raw) => hear(decodeReply(raw)) }),
       slave,
       partitions: some.map(({ partition }) => partition),
-      bytes: bytesOf({ ...message, steps: some } as StepsMessage, running), // The steps are of the message's kind.
+      bytes: bytesOf({ ...forEach, steps: some } as StepsMessage, running), // The steps are of the message's kind.
       scripts: running?.scripts,
     };
   });
   host.ask(job !== undefined && host.isConnected(job.client) ? job.client : STEPS_CLIENT, commands);
+}
+
+/** The owners answer at the same time, so each gets an equal share of the gateway's memory. */
+const forOneOf = (owners: number, message: StepsMessage): StepsMessage =>
+  'attempt' in message
+    ? { ...message, attempt: { ...message.attempt, replyBytesMax: message.attempt.replyBytesMax / owners } }
+    : message;
+
+/** Replies are held until their transaction ends. Before its decision, a full gateway can still drop them. */
+function refusalToHold({ kind }: StepsMessage, reply: Reply): Failure | undefined {
+  const bytes = kind === 'read' || kind === 'lock' ? weightOf(reply) : 0;
+  return bytes < MEASURED_BYTES || hasRoom(bytes) ? undefined : memoryFailure();
 }
 
 function bytesOf(message: StepsMessage, job: Job | undefined): Buffer {

@@ -9,7 +9,7 @@
  */
 import { definiteError, uncertain } from '../../common/fault.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { type Failure, NO_LIST } from '../../common/reply.ts';
+import { Failure, NO_LIST } from '../../common/reply.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { sooner } from '../../common/time.ts';
 import { flat } from '../../common/util/add-to.ts';
@@ -92,15 +92,19 @@ function* attemptAt(txn: Txn, plan: Plan, attempt: Attempt): Procedure<AttemptEn
   const end = refused.length > 0 ? { setbacks: refused } : yield* decide(txn, plan, attempt, results);
   if ('reply' in end) return end;
   if (isOutcome(end.setbacks[0], 'barred')) allowMoreTime(txn, context.now - beganAt);
-  const locked = plan.others.filter(
-    (_, place) => isOutcome(results[place], 'ran') || isUnknown(results[place]),
-  );
+  const locked = plan.others.filter((_, place) => mayHaveLocked(results[place]));
   yield* finish(
     { context, name: attempt.name, deadline: sooner(txn.deadline, txn.lastTryAt) },
     locked.map(({ partition }) => partition),
   );
   return end;
 }
+
+/** LIMIT may stand for an outcome that this gateway had no memory for. */
+const mayHaveLocked = (result: StepResult | undefined): boolean =>
+  isOutcome(result, 'ran') ||
+  isUnknown(result) ||
+  (result instanceof Failure && result.text.startsWith('LIMIT'));
 
 /** The time of a lock stops growing at this many request timeouts. */
 const TTL_TIMEOUTS_MAX = 8;

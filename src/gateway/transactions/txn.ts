@@ -1,5 +1,5 @@
 /** What a gateway knows about one cross-partition transaction, from attempt to attempt. */
-import { hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/drawing.ts';
+import { hasRoom, MEASURED_BYTES, memoryFailure, usableBytes } from '../../common/memory/drawing.ts';
 import { encodeSpans, type Mark, rounded } from '../../common/message/trace.ts';
 import { type Key, type Partition, partition } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -62,6 +62,9 @@ const TTL_MS_PER_KEY = 0.1;
 
 /** A transaction that holds a lane gives up after this share of the request timeout, before the lane's commands do. */
 const HOLDING_SHARE = 2 / 3;
+
+/** The copies of a reply that exist while a gateway receives and joins its parts. */
+const REPLY_COPIES = 3;
 
 /** A trace has room for 64 marks. */
 const MARKS_MAX = 60;
@@ -130,6 +133,7 @@ export const nextAttemptOf = ({
   host,
   ttlMs,
   copyBytesMax,
+  replyBytesMax: Math.min(usableBytes() / REPLY_COPIES, Number.MAX_SAFE_INTEGER),
   isResp3: job.protocol === 3,
   isExec: job.form === 'exec',
   isOneCommand: job.form !== 'exec' && pieces.length > 1,

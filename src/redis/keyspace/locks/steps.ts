@@ -39,6 +39,8 @@ export interface Attempt {
   readonly ttlMs: number;
   /** A larger value is withheld instead of copied. */
   readonly copyBytesMax: number;
+  /** How many bytes of replies the gateway can take for all steps of a message. */
+  readonly replyBytesMax: number;
   readonly isResp3: boolean;
   /** Whether the client has sent EXEC, which words some errors differently. */
   readonly isExec: boolean;
@@ -144,6 +146,7 @@ const attempt = struct<Attempt>({
   host: partition,
   ttlMs: f64,
   copyBytesMax: f64,
+  replyBytesMax: f64,
   isResp3: flag,
   isExec: flag,
   isOneCommand: flag,

@@ -40,7 +40,7 @@ import { Client, nobody } from '../links/client.ts';
 import type { ClientCommand } from '../requests/request.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { KeyClaims } from './claims.ts';
-import type { CopyBudget } from './copies.ts';
+import type { MessageBudget } from './trial.ts';
 import { decideStep, lockStep } from './lock-steps.ts';
 import { orphansOf } from './orphans.ts';
 import { getAll, whileOwner } from './plain-steps.ts';
@@ -171,7 +171,7 @@ export class StepCommands {
       case 'read':
       case 'lock':
       case 'decide': {
-        const budget = { bytes: COPIES_BYTES_MAX };
+        const budget = { bytes: COPIES_BYTES_MAX, repliedBytes: 0 };
         return message.steps.map((share) => this.#running(client, message, share, budget));
       }
       case 'check':
@@ -222,7 +222,7 @@ export class StepCommands {
     client: SlaveClient,
     message: RunMessage,
     share: Share,
-    budget: CopyBudget,
+    budget: MessageBudget,
   ): ClientCommand | Failure {
     const queued = commandsIn(share.commands);
     if (queued === undefined) return malformed;
