@@ -162,9 +162,10 @@ export class CrossPartition {
   }
 
   /** The client has left, or has ended its side of the connection while it was blocked. */
-  closed(client: number): void {
+  closed(client: number, isStillReading = false): void {
     this.order.forget(client);
-    if (this.#runner.state.tasks.size > 0) this.#runner.feed({ kind: 'client-closed', client });
+    if (this.#runner.state.tasks.size > 0)
+      this.#runner.feed({ kind: 'client-closed', client, isStillReading });
   }
 
   stop(): void {

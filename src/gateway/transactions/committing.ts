@@ -29,7 +29,9 @@ import {
 import { afterSetback, unanswered } from './setbacks.ts';
 import { finish, close } from './settling.ts';
 import {
+  besideReplies,
   copiesFor,
+  mayBlock,
   nextAttemptOf,
   noteCopied,
   refusalOfReplies,
@@ -53,10 +55,10 @@ const unfinished = uncertain(
 
 export function* commit(txn: Txn): Procedure<Buffer | Failure> {
   yield { kind: 'turn', keys: keysToQueueAt(txn) };
-  // The client may have connected anew, and written these keys since.
-  if (txn.isAbandoned) return hasLeft;
   trace(txn, 'had its turn');
   for (;;) {
+    // The client may have connected anew, and written these keys since.
+    if (txn.isAbandoned) return hasLeft;
     const plan = planOf(txn);
     const attempt = nextAttemptOf(txn);
     txn.context.running.add(attempt.name);
@@ -111,14 +113,14 @@ const TTL_TIMEOUTS_MAX = 8;
 
 /** An attempt is barred if its locks outlive their time, as on overloaded servers. So the next one gets more. */
 function allowMoreTime(txn: Txn, tookMs: number): void {
-  if (txn.ttlMs >= TTL_TIMEOUTS_MAX * txn.context.requestTimeoutMs) return;
-  txn.ttlMs = 2 * Math.max(txn.ttlMs, tookMs);
+  const ttlMsMax = TTL_TIMEOUTS_MAX * txn.context.requestTimeoutMs;
+  if (txn.ttlMs >= ttlMsMax) return;
+  txn.ttlMs = Math.min(ttlMsMax, 2 * Math.max(txn.ttlMs, tookMs));
   txn.deadline = deadlineFrom(txn.context);
 }
 
 /** A blocking command would take an element that nobody gets. */
-const isUnwanted = ({ isAbandoned, job }: Txn): boolean =>
-  isAbandoned && job.form !== 'exec' && job.commands[0]?.spec.blocks !== undefined;
+const isUnwanted = (txn: Txn): boolean => txn.isAbandoned && mayBlock(txn);
 
 function* decide(
   txn: Txn,
@@ -135,7 +137,7 @@ function* decide(
   if (refusal !== undefined) return { setbacks: [refusal] };
   const [first = undecided] = yield resultsOf({
     kind: 'decide',
-    attempt,
+    attempt: besideReplies(attempt, locks),
     others: others.map(({ partition }) => partition),
     refusalToGrow: locks.find((lock) => lock.refusalToGrow !== undefined)?.refusalToGrow,
     steps: [

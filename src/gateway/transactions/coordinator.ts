@@ -46,7 +46,7 @@ export type Input = { readonly now: Instant } & (
   | ({ readonly kind: 'job' } & JobRequest)
   | { readonly kind: 'results'; readonly task: number; readonly results: readonly StepResult[] }
   | { readonly kind: 'orphans'; readonly orphans: readonly Orphan[] }
-  | { readonly kind: 'client-closed'; readonly client: number }
+  | { readonly kind: 'client-closed'; readonly client: number; readonly isStillReading: boolean }
   | { readonly kind: 'tick' }
   /** The gateway is closing, so nothing is tried again. */
   | { readonly kind: 'stop' }
@@ -149,7 +149,7 @@ function dispatch(state: State, input: Input): void {
     case 'orphans':
       return onOrphans(state, input.orphans);
     case 'client-closed':
-      return onClientClosed(state, input.client);
+      return onClientClosed(state, input.client, input.isStillReading);
     case 'stop':
       state.isStopping = true;
       return endPauses(state);
@@ -176,10 +176,12 @@ function* recoverOnce(state: State, orphan: Orphan, report: string): Procedure<v
   state.recovering.delete(report);
 }
 
-function onClientClosed({ tasks, mgets, effects }: State, client: number): void {
-  for (const { request, job } of mgets.get(client)?.splice(0) ?? [])
+function onClientClosed({ tasks, mgets, effects }: State, client: number, isStillReading: boolean): void {
+  const unwanted = isStillReading ? undefined : mgets.get(client)?.splice(0);
+  for (const { request, job } of unwanted ?? [])
     effects.push({ kind: 'answer', request, job, reply: hasLeft, copies: NO_COPIES, hasStrayed: false });
-  for (const { txn } of tasks.values()) if (txn?.job.client === client) txn.isAbandoned = true;
+  for (const { txn } of tasks.values())
+    if (txn?.job.client === client && !(isStillReading && txn.isRead)) txn.isAbandoned = true;
 }
 
 function beginTxn(state: State, asked: JobRequest): void {

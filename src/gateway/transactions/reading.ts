@@ -7,14 +7,23 @@
  * A partition that passes a check was unchanged and unlocked from its read on. So all are of the instant at which the
  * last of them was read.
  */
-import type { Failure } from '../../common/reply.ts';
+import { TOO_LARGE } from '../../common/memory/root.ts';
+import { Failure } from '../../common/reply.ts';
 import { flat } from '../../common/util/add-to.ts';
 import type { Copy, Outcome } from '../../redis/keyspace/locks/steps.ts';
 import { mayStray } from './job.ts';
 import { type Assignment, noteReplies, type Plan, planOf, shareOf } from './plan.ts';
 import { isOutcome, type Procedure, resultsOf, type StepResult } from './procedure.ts';
 import { afterSetback } from './setbacks.ts';
-import { copiesFor, nextAttemptOf, refusalOfReplies, replyOfTxn, trace, type Txn } from './txn.ts';
+import {
+  besideReplies,
+  copiesFor,
+  nextAttemptOf,
+  refusalOfReplies,
+  replyOfTxn,
+  trace,
+  type Txn,
+} from './txn.ts';
 
 /** After this many rounds that met a write or a lock, the transaction takes locks. */
 const CONFLICTS_MAX = 4;
@@ -71,7 +80,8 @@ function* read(
   copies?: readonly Copy[],
 ): Procedure<readonly StepResult[]> {
   const steps = due.map((one) => shareOf(one, copies));
-  const results = yield resultsOf({ kind: 'read', attempt: nextAttemptOf(txn), steps });
+  const attempt = besideReplies(nextAttemptOf(txn), reads.values());
+  const results = yield resultsOf({ kind: 'read', attempt, steps });
   due.forEach((one, place) => {
     const result = results[place];
     if (!isOutcome(result, 'ran')) return;
@@ -79,8 +89,19 @@ function* read(
     noteReplies(one, result.replies);
   });
   trace(txn, 'read');
-  return results.filter((result) => !isOutcome(result, 'ran'));
+  const failed = results.filter((result) => !isOutcome(result, 'ran'));
+  if (failed.length === 0 || failed.length === due.length || !failed.every(isBeyondShare)) return failed;
+  // The owners that have answered may have left most of their shares of the memory.
+  return yield* read(
+    txn,
+    due.filter((_, place) => !isOutcome(results[place], 'ran')),
+    reads,
+    copies,
+  );
 }
+
+const isBeyondShare = (result: StepResult): boolean =>
+  result instanceof Failure && result.text === TOO_LARGE.text;
 
 function* check(txn: Txn, due: readonly Assignment[], reads: Reads): Procedure<readonly StepResult[]> {
   const steps = due.map((one) => ({

@@ -11,7 +11,7 @@ import { PAUSE } from '../state.ts';
 import { causeOf, fault, isLostPartition, isUncertain, refusalIn } from '../../common/fault.ts';
 import type { Plan } from './plan.ts';
 import { deadlineFrom, isOutcome, isPastDeadline, type Procedure, type StepResult } from './procedure.ts';
-import { trace, type Txn } from './txn.ts';
+import { mayBlock, trace, type Txn } from './txn.ts';
 
 /** A script that fails on a missing value finds only one undeclared key in each attempt. */
 const DISCOVERIES_MAX = 128;
@@ -84,8 +84,10 @@ function lastErrorOf(failure: Failure | undefined): Failure {
   return refusalIn(failure.text) === 'MOVED' ? fault('TRYAGAIN') : failure;
 }
 
+/** A blocking command gives up instead, so that its own timeout can end it. */
 function outlastBarrier(txn: Txn): void {
-  if (txn.context.now - txn.beganAt < BARRIERS_MS_MAX) txn.deadline = deadlineFrom(txn.context);
+  if (!mayBlock(txn) && txn.context.now - txn.beganAt < BARRIERS_MS_MAX)
+    txn.deadline = deadlineFrom(txn.context);
 }
 
 function noteConflicts(txn: Txn, results: readonly StepResult[]): void {

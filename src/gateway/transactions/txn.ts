@@ -139,6 +139,19 @@ export const nextAttemptOf = ({
   isOneCommand: job.form !== 'exec' && pieces.length > 1,
 });
 
+/** Leaves the attempt's next steps only the memory that the replies of earlier ones have not taken. */
+export function besideReplies(
+  attempt: Attempt,
+  held: Iterable<{ readonly replies: readonly Buffer[] }>,
+): Attempt {
+  let { replyBytesMax } = attempt;
+  for (const { replies } of held) for (const { length } of replies) replyBytesMax -= length;
+  return { ...attempt, replyBytesMax };
+}
+
+export const mayBlock = ({ job }: Txn): boolean =>
+  job.form !== 'exec' && job.commands[0]?.spec.blocks !== undefined;
+
 export function trace({ job, marks, context, beganAt }: Txn, what: string): void {
   if (job.form === 'traced' && marks.length < MARKS_MAX)
     marks.push({ what, ms: rounded(context.now - beganAt) });

@@ -43,6 +43,16 @@ describe('a transaction over two partitions', () => {
     expect(valuesIn(scene)).to.deep.equal(['1', '1']);
   });
 
+  it('keeps its locks for longer while its gateway is connected', () => {
+    const scene = new Scene();
+    const decide = scene.hold('decide', scene.a);
+    const call = increment(scene);
+    scene.ring.pass(ORPHANED_MS);
+    expect(scene.ring.openRecords).to.not.deep.equal([]);
+    decide.release();
+    expect(call.wait()).to.deep.equal([1, 1]);
+  });
+
   for (const [pauseMs, outcome] of [
     [100, '1,1'],
     [14_000, 'UNCERTAIN'],

@@ -69,6 +69,17 @@ describe('a piazza-server with little memory', function () {
     await clients[2].call('JSON.NUMINCRBY', 'o', '$[0:50000]', '1');
   });
 
+  it('refuses a reply from many partitions that does not fit, and keeps no lock', async () => {
+    await start(1, smallMachine(512), ['--partitions', '32']);
+    const [client] = clients;
+    const keys = Array.from({ length: 1_000 }, (_, at) => `k${at % 20}`);
+    for (const key of new Set(keys)) await client.set(key, 'v'.repeat(1 << 20));
+    expect(await errorOf(client, 'MGET', ...keys)).to.match(/^LIMIT /);
+    expect(await client.multi().incr('n').mget(keys).exec().catch(String)).to.include('LIMIT ');
+    expect(await client.exists('n')).to.equal(0);
+    expect(await client.del(...new Set(keys))).to.equal(20);
+  });
+
   it('refuses what hundreds of connections would keep, each under 1 MiB', async () => {
     await start(1, smallMachine(512));
     const commandsOf = (text: string): readonly (readonly string[])[] => [

@@ -277,7 +277,7 @@ class BlockingCommand implements WaitingRequest {
     const ticket = this.#ticketFor((reply) => {
       const finding = findingOf(reply);
       if (finding !== 'other-type' || ready === undefined) hear(finding);
-      else if (withAllKeys && retry !== undefined && !this.suspended.isClosed)
+      else if (withAllKeys && retry !== undefined && !this.suspended.isLeaving)
         this.#attempt(hear, ready, false);
       else if (onWrongType === undefined) hear('answer');
       else onWrongType(this.#allKeys, this.#query, hear);

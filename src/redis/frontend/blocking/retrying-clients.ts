@@ -294,8 +294,8 @@ export class RetryingClients {
     const finding = (['refused', 'other-type', 'nothing'] as const).find((each) => findings.includes(each));
     if (finding === undefined) queue.due = Math.max(queue.due, 2 * round.length);
     else this.#decide(queue, finding, queue.rounds);
-    // A refusal may be due to a client's other keys, so the next round also asks a client behind it.
-    if (finding === 'refused') this.#clock.after(PAUSE_MS, () => this.#wake(queue, round.length + 1));
+    // A refusal may be due to a client's other keys, so the next round also asks clients behind it.
+    if (finding === 'refused') this.#clock.after(PAUSE_MS, () => this.#wake(queue, 2 * round.length));
     // Serve these clients' other keys first, since their rounds had to wait for this one.
     for (const { queues } of round) for (const other of queues) if (other !== queue) this.#serve(other);
     this.#serve(queue);

@@ -28,6 +28,8 @@ export type Interruption =
   /** All of the client's deferred commands have their replies. */
   | 'drained';
 
+const LEAVINGS: ReadonlySet<Interruption> = new Set(['hang-up', 'closing', 'closed']);
+
 /** A connection, as `SuspendedCommand` alone may use it. */
 export interface Suspendable {
   /** The innermost suspended command: one inside EXEC hides the EXEC. */
@@ -44,6 +46,8 @@ export const userRevoked = new Failure(
 export class SuspendedCommand {
   /** Whether the client has disconnected during the suspension. */
   isClosed = false;
+  /** Whether the connection is ending or closed, so that a blocking command must take nothing more. */
+  isLeaving = false;
   /** The error, once the client's user has lost the right to run the command. No further step may touch data. */
   denial: Failure | undefined;
   #denialNow: (() => Failure | undefined) | undefined;
@@ -95,6 +99,7 @@ export class SuspendedCommand {
   /** Tells the command, and the EXEC that it is part of, what has happened to their client. */
   interrupt(why: Interruption): void {
     if (this.#stage !== 'suspended') return;
+    if (LEAVINGS.has(why)) this.isLeaving = true;
     if (why === 'closed') {
       this.isClosed = true;
       this.#cancelDeadline?.();

@@ -114,12 +114,12 @@ function scriptsUnder(refusal: string | undefined, { scripts }: WriteSet): Scrip
 
 /** What the commands have done to the copies. Returns a key instead if its new value is too large to be copied back. */
 function copiedWritesOf(
-  { state, budget }: RunStep,
+  { state, share, budget }: RunStep,
   { writeSet, effects }: Trial,
   base: WriteSet,
 ): readonly CopiedWrites[] | Key {
   const all = new Map<Partition, CopiedWrites & { effects: Effect[]; changes: KeyChange[] }>();
-  const left = { ...budget };
+  const left = budget.copiesFor(share);
   const writesFor = (key: Key): { effects: Effect[]; changes: KeyChange[] } => {
     noteWork();
     const partition = partitionOfKey(key, state.view?.settings ?? UNSHARDED);

@@ -17,7 +17,6 @@ import type { DispatcherConnection } from '../../../redis/frontend/session/role.
 import type { Read } from '../../../redis/keyspace/data.ts';
 import { isAttemptOf } from '../../../redis/keyspace/locks/records.ts';
 import {
-  COPIES_BYTES_MAX,
   type NamedStep,
   ORPHANS,
   type Outcome,
@@ -40,7 +39,7 @@ import { Client, nobody } from '../links/client.ts';
 import type { ClientCommand } from '../requests/request.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { KeyClaims } from './claims.ts';
-import type { MessageBudget } from './trial.ts';
+import { MessageBudget } from './message-budget.ts';
 import { decideStep, lockStep } from './lock-steps.ts';
 import { orphansOf } from './orphans.ts';
 import { getAll, whileOwner } from './plain-steps.ts';
@@ -171,7 +170,7 @@ export class StepCommands {
       case 'read':
       case 'lock':
       case 'decide': {
-        const budget = { bytes: COPIES_BYTES_MAX, repliedBytes: 0 };
+        const budget = new MessageBudget(message.attempt.replyBytesMax);
         return message.steps.map((share) => this.#running(client, message, share, budget));
       }
       case 'check':

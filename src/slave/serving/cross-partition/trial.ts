@@ -2,9 +2,6 @@
  * Runs one partition's share of a cross-partition transaction on a write set of its own. Nothing takes effect: the step
  * that asked for the trial decides what becomes of its effects.
  */
-import { TOO_LARGE } from '../../../common/memory/root.ts';
-import { replyTooLarge } from '../../../redis/keyspace/reply-size.ts';
-import { REPLY_BYTES_MAX } from '../../../redis/resp/scanner.ts';
 import { isHidden, type Key } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { draw, noteWork } from '../../../common/memory/drawing.ts';
@@ -17,13 +14,9 @@ import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import type { KeyClaims } from './claims.ts';
-import { type CopyBudget, copyOfKey } from './copies.ts';
+import { copyOfKey } from './copies.ts';
+import type { MessageBudget } from './message-budget.ts';
 import { isForeign, type StepView, stepViewOf } from './step-view.ts';
-
-/** Shared by all steps of a message, since their outcomes go to the gateway as one reply. */
-export interface MessageBudget extends CopyBudget {
-  repliedBytes: number;
-}
 
 /** A step that runs commands, with all that it needs at the owner. */
 export interface RunStep {
@@ -32,6 +25,7 @@ export interface RunStep {
   readonly share: Share;
   /** The share's commands as one write, which checks the watches first. */
   readonly transaction: Write;
+  /** Shared by all steps of a message. */
   readonly budget: MessageBudget;
   readonly claims: KeyClaims;
 }
@@ -58,7 +52,9 @@ export function trialOf(step: RunStep, base: WriteSet, scripts: Scripts | undefi
   const { attempt, share, budget } = step;
   const view = stepViewOf(base, share.copies, scripts);
   const writeSet = new WriteSet(view, 0, base.user);
-  const copies = share.wanted.map((key) => copyOfKey(key, writeSet, budget, attempt.copyBytesMax));
+  const left = budget.copiesFor(share);
+  const { bytes: allowed } = left;
+  const copies = share.wanted.map((key) => copyOfKey(key, writeSet, left, attempt.copyBytesMax));
   const unchanged = moveCopiesToPages(view, writeSet);
   writeSet.lookups = base.lookups;
   const reply = runOn(writeSet, { kind: 'write', write: step.transaction }, []);
@@ -68,21 +64,13 @@ export function trialOf(step: RunStep, base: WriteSet, scripts: Scripts | undefi
     if (!isForeign(key, base)) view.used.set(key, key);
     else if (!view.copies.has(key)) view.needed.set(key, key);
   }
-  const obstacle = obstacleOf(attempt, view, reply) ?? charge(step, reply);
+  const obstacle =
+    obstacleOf(attempt, view, reply) ??
+    budget.charge(share, { copied: allowed - left.bytes, replied: weightOf(reply) });
   const protocol = attempt.isResp3 ? 3 : 2;
   const replies =
     obstacle === undefined && isList(reply) ? reply.map((one) => encodedReply(one, protocol)) : [];
   return { writeSet, effects, keys: view.used.list(), replies, copies, obstacle };
-}
-
-/** Leaves room on the link for the rest of the outcomes. */
-const REPLIED_BYTES_MAX = REPLY_BYTES_MAX - (1 << 19);
-
-/** Counts the reply against the message's budget, and returns the error if it exceeds it. */
-function charge({ budget, attempt }: RunStep, reply: Reply): Failure | undefined {
-  budget.repliedBytes += weightOf(reply);
-  if (budget.repliedBytes > REPLIED_BYTES_MAX) return replyTooLarge;
-  return budget.repliedBytes > attempt.replyBytesMax ? TOO_LARGE : undefined;
 }
 
 /** The copies of a reply on its way through an outcome and the link. */
