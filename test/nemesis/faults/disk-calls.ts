@@ -31,6 +31,8 @@ const DELAY_MAX_MS = 400;
 /** With writes coming in, a disk is asked many times a second. */
 const STOP_PATIENCE_MS = 10_000;
 
+const START_PATIENCE_MS = 60_000;
+
 const ORDER_MS = 1_000;
 
 /** It attaches to some tens of threads. */
@@ -116,8 +118,10 @@ async function returnsEmpty({ finding }: World, slave: Server): Promise<void> {
   const { program, dir } = slave.spec;
   await startAgain([slave]);
   const own = program === 'slave-server' ? dir : join(dir, 'piazza-server/slave');
-  if (existsSync(join(own, 'FAILED')) || !hasSetAside(own))
-    finding(`${slave.id} started again on data whose disk had failed`);
+  const hasOldData = (): boolean => existsSync(join(own, 'FAILED')) || !hasSetAside(own);
+  // `startAgain` also returns for a process that has not reached its store yet, which proves nothing.
+  if (hasOldData()) await slave.served(START_PATIENCE_MS);
+  if (hasOldData()) finding(`${slave.id} started again on data whose disk had failed`);
 }
 
 export const diskCallFaults: readonly Fault[] = [slow, failing];
