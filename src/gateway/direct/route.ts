@@ -2,13 +2,11 @@
  * Chooses the path of one client's commands at a gateway that poses as a standalone Redis: directly to the slave in
  * this process (`direct.ts`), or forwarded over the network (`open-reads.ts`).
  */
-import { causeOf } from '../../common/fault.ts';
 import { slot } from '../../common/ids.ts';
-import { Failure, OK } from '../../common/reply.ts';
 import { isFlush } from '../../redis/commands/generic/flush.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
-import type { DispatcherConnection, Finish } from '../../redis/frontend/session/dispatcher.ts';
+import type { DispatcherConnection } from '../../redis/frontend/session/dispatcher.ts';
 import type { OwnerStep, Queued, Transaction } from '../../redis/frontend/transactions/transaction.ts';
 import { Direct, type DirectHost, type Need, type Work } from './direct.ts';
 import { type KeptCount, OpenReads } from '../open-reads.ts';
@@ -76,19 +74,6 @@ export class Route {
   transactionFor(read: Queued): OwnerStep | undefined {
     if (!this.#reads.isNumbered(read.spec)) return undefined;
     return { kind: 'execute', slot: slot(0), commands: [read], watches: [] };
-  }
-
-  /**
-   * Turns an UNCERTAIN reply to WATCH into OK, and makes the next EXEC abort. To the client, this looks as if a
-   * failover had happened just after its WATCH.
-   */
-  finishOf({ kind }: OwnerStep, finish: Finish | undefined): Finish | undefined {
-    if (kind !== 'watch' || finish === undefined) return finish;
-    return (theirs) => {
-      if (!(theirs instanceof Failure) || causeOf(theirs.text) === undefined) return finish(theirs);
-      this.#transaction.loseWatches();
-      return OK;
-    };
   }
 
   /**

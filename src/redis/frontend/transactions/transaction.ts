@@ -13,7 +13,7 @@ import { KeylessReplies } from './keyless-replies.ts';
 import { hasRoom, memoryFailure } from '../../../common/memory/drawing.ts';
 import { OR_LESS, scaledToMemory } from '../../../common/memory/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { fault } from '../../../common/fault.ts';
+import { causeOf, fault } from '../../../common/fault.ts';
 import { type Key, key, keyBytes, keysIn, type Partition, type Slot, SLOTS } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../../common/reply.ts';
@@ -218,15 +218,16 @@ export class Transaction {
     this.#clear();
   }
 
-  /** The owner's reply to a WATCH. */
+  /**
+   * The owner's reply to a WATCH. UNCERTAIN becomes OK, and makes the next EXEC abort. To the client, this looks as if
+   * a failover had happened just after its WATCH.
+   */
   onWatched(number: number, theirs: Reply): Reply {
-    this.watching.onAnswered(number, theirs instanceof Failure);
-    return theirs;
-  }
-
-  /** Makes the next EXEC do nothing, because the client's watches may have been lost. */
-  loseWatches(): void {
+    const isLost = theirs instanceof Failure && causeOf(theirs.text) !== undefined;
+    this.watching.onAnswered(number, theirs instanceof Failure && !isLost);
+    if (!isLost) return theirs;
     this.#isWatchLost ||= this.watching.size > 0;
+    return OK;
   }
 
   /** Whether commands are being queued: after MULTI and before its end. */

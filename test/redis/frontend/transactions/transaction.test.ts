@@ -10,8 +10,9 @@ import {
   Transaction,
   TRANSACTION_LIMITS,
 } from '../../../../src/redis/frontend/transactions/transaction.ts';
+import { uncertain } from '../../../../src/common/fault.ts';
 import { invariant } from '../../../../src/common/invariant.ts';
-import { Failure, OK, type Reply, Simple } from '../../../../src/common/reply.ts';
+import { Failure, NO_LIST, OK, type Reply, Simple } from '../../../../src/common/reply.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 
 /** Says these lines on one connection; answers with the last step. */
@@ -143,6 +144,13 @@ describe('WATCH', () => {
     said(transaction, 'WATCH a', 'WATCH a');
     transaction.onWatched(0, new Failure('TRYAGAIN'));
     expect(said(transaction, 'GET x', 'WATCH a', 'MULTI', 'EXEC')).to.deep.include({ watches: [0] });
+  });
+
+  it('that a failover has interrupted is answered OK, and its EXEC does nothing', () => {
+    const transaction = new Transaction();
+    said(transaction, 'WATCH a');
+    expect(transaction.onWatched(0, uncertain('connection-lost'))).to.equal(OK);
+    expect(said(transaction, 'MULTI', 'SET a 1', 'EXEC')).to.deep.equal({ kind: 'reply', reply: NO_LIST });
   });
 
   it('matters also where nothing else is done', () => {
