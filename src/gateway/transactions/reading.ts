@@ -59,6 +59,7 @@ function* readAndCheck(
   reads: Reads,
 ): Procedure<readonly StepResult[]> {
   const isHostLast = copied.size > 0 || host.pieces.some(({ command }) => mayStray(command.spec));
+  if (isHostLast) reads.delete(host);
   const all = isHostLast ? others : [host, ...others];
   const due = all.filter((one) => !reads.has(one));
   const failed = yield* read(txn, due, reads);

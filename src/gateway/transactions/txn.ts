@@ -149,8 +149,10 @@ export function besideReplies(
   return { ...attempt, replyBytesMax };
 }
 
-export const mayBlock = ({ job }: Txn): boolean =>
-  job.form !== 'exec' && job.commands[0]?.spec.blocks !== undefined;
+export function mayBlock({ job }: Txn): boolean {
+  const [command] = job.commands;
+  return job.form !== 'exec' && command?.spec.blocks?.timeout(command.args) !== undefined;
+}
 
 export function trace({ job, marks, context, beganAt }: Txn, what: string): void {
   if (job.form === 'traced' && marks.length < MARKS_MAX)
