@@ -9,6 +9,7 @@ import type { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { effectsOf } from '../../../../src/slave/log/entry.ts';
 import { KeyClaims } from '../../../../src/slave/serving/cross-partition/claims.ts';
 import { decideStep, lockStep } from '../../../../src/slave/serving/cross-partition/lock-steps.ts';
+import { MessageBudget } from '../../../../src/slave/serving/cross-partition/message-budget.ts';
 import { finishStep } from '../../../../src/slave/serving/cross-partition/settling-steps.ts';
 import type { RunStep } from '../../../../src/slave/serving/cross-partition/trial.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
@@ -43,7 +44,7 @@ describe('a partition with cross-partition transactions', () => {
       attempt: { name: ATTEMPT, transaction: ATTEMPT, host: partition(1), ttlMs: 1_000 },
       share: { partition: partition(0), commands: [], watches: [], wanted: [], copies: [] },
       transaction: (_, writeSet) => [writeSet.set(K1, Buffer.from('whole')) ?? OK],
-      budget: { bytes: COPIES_BYTES_MAX },
+      budget: new MessageBudget(Infinity),
       claims: new KeyClaims(),
     };
     let kind: string | undefined;
