@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { partition } from '../../../../src/common/ids.ts';
 import { Failure, OK, type Simple } from '../../../../src/common/reply.ts';
-import { COPIES_BYTES_MAX, type Outcome } from '../../../../src/redis/keyspace/locks/steps.ts';
+import type { Outcome } from '../../../../src/redis/keyspace/locks/steps.ts';
 import { commitKeyOf, lockKeyOf } from '../../../../src/redis/keyspace/locks/records.ts';
 import type { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { effectsOf } from '../../../../src/slave/log/entry.ts';
