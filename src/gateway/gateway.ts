@@ -55,7 +55,7 @@ import {
 import { tellAgain } from './reply-acks.ts';
 import { newMerge } from './scatter-gather/merge.ts';
 import { askForSteps } from './step-links.ts';
-import { expireOverdue } from './timeouts.ts';
+import { expireOverdue, noteSignOfLife } from './timeouts.ts';
 import { breakReadLink, enterOrAsk, forgetReaders, onReadLinkOpened, onReadReplies } from './readers.ts';
 import { failure, TOO_MANY } from './refusal.ts';
 import { isWrite, type Routed } from './routing.ts';
@@ -371,8 +371,7 @@ function sweep(state: State, queue: Deque<Forward>, matches: (forward: Forward) 
 function onReplies(state: State, slave: LinkName, replies: readonly Buffer[], now: Instant): void {
   const link = state.links.get(slave);
   if (link === undefined) return;
-  link.heardAt = now;
-  link.isDoubted = false;
+  noteSignOfLife(link, replies, now);
   for (const raw of replies) {
     if (isNotice(raw)) {
       state.effects.push({ kind: 'notice', raw });

@@ -10,6 +10,7 @@
  * Finding overdue commands means scanning all commands, so there is no timer per deadline: `deadlineAt` says when the
  * next scan is due. No command times out while a slave is busy, nor for one request timeout afterwards (B2).
  */
+import { decodeNotice, isNotice } from '../redis/frontend/blocking/link-messages.ts';
 import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/util/deque.ts';
 import { after, type Instant, later } from '../common/time.ts';
@@ -19,6 +20,15 @@ import { earlier, type Forward, type Link, type State } from './state.ts';
 
 /** The minimum time between two scans, so that a burst of deadlines costs one scan instead of a thousand. */
 export const DEADLINE_GRAIN_MS = 10;
+
+/** A slave repeats its reports of orphans (Y7) even if no command reaches it, so they must not postpone timeouts. */
+export function noteSignOfLife(link: Link, received: readonly Buffer[], now: Instant): void {
+  if (received.length > 0 && received.every(isOrphansNotice)) return;
+  link.heardAt = now;
+  link.isDoubted = false;
+}
+
+const isOrphansNotice = (raw: Buffer): boolean => isNotice(raw) && decodeNotice(raw)?.kind === 'orphans';
 
 export function expireOverdue(state: State, now: Instant): void {
   // Read links come first, because reads that time out at a follower are moved to the queues that are checked below.

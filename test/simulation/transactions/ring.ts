@@ -76,11 +76,19 @@ export class Ring {
     return (this.isSymmetric ? this.slaves : this.cluster.servers).map(({ gateway }) => gateway);
   }
 
-  /** The locks and decisions that any member has committed. */
+  /**
+   * The locks and decisions that any member has committed. A follower does not count if it has every entry, and lacks only
+   * the commit position, which an idle owner does not repeat.
+   */
   get openRecords(): readonly string[] {
     return this.cluster.coordination.state.view.configurations.flatMap(({ members }, partition) =>
-      members.flatMap(({ slave }) => {
-        const open = this.cluster.slaves.get(slave).state.replicas[partition]?.table.transactions;
+      members.flatMap(({ slave }, place) => {
+        const [replica, owner] = [slave, members[0].slave].map(
+          (id) => this.cluster.slaves.get(id).state.replicas[partition],
+        );
+        const end = replica?.log.end.seq;
+        if (place > 0 && end === owner?.committed && end > replica?.committed) return [];
+        const open = replica?.table.transactions;
         const keys = open === undefined ? [] : [...open.locks.keys(), ...open.decisions.keys()];
         return keys.map((key) => `${nameOf(key)} of partition ${partition} at ${slave}`);
       }),
