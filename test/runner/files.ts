@@ -10,7 +10,7 @@ export const allFiles = filesBelow('test', '.test.ts');
 export const isUnit = (file: string): boolean => !/^test\/(system|browser|benchmarks)\//.test(file);
 
 /** These files need all processors to keep up, like those in `test/system/alone`. */
-export const demandingFiles: readonly string[] = below('system', ['long/move-by-scan']);
+export const demandingFiles: readonly string[] = below('system', ['long/move-by-scan', 'long/move-in']);
 
 export const runsAlone = (file: string): boolean =>
   file.startsWith('test/system/alone/') || demandingFiles.includes(file);
