@@ -125,7 +125,7 @@ export const barKeyOf = (attempt: string): Key => keyOf(`b${attempt.slice(0, att
 export const commitKeyOf = (attempt: string): Key => keyOf(`c${attempt}`);
 export const PARTICIPATION_KEY = keyOf('p');
 
-/** These four take keys of the database `TRANSACTIONS`. */
+/** A key of the database `TRANSACTIONS` begins with a letter for the kind of its record. */
 export const isLockKey = (key: Key): boolean => nameOf(key).startsWith('l');
 export const isDecisionKey = (key: Key): boolean => nameOf(key).startsWith('d');
 export const isCommitKey = (key: Key): boolean => nameOf(key).startsWith('c');

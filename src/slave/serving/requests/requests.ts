@@ -133,7 +133,7 @@ function take(state: State, batch: WriteBatch, replica: Replica, request: Reques
   }
 }
 
-/** Those who have waited for a lock go before the next transaction can take it (Y14). */
+/** Commands that have waited for a lock run before the next transaction can take it (Y14). */
 function resumeAfterLock(state: State, batch: WriteBatch, replica: Replica, at: Instant): void {
   wakePostponed(state, replica);
   serveIfHeard(state, batch, replica, at);
