@@ -176,6 +176,12 @@ export const hasComplaints = ({ livenessBySlave }: State): boolean =>
 export const quietMsOf = ({ livenessBySlave }: State, slave: SlaveId, now: Instant): number =>
   now - (livenessBySlave.get(slave)?.quietSince ?? now);
 
+/** A slave whose failure timeout may end before its next heartbeat, even if it is running now. */
+export const overdueSlaveOf = (state: State, now: Instant): SlaveId | undefined =>
+  tallied(state).find(
+    (slave) => quietMsOf(state, slave, now) > state.config.windowMs - state.config.heartbeatMs,
+  );
+
 /** Whether heartbeats arrive and the control link is open. */
 export function isHeard({ livenessBySlave }: State, slave: SlaveId): boolean {
   const liveness = livenessBySlave.get(slave);

@@ -14,7 +14,7 @@ import { now } from '../../common/io/clock.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { after } from '../../common/time.ts';
 import { isFounded } from '../../common/view.ts';
-import { downText, whyNotReady, whyNotSafe } from '../reporting/probes.ts';
+import { downText, whyNotReady, whyNotSafe, whyOverdue } from '../reporting/probes.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { inTime } from './timeout.ts';
 import type { Leader } from './leader.ts';
@@ -110,7 +110,7 @@ export class Probes {
     const end = after(now(), REPLIES_MS_MAX);
     for (;;) {
       await pause(LOOK_MS);
-      const why = decide(question);
+      const why = decide(question) ?? (probe === 'safe' ? whyOverdue(this.#runner.state, now()) : undefined);
       if (why === undefined || now() >= end || decide() !== undefined) return why;
     }
   }

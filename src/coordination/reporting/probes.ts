@@ -14,8 +14,9 @@ import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { isBlocking } from '../../common/message/health.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { areMajority } from '../../common/journal/votes.ts';
+import type { Instant } from '../../common/time.ts';
 import { type Configuration, replicasMinOf } from '../../common/view.ts';
-import { complaints } from '../health/heartbeat-tally.ts';
+import { complaints, overdueSlaveOf } from '../health/heartbeat-tally.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
 import { isAlive, settingsOf, type State, traitsOf } from '../state.ts';
 import {
@@ -91,6 +92,12 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): P
     whyIndexing(state) ??
     whyFollowerLacksIndex(state, own);
   return why && phrase`${why}${downPhrase(state, contacts)}`;
+}
+
+/** After a pause, a slave answers at once, but can still be declared dead until it has sent a valid heartbeat. */
+export function whyOverdue({ tally }: State, now: Instant): Phrase | undefined {
+  const slave = overdueSlaveOf(tally, now);
+  return slave && phrase`the heartbeat of ${namedSlave(slave)} is overdue`;
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   type Effect,
   init,
   type Input,
+  overdueSlaveOf,
   tallied,
   wakeAt,
 } from '../../../src/coordination/health/heartbeat-tally.ts';
@@ -154,6 +155,16 @@ describe('the heartbeat tally', () => {
       scene.beat(s1, 700, { loopCounter: 1 });
       scene.beat(s1, 1_100);
       expect(scene.look(1_200)).to.deep.equal([]);
+    });
+
+    it('calls a slave overdue after a pause, until a beat shows that its loop has turned', () => {
+      const scene = settled(s1);
+      const overdueAt = (at: number): unknown => overdueSlaveOf(scene.state, instant(at));
+      expect(overdueAt(900)).to.equal(undefined);
+      scene.beat(s1, 1_050, { loopCounter: 1 });
+      expect(overdueAt(1_060)).to.equal(s1);
+      scene.beat(s1, 1_150);
+      expect(overdueAt(1_160)).to.equal(undefined);
     });
 
     it('declares a slave dead whose commit hangs', () => {
