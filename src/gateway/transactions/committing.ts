@@ -1,13 +1,15 @@
 /**
- * Runs a transaction by two-phase commit (protocol, Y1 to Y6).
+ * Runs a transaction by two-phase commit (protocol, Y1 to Y6, and Y16).
  *
  *     turn ─► LOCK ─► DECIDE ─┬─► decided ─► FINISH ─► the reply
  *               ▲       │     └─► unknown ─► CLOSE ─► decided, or not
  *               └─ release ◄── a step has failed
  *
- * Invariant: locks are released, and another attempt begins, only when the attempt can no longer be decided.
+ * Invariant: locks are released or inherited, and another attempt begins, only when the attempt can no longer
+ * be decided.
  */
 import { definiteError, uncertain } from '../../common/fault.ts';
+import type { Partition } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, NO_LIST } from '../../common/reply.ts';
 import { partitionOfKey } from '../../common/slot.ts';
@@ -40,8 +42,15 @@ import {
   type Txn,
 } from './txn.ts';
 
-/** An attempt ends with the client's reply, or with the results of the steps that failed. */
-type AttemptEnd = { readonly reply: Buffer | Failure } | { readonly setbacks: readonly StepResult[] };
+/** The partitions that may have a lock of an attempt. */
+interface Locks {
+  readonly name: string;
+  readonly partitions: readonly Partition[];
+}
+
+/** An attempt ends with the client's reply, or with the results of the steps that failed. The next one inherits `kept`. */
+type AttemptEnd =
+  { readonly reply: Buffer | Failure } | { readonly setbacks: readonly StepResult[]; readonly kept?: Locks };
 
 export const hasLeft = definiteError('the client has left');
 const undecided = uncertain(
@@ -54,52 +63,81 @@ const unfinished = uncertain(
 );
 
 export function* commit(txn: Txn): Procedure<Buffer | Failure> {
-  yield { kind: 'turn', keys: keysToQueueAt(txn) };
+  let sharesHost = true;
+  yield { kind: 'turn', keys: keysToQueueAt(txn, sharesHost) };
   trace(txn, 'had its turn');
-  for (;;) {
-    // The client may have connected anew, and written these keys since.
-    if (txn.isAbandoned) return hasLeft;
+  let inherited: Locks | undefined;
+  let reply: Buffer | Failure | undefined;
+  // A client that has left may have connected anew, and written these keys since.
+  while (reply === undefined && !txn.isAbandoned) {
     const plan = planOf(txn);
-    const attempt = nextAttemptOf(txn);
-    txn.context.running.add(attempt.name);
-    const end = yield* attemptAt(txn, plan, attempt);
-    txn.context.running.delete(attempt.name);
+    const end = yield* attemptAt(txn, plan, inherited);
     if ('reply' in end) return end.reply;
-    if (end.setbacks.some((result) => isOutcome(result, 'changed')))
-      return encodeReply(NO_LIST, txn.job.protocol);
-    const error = yield* afterSetback(txn, plan, end.setbacks);
-    if (error !== undefined) return error;
+    inherited = end.kept;
+    reply = end.setbacks.some((result) => isOutcome(result, 'changed'))
+      ? encodeReply(NO_LIST, txn.job.protocol)
+      : yield* afterSetback(txn, plan, end.setbacks);
+    if (reply === undefined && sharesHost && competesForHost(txn, end.setbacks)) {
+      sharesHost = false;
+      yield { kind: 'turn', keys: keysToQueueAt(txn, sharesHost) };
+    }
   }
+  yield* release(txn, inherited);
+  return reply ?? hasLeft;
 }
 
-function keysToQueueAt({ pieces, host, sharding }: Txn): KeyMap<boolean> {
+/** Transactions that may lock their host (Y16) would keep refusing each other in a shared turn. */
+const competesForHost = ({ discoveries }: Txn, setbacks: readonly StepResult[]): boolean =>
+  discoveries > 0 && setbacks.some((result) => isOutcome(result, 'busy'));
+
+function keysToQueueAt({ pieces, host, sharding }: Txn, sharesHost: boolean): KeyMap<boolean> {
   const all = new KeyMap<boolean>();
   for (const { keys, partition } of pieces)
     for (const key of keys) {
       noteProgress();
-      all.set(key, (partition ?? partitionOfKey(key, sharding)) !== host);
+      all.set(key, !sharesHost || (partition ?? partitionOfKey(key, sharding)) !== host);
     }
   return all;
 }
 
-function* attemptAt(txn: Txn, plan: Plan, attempt: Attempt): Procedure<AttemptEnd> {
+function* attemptAt(txn: Txn, plan: Plan, inherited: Locks | undefined): Procedure<AttemptEnd> {
   const { context } = txn;
   const beganAt = context.now;
+  const attempt = nextAttemptOf(txn, inherited?.name);
+  const { name, host, locksHost } = attempt;
+  context.running.add(name);
   const results = yield resultsOf({
     kind: 'lock',
     attempt,
     steps: plan.others.map((other) => shareOf(other)),
   });
   const refused = results.filter((result) => !isOutcome(result, 'ran'));
-  const end = refused.length > 0 ? { setbacks: refused } : yield* decide(txn, plan, attempt, results);
-  if ('reply' in end) return end;
+  const isLocked = refused.length === 0;
+  const end = isLocked ? yield* decide(txn, plan, attempt, results) : { setbacks: refused };
+  // Few of the inherited locks are left, and their owners report them if this one try fails (Y7).
+  yield* release(txn, inherited, context.now);
+  if ('reply' in end) {
+    context.running.delete(name);
+    return end;
+  }
   if (isOutcome(end.setbacks[0], 'barred')) allowMoreTime(txn, context.now - beganAt);
-  const locked = plan.others.filter((_, place) => mayHaveLocked(results[place]));
-  yield* finish(
-    { context, name: attempt.name, deadline: sooner(txn.deadline, txn.lastTryAt) },
-    locked.map(({ partition }) => partition),
-  );
+  const partitions = plan.others
+    .filter((_, place) => mayHaveLocked(results[place]))
+    .map(({ partition }) => partition);
+  if (isLocked && locksHost) partitions.push(host);
+  if (isLocked && isOutcome(end.setbacks[0], 'needs')) return { ...end, kept: { name, partitions } };
+  yield* release(txn, { name, partitions });
   return end;
+}
+
+function* release(
+  { context, deadline, lastTryAt }: Txn,
+  locks: Locks | undefined,
+  until = sooner(deadline, lastTryAt),
+): Procedure<void> {
+  if (locks === undefined) return;
+  yield* finish({ context, name: locks.name, deadline: until }, locks.partitions);
+  context.running.delete(locks.name);
 }
 
 /** LIMIT may stand for an outcome that this gateway had no memory for. */

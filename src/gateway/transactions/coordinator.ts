@@ -1,5 +1,5 @@
 /**
- * The coordinator of a gateway's cross-partition transactions (protocol, Y1 to Y15). It runs each transaction, and each
+ * The coordinator of a gateway's cross-partition transactions (protocol, Y1 to Y16). It runs each transaction, and each
  * recovery of another gateway's, as a *task* that follows a procedure (`procedure.ts`). It does not know which slave
  * owns a partition.
  *
@@ -261,6 +261,7 @@ function resume(state: State, task: Task | undefined, results: readonly StepResu
 /** Begins a wait, or returns false if there is nothing to wait for. */
 function waits(state: State, task: Task, awaited: Awaited): boolean {
   if (awaited.kind === 'turn') {
+    leaveTurn(state, task);
     task.turn = state.queues.enter(task, awaited.keys);
     return task.turn.missing > 0;
   }
@@ -276,8 +277,12 @@ function waits(state: State, task: Task, awaited: Awaited): boolean {
   return message.steps.length > 0;
 }
 
-function end(state: State, { id, turn, txn }: Task): void {
-  state.tasks.delete(id);
+function end(state: State, task: Task): void {
+  state.tasks.delete(task.id);
+  leaveTurn(state, task);
+}
+
+function leaveTurn(state: State, { turn, txn }: Task): void {
   if (turn === undefined || txn === undefined) return;
   for (const next of state.queues.leave(turn)) {
     if (next.txn !== undefined) next.txn.deadline = later(next.txn.deadline, txn.deadline);

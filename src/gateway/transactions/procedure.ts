@@ -16,7 +16,7 @@ export type Awaited =
   /** A result for each step of the message, in their order. */
   | { readonly kind: 'results'; readonly message: StepsMessage }
   | { readonly kind: 'pause'; readonly ms: number }
-  /** The transaction's turn among those of this gateway (`key-queues.ts`). */
+  /** The transaction's turn among those of this gateway (`key-queues.ts`). It gives up an earlier turn. */
   | { readonly kind: 'turn'; readonly keys: KeyMap<boolean> };
 
 export type Procedure<Result> = Generator<Awaited, Result, readonly StepResult[]>;

@@ -28,6 +28,9 @@ import {
 /** After this many rounds that met a write or a lock, the transaction takes locks. */
 const CONFLICTS_MAX = 4;
 
+/** A script that keeps finding keys may name them after the time or a busy counter, which locks hold still (Y16). */
+const DISCOVERIES_WITHOUT_LOCKS = 64;
+
 type Ran = Extract<Outcome, { readonly kind: 'ran' }>;
 
 /** The partitions whose last read may still hold. */
@@ -37,7 +40,7 @@ type Reads = Map<Assignment, Ran>;
 export function* readWithoutLocks(txn: Txn): Procedure<Buffer | Failure | undefined> {
   let plan = planOf(txn);
   let reads: Reads = new Map();
-  for (let conflicts = 0; conflicts < CONFLICTS_MAX;) {
+  for (let conflicts = 0; conflicts < CONFLICTS_MAX && txn.discoveries < DISCOVERIES_WITHOUT_LOCKS;) {
     const setbacks = yield* readAndCheck(txn, plan, reads);
     if (setbacks.length === 0) {
       txn.context.counts.read += 1;

@@ -117,19 +117,15 @@ function hostOf(
   return watch === undefined ? partition(0) : partitionOf(watch.slot, sharding.partitions);
 }
 
-export const nextAttemptOf = ({
-  context,
-  job,
-  name,
-  pieces,
-  priority,
-  host,
-  ttlMs,
-  copyBytesMax,
-}: Txn): Attempt => ({
+export const nextAttemptOf = (
+  { context, job, name, pieces, priority, host, ttlMs, copyBytesMax, discoveries }: Txn,
+  predecessor?: string,
+): Attempt => ({
   name: context.newName(),
   transaction: name,
   priority,
+  predecessor,
+  locksHost: discoveries > 0,
   host,
   ttlMs,
   copyBytesMax,

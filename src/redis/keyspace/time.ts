@@ -11,7 +11,12 @@ export interface Time {
    * clock never goes back, so one wrong wall clock reading can leave it ahead for a long time.
    */
   readonly aheadMs: number;
+  /** Stands for `now` in `wallTimeOf` when a transaction runs again under its locks (protocol, Y16). */
+  readonly frozenAt?: number | undefined;
 }
+
+/** The time for TIME in scripts, and for new stream ids. */
+export const wallTimeOf = ({ now, aheadMs, frozenAt }: Time): number => (frozenAt ?? now) - aheadMs;
 
 export const NEVER = 0;
 

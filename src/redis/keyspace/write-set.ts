@@ -152,6 +152,10 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.aheadMs;
   }
 
+  get frozenAt(): number | undefined {
+    return this.#readView.frozenAt;
+  }
+
   get random(): Prng {
     return this.#readView.random;
   }

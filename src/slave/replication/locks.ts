@@ -20,18 +20,24 @@ export function isHeld({ prepared, table }: Locking, { record }: Lock): boolean 
   return latest === undefined ? table.transactions?.locks.has(record) === true : latest.stored !== undefined;
 }
 
+/** The lock with this record, unless it has ended. */
+export function lockWith(replica: Locking, record: Key): Lock | undefined {
+  const lock = replica.prepared.locks?.locks.get(record) ?? replica.table.transactions?.locks.get(record);
+  return lock !== undefined && isHeld(replica, lock) ? lock : undefined;
+}
+
 export function lockOn(replica: Locking, key: Key): Lock | undefined {
   const lock = replica.prepared.locks?.lockOn(key) ?? replica.table.transactions?.lockOn(key);
   return lock !== undefined && isHeld(replica, lock) ? lock : undefined;
 }
 
-/** A lock on any of the keys. The key that marks a flush stands for all keys. */
-export function lockAmong(replica: Locking, keys: readonly Key[]): Lock | undefined {
+/** A lock on any of the keys, other than `own`. The key that marks a flush stands for all keys. */
+export function lockAmong(replica: Locking, keys: readonly Key[], own?: Lock): Lock | undefined {
   if (!mayHaveLocks(replica)) return undefined;
   for (const key of keys) {
     noteProgress();
     const lock = key === FLUSH_KEY ? anyLock(replica) : lockOn(replica, key);
-    if (lock !== undefined) return lock;
+    if (lock !== undefined && lock.record !== own?.record) return lock;
   }
   return undefined;
 }

@@ -67,7 +67,7 @@ export const crossPartition: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/cross-partition/lock-steps.ts',
-        find: 'lockAmong(replicaAt(state, share), keys) !== undefined',
+        find: 'lockAmong(replicaAt(state, share), keys, inheritedLockOf(step)) !== undefined',
         replace: 'false',
       },
     ],
@@ -280,6 +280,20 @@ export const crossPartition: readonly Bug[] = [
         file: 'src/gateway/lane.ts',
         find: 'lane.lost || lane.heldBy !== undefined ||',
         replace: 'lane.lost ||',
+      },
+    ],
+  },
+  {
+    name: 'host-is-not-locked-between-attempts',
+    rule: 'Y16',
+    leavesOut: 'A script that names a key after a new stream id needs another key in each attempt.',
+    test: STEPS,
+    isOfTransactions: true,
+    edits: [
+      {
+        file: 'src/slave/serving/cross-partition/lock-steps.ts',
+        find: 'putLock(step, base, keys, NO_WRITES);',
+        replace: '',
       },
     ],
   },

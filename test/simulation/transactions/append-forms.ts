@@ -101,12 +101,16 @@ const SCRIPT = [
   'end return found',
 ].join(' ');
 
-const scriptDeclaring = (declared: readonly string[], { id, keys, appends }: Intent): Encoding => ({
+const scriptDeclaring = (
+  declared: readonly string[],
+  { id, keys, appends }: Intent,
+  text = SCRIPT,
+): Encoding => ({
   declared,
   commands: [
     [
       appends.length === 0 ? 'EVAL_RO' : 'EVAL',
-      SCRIPT,
+      text,
       declared.length,
       ...declared,
       ...keys.flatMap((key) => [key, appends.includes(key) ? tokenOf(id) : '-']),
@@ -120,3 +124,9 @@ export const script: Form = (intent) => scriptDeclaring(intent.keys, intent);
 
 export const undeclaredScript: Form = (intent) =>
   scriptDeclaring(intent.keys.slice(0, intent.id % intent.keys.length), intent);
+
+const TIMED_SCRIPT = `redis.call('EXISTS', table.concat(redis.call('TIME'))) ${SCRIPT}`;
+
+/** Also needs a key that differs from run to run, so that its attempts inherit each other's locks. */
+export const timedScript: Form = (intent) =>
+  scriptDeclaring(intent.keys.slice(0, 1 + (intent.id % 2)), intent, TIMED_SCRIPT);

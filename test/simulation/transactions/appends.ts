@@ -24,6 +24,7 @@ const WIDE = [
   forms.renaming,
   forms.script,
   forms.undeclaredScript,
+  forms.timedScript,
 ];
 
 const READS = [forms.get, forms.mget, forms.mget, forms.mget];

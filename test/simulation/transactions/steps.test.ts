@@ -196,6 +196,32 @@ describe('a transaction over two partitions', () => {
     expect(call.wait()).to.equal(2);
   });
 
+  for (const [source, call] of [
+    ['new stream ids', "redis.call('XADD', KEYS[1], '*', 'field', 1)"],
+    ['the time', "at .. table.concat(redis.call('TIME'))"],
+    ['random members', "redis.call('SPOP', KEYS[2])"],
+  ])
+    it(`is a script that names keys after ${source}, and leaves no lock`, () => {
+      const scene = new Scene();
+      scene.say('SADD', scene.b, ...Array.from({ length: 5_000 }, (_, at) => at));
+      const script = `local keys = {} for at = 1, 20 do keys[at] = 'k' .. ${call} redis.call('INCR', keys[at]) end return keys`;
+      const keys = scene.say('EVAL', script, 2, scene.a, scene.b);
+      expect(scene.ring.openRecords.filter((record) => record.startsWith('l'))).to.deep.equal([]);
+      expect(keys).to.have.length(20);
+      expect(scene.say('KEYS', 'k*')).to.have.members(keys);
+      expect(scene.say('MGET', ...keys)).to.deep.equal(Array(20).fill('1'));
+    });
+
+  it('keeps a counter from changing while its script fetches the keys that are named after it', () => {
+    const scene = new Scene();
+    const script =
+      "local id = redis.call('INCR', KEYS[2]) redis.call('SET', '{' .. KEYS[2] .. '}' .. id, 1) return id";
+    const decide = scene.hold('decide', scene.a);
+    const calls = [scene.send(1, ['EVAL', script, 2, scene.a, scene.b]), scene.send(0, ['INCR', scene.b])];
+    decide.release();
+    expect(calls.map((call) => call.wait())).to.deep.equal([1, 2]);
+  });
+
   it('goes before a younger one once it has been refused', () => {
     const scene = new Scene();
     const finish = scene.hold('finish', scene.b);

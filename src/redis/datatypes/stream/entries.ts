@@ -11,7 +11,7 @@ import { read, type Row, write } from '../row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
-import type { Time } from '../../keyspace/time.ts';
+import { type Time, wallTimeOf } from '../../keyspace/time.ts';
 import { listing } from '../listing.ts';
 import { asEntries, noSuchKey } from './replies.ts';
 import {
@@ -96,11 +96,11 @@ function takeFields(parser: ArgumentParser, wanted: WantedId | undefined): reado
 
 /**
  * The id for a new entry, always above the stored last id. Ids follow the wall clock, because clients compute MINID
- * from it. `now` is the partition's clock, which never goes back, and so may be ahead by `aheadMs`.
+ * from it.
  */
-function newId(wanted: WantedId, last: Id, { now, aheadMs }: Time): Id | Failure {
+function newId(wanted: WantedId, last: Id, time: Time): Id | Failure {
   if (last.equals(ID_MAX)) return exhausted;
-  const id = wanted === 'any' ? idAtTime(Math.floor(now - aheadMs)) : wanted.id;
+  const id = wanted === 'any' ? idAtTime(Math.floor(wallTimeOf(time))) : wanted.id;
   if (isBelow(last, id)) return id;
   const next = idAfter(last) ?? ID_MAX;
   return wanted === 'any' || (!wanted.isWhole && hasSameTime(id, last) && hasSameTime(id, next))

@@ -4,6 +4,7 @@
  *
  * Scripts may call commands on keys, commands over the whole keyspace, and server queries. All others are refused.
  */
+import { wallTimeOf } from '../../keyspace/time.ts';
 import { CallErrors } from './outcomes.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { beginsWith, noGoodReplicas } from '../../../common/fault.ts';
@@ -247,8 +248,8 @@ const resetsSlowLog = ({ name }: CommandSpec, [, arg = EMPTY]: readonly Buffer[]
   (name === 'slowlog' || name === 'commandlog') && isKeyword(arg, 'reset');
 
 /** The reply to TIME: the wall clock in seconds and microseconds, frozen while a script runs. */
-function timeIn({ now, aheadMs }: WriteSet): Reply {
-  const ms = now - aheadMs;
+function timeIn(writeSet: WriteSet): Reply {
+  const ms = wallTimeOf(writeSet);
   const seconds = Math.floor(ms / 1_000);
   return [seconds, Math.floor((ms - 1_000 * seconds) * 1_000)].map((part) => Buffer.from(`${part}`));
 }

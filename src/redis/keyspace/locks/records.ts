@@ -1,8 +1,8 @@
 /**
- * The hidden records of cross-partition transactions (protocol, Y1 to Y15). They are logged, copied and checked like
+ * The hidden records of cross-partition transactions (protocol, Y1 to Y16). They are logged, copied and checked like
  * keys. Their layouts (`common/wire/layout.ts`) are a stored format.
  *
- *     l ATTEMPT    a lock, at each partition but the host: its keys, and what a commit will write there
+ *     l ATTEMPT    a lock: its keys in this partition, and what a commit will write there
  *     d ATTEMPT    a decision, at the host: the attempt has committed
  *     b GATEWAY    a bar, at the host: the gateway's attempts that can no longer commit there
  *     p            a transaction has written here: the partition has *participated*. The record stays for good (Y9)

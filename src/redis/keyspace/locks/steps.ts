@@ -35,6 +35,10 @@ export interface Attempt {
   readonly transaction: string;
   /** The lowest number goes first (Y14). Undefined until the transaction has been refused. */
   readonly priority: number | undefined;
+  /** The attempt before, if this one takes over its locks (Y16). It has no decision, and never will. */
+  readonly predecessor: string | undefined;
+  /** Whether the host locks its own keys if the commands need further ones (Y16). */
+  readonly locksHost: boolean;
   readonly host: Partition;
   readonly ttlMs: number;
   /** A larger value is withheld instead of copied. */
@@ -143,6 +147,8 @@ const attempt = struct<Attempt>({
   name: latin1,
   transaction: latin1,
   priority: maybe(f64),
+  predecessor: maybe(latin1),
+  locksHost: flag,
   host: partition,
   ttlMs: f64,
   copyBytesMax: f64,

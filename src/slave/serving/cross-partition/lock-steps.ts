@@ -1,4 +1,4 @@
-/** `LOCK` and `DECIDE`, the steps that run a transaction's commands for its commit (protocol, Y2 to Y5, and Y14). */
+/** `LOCK` and `DECIDE`, the steps that run a transaction's commands for its commit (protocol, Y2 to Y5, Y14 and Y16). */
 import { fault, noGoodReplicas } from '../../../common/fault.ts';
 import { isHidden, type Key, type Partition } from '../../../common/ids.ts';
 import type { KeyChange } from '../../../common/key-change.ts';
@@ -8,6 +8,8 @@ import { readOnlyDuring } from '../../../common/move.ts';
 import { Failure } from '../../../common/reply.ts';
 import { partitionOfKey, UNSHARDED } from '../../../common/slot.ts';
 import { after } from '../../../common/time.ts';
+import { hash32 } from '../../../common/util/hash.ts';
+import { prng } from '../../../common/util/prng.ts';
 import { encoded, type Layout } from '../../../common/wire/layout.ts';
 import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import {
@@ -16,13 +18,15 @@ import {
   decisionKeyOf,
   LOCK,
   lockKeyOf,
+  type Prepared,
   PREPARED,
 } from '../../../redis/keyspace/locks/records.ts';
 import type { Outcome, RunMessage } from '../../../redis/keyspace/locks/steps.ts';
 import { isLargeEntry } from '../../../redis/keyspace/pages/large.ts';
 import type { Effect, Scripts, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { oom } from '../../../redis/resp/errors.ts';
-import { lockAmong } from '../../replication/locks.ts';
+import type { Lock } from '../../log/lock-table.ts';
+import { lockAmong, lockWith } from '../../replication/locks.ts';
 import { isStarving } from '../requests/lock-waits.ts';
 import { exported } from './copies.ts';
 import { barOf, noteParticipation } from './settling-steps.ts';
@@ -37,24 +41,38 @@ const RECORD_TOO_LARGE = new CommandError(
 );
 
 export function lockStep(step: RunStep, base: WriteSet): Outcome | Failure {
-  const {
-    state,
-    attempt: { name, host, ttlMs },
-  } = step;
-  if (holdsLocksBack(state)) return { kind: 'busy', priority: base.now, isAtBarrier: true };
+  if (holdsLocksBack(step.state)) return atBarrier(base);
   const trial = trialOf(step, base);
   const { writeSet, effects, keys, replies, copies } = trial;
   const obstacle = busyFor(step, base, keys, isContended(step, keys)) ?? refusalOfTrial(step, trial);
   if (obstacle !== undefined) return obstacle;
   const { planted, changes = [], messages } = writeSet;
-  const prepared = recordOf(PREPARED, { effects, planted, changes, messages });
-  base.set(lockKeyOf(name), recordOf(LOCK, { host, at: base.now, ttlMs, keys, prepared }));
+  putLock(step, base, keys, { effects, planted, changes, messages });
   const refusalToGrow = copies.length > 0 ? base.scripts?.refusalToGrow?.text : undefined;
   return { kind: 'ran', seq: 0, replies, copies, refusalToGrow };
 }
 
+const atBarrier = ({ now }: WriteSet): Outcome => ({ kind: 'busy', priority: now, isAtBarrier: true });
+
+/** The lock that the step takes over from the attempt before (Y16). */
+const inheritedLockOf = ({ state, share, attempt: { predecessor } }: RunStep): Lock | undefined =>
+  predecessor === undefined ? undefined : lockWith(replicaAt(state, share), lockKeyOf(predecessor));
+
+/** A lock that replaces an inherited one is as old as that, but its `ttlMs` begins anew. */
+function putLock(step: RunStep, base: WriteSet, keys: readonly Key[], done: Prepared): void {
+  const { name, host, ttlMs } = step.attempt;
+  const inherited = inheritedLockOf(step);
+  const at = inherited?.at ?? base.now;
+  const prepared = recordOf(PREPARED, done);
+  const record = recordOf(LOCK, { host, at, ttlMs: ttlMs + (base.now - at), keys, prepared });
+  if (inherited !== undefined) base.delete(inherited.record);
+  base.set(lockKeyOf(name), record);
+}
+
 /** Whether others go first, although they hold no lock on the keys. */
-function isContended({ state, share, attempt, claims }: RunStep, keys: readonly Key[]): boolean {
+function isContended(step: RunStep, keys: readonly Key[]): boolean {
+  if (inheritedLockOf(step) !== undefined) return false;
+  const { state, share, attempt, claims } = step;
   const { transaction, priority = Infinity } = attempt;
   return isStarving(state, replicaAt(state, share)) || claims.isOutranked({ transaction, priority }, keys);
 }
@@ -67,7 +85,7 @@ function busyFor(
   mustYield: boolean,
 ): Outcome | undefined {
   const { state, share, attempt, claims } = step;
-  const isBusy = mustYield || lockAmong(replicaAt(state, share), keys) !== undefined;
+  const isBusy = mustYield || lockAmong(replicaAt(state, share), keys, inheritedLockOf(step)) !== undefined;
   const priority = isBusy ? Math.min(now, attempt.priority ?? now) : attempt.priority;
   if (priority === undefined) return undefined;
   claims.claim({ transaction: attempt.transaction, priority }, keys, after(state.host.now, attempt.ttlMs));
@@ -90,18 +108,41 @@ export function decideStep(
   { others, refusalToGrow }: Decide,
   base: WriteSet,
 ): Outcome | Failure {
-  const { name } = step.attempt;
+  const { name, transaction, locksHost } = step.attempt;
   if (name <= barOf(name, base).closed) return { kind: 'barred' };
-  const trial = trialOf(step, base, scriptsUnder(refusalToGrow, base));
-  const obstacle = busyFor(step, base, trial.keys, false) ?? refusalOfTrial(step, trial);
-  if (obstacle !== undefined) return obstacle;
+  const inherited = inheritedLockOf(step);
+  const trial = trialOf(step, base, {
+    scripts: scriptsUnder(refusalToGrow, base),
+    random: locksHost ? prng(hash32(transaction)) : base.random,
+    frozenAt: inherited?.at,
+  });
+  const { keys } = trial;
+  const obstacle =
+    busyFor(step, base, keys, locksHost && isContended(step, keys)) ?? refusalOfTrial(step, trial);
+  if (obstacle !== undefined) return locksHost ? lockedIfNeeding(step, base, keys, obstacle) : obstacle;
   const writes = copiedWritesOf(step, trial, base);
   if (typeof writes === 'string') return { kind: 'needs', keys: [writes] };
   applyOwn(trial, base);
   noteParticipation(base);
+  if (inherited !== undefined) base.delete(inherited.record);
   const decision = { at: base.now, others, replies: trial.replies, writes };
   base.set(decisionKeyOf(name), recordOf(DECISION, decision));
   return { kind: 'decided', decision };
+}
+
+const NO_WRITES: Prepared = { effects: [], planted: [], changes: [], messages: [] };
+
+/** Keeps the host's keys as they are, so that the next attempt needs the same foreign keys (Y16). */
+function lockedIfNeeding(
+  step: RunStep,
+  base: WriteSet,
+  keys: readonly Key[],
+  obstacle: Outcome | Failure,
+): Outcome | Failure {
+  if (obstacle instanceof Failure || obstacle.kind !== 'needs') return obstacle;
+  if (holdsLocksBack(step.state)) return atBarrier(base);
+  putLock(step, base, keys, NO_WRITES);
+  return obstacle;
 }
 
 /** Scripts tell the reasons for a refusal apart by identity, which the wire does not keep. */

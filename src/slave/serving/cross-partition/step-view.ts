@@ -7,7 +7,7 @@ import { isHidden, type Key } from '../../../common/ids.ts';
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Copy } from '../../../redis/keyspace/locks/steps.ts';
-import type { Entry, ReadView, Scripts, WriteSet } from '../../../redis/keyspace/write-set.ts';
+import type { Entry, ReadView, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { imported } from './copies.ts';
 
 export interface StepView extends ReadView {
@@ -18,9 +18,16 @@ export interface StepView extends ReadView {
   readonly copies: KeyMap<Copy>;
 }
 
+/** What a step may choose for its commands, in place of what the partition has. */
+export type Environment = Pick<ReadView, 'scripts' | 'random' | 'frozenAt'>;
+
 export const isForeign = (key: Key, base: WriteSet): boolean => !isHidden(key) && !base.holds(key);
 
-export function stepViewOf(base: WriteSet, given: readonly Copy[], scripts: Scripts | undefined): StepView {
+export function stepViewOf(
+  base: WriteSet,
+  given: readonly Copy[],
+  { scripts, random, frozenAt }: Environment,
+): StepView {
   const used = new KeyMap<Key>();
   const needed = new KeyMap<Key>();
   const copies = new KeyMap<Copy>();
@@ -47,7 +54,8 @@ export function stepViewOf(base: WriteSet, given: readonly Copy[], scripts: Scri
     },
     now: base.now,
     aheadMs: base.aheadMs,
-    random: base.random,
+    frozenAt,
+    random,
     typeOfRecord: base.typeOfRecord,
     databases: base.databases,
     recordBytes: base.recordBytes,

@@ -9,14 +9,14 @@ import { Failure, isList, type Reply } from '../../../common/reply.ts';
 import { runOn } from '../../../redis/commands/run.ts';
 import type { Attempt, Copy, Outcome, Share, Step } from '../../../redis/keyspace/locks/steps.ts';
 import { needsPages } from '../../../redis/keyspace/whole-values.ts';
-import { type Effect, type Scripts, type Write, WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { type Effect, type Write, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import type { KeyClaims } from './claims.ts';
 import { copyOfKey } from './copies.ts';
 import type { MessageBudget } from './message-budget.ts';
-import { isForeign, type StepView, stepViewOf } from './step-view.ts';
+import { type Environment, isForeign, type StepView, stepViewOf } from './step-view.ts';
 
 /** A step that runs commands, with all that it needs at the owner. */
 export interface RunStep {
@@ -48,9 +48,9 @@ export function replicaAt({ replicas }: State, { partition }: Step): Replica {
   return replica;
 }
 
-export function trialOf(step: RunStep, base: WriteSet, scripts: Scripts | undefined = base.scripts): Trial {
+export function trialOf(step: RunStep, base: WriteSet, environment: Environment = base): Trial {
   const { attempt, share, budget } = step;
-  const view = stepViewOf(base, share.copies, scripts);
+  const view = stepViewOf(base, share.copies, environment);
   const writeSet = new WriteSet(view, 0, base.user);
   const left = budget.copiesFor(share);
   const { bytes: allowed } = left;

@@ -30,10 +30,11 @@ export function isWellFormed(message: StepsMessage, sharding: Sharding): boolean
 }
 
 function isWellFormedRun(message: RunMessage, { partitions }: Sharding): boolean {
-  const { name, host } = message.attempt;
+  const { name, host, predecessor = name } = message.attempt;
   const others = message.kind === 'decide' ? message.others : [];
   return (
     NAME.test(name) &&
+    NAME.test(predecessor) &&
     [host, ...others].every((partition) => partition < partitions) &&
     message.steps.every(({ wanted, copies }) => wanted.every(isClientsKey) && copies.every(isCopied))
   );

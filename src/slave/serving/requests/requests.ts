@@ -128,7 +128,8 @@ function take(state: State, batch: WriteBatch, replica: Replica, request: Reques
     host.out.afterDurable((later) => later.released.add(replica));
   } else {
     takeAsOwner(state, batch, replica, request);
-    if (isSettling(request)) resumeAfterLock(state, batch, replica, at);
+    if (request.run.kind === 'write' && request.run.step !== undefined)
+      resumeAfterLock(state, batch, replica, at);
     else if (state.ready.size > 0) serveIfHeard(state, batch, replica, at);
   }
 }
