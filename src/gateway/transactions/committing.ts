@@ -10,12 +10,9 @@
  */
 import { definiteError, uncertain } from '../../common/fault.ts';
 import type { Partition } from '../../common/ids.ts';
-import { noteProgress } from '../../common/progress.ts';
 import { Failure, NO_LIST } from '../../common/reply.ts';
-import { partitionOfKey } from '../../common/slot.ts';
 import { sooner } from '../../common/time.ts';
 import { flat } from '../../common/util/add-to.ts';
-import { KeyMap } from '../../common/util/key-map.ts';
 import type { DecisionRecord } from '../../redis/keyspace/locks/records.ts';
 import type { Attempt } from '../../redis/keyspace/locks/steps.ts';
 import { encodeReply } from '../../redis/resp/writer.ts';
@@ -30,6 +27,7 @@ import {
 } from './procedure.ts';
 import { afterSetback, unanswered } from './setbacks.ts';
 import { finish, close } from './settling.ts';
+import { decisionBytesMaxOf, turnOf, widensTurn } from './turns.ts';
 import {
   besideReplies,
   copiesFor,
@@ -63,8 +61,7 @@ const unfinished = uncertain(
 );
 
 export function* commit(txn: Txn): Procedure<Buffer | Failure> {
-  let sharesHost = true;
-  yield { kind: 'turn', keys: keysToQueueAt(txn, sharesHost) };
+  yield turnOf(txn);
   trace(txn, 'had its turn');
   let inherited: Locks | undefined;
   let reply: Buffer | Failure | undefined;
@@ -74,30 +71,13 @@ export function* commit(txn: Txn): Procedure<Buffer | Failure> {
     const end = yield* attemptAt(txn, plan, inherited);
     if ('reply' in end) return end.reply;
     inherited = end.kept;
-    reply = end.setbacks.some((result) => isOutcome(result, 'changed'))
-      ? encodeReply(NO_LIST, txn.job.protocol)
-      : yield* afterSetback(txn, plan, end.setbacks);
-    if (reply === undefined && sharesHost && competesForHost(txn, end.setbacks)) {
-      sharesHost = false;
-      yield { kind: 'turn', keys: keysToQueueAt(txn, sharesHost) };
-    }
+    if (end.setbacks.some((result) => isOutcome(result, 'changed')))
+      reply = encodeReply(NO_LIST, txn.job.protocol);
+    else if (widensTurn(txn, end.setbacks)) yield turnOf(txn);
+    else reply = yield* afterSetback(txn, plan, end.setbacks);
   }
   yield* release(txn, inherited);
   return reply ?? hasLeft;
-}
-
-/** Transactions that may lock their host (Y16) would keep refusing each other in a shared turn. */
-const competesForHost = ({ discoveries }: Txn, setbacks: readonly StepResult[]): boolean =>
-  discoveries > 0 && setbacks.some((result) => isOutcome(result, 'busy'));
-
-function keysToQueueAt({ pieces, host, sharding }: Txn, sharesHost: boolean): KeyMap<boolean> {
-  const all = new KeyMap<boolean>();
-  for (const { keys, partition } of pieces)
-    for (const key of keys) {
-      noteProgress();
-      all.set(key, !sharesHost || (partition ?? partitionOfKey(key, sharding)) !== host);
-    }
-  return all;
 }
 
 function* attemptAt(txn: Txn, plan: Plan, inherited: Locks | undefined): Procedure<AttemptEnd> {
@@ -175,7 +155,7 @@ function* decide(
   if (refusal !== undefined) return { setbacks: [refusal] };
   const [first = undecided] = yield resultsOf({
     kind: 'decide',
-    attempt: besideReplies(attempt, locks),
+    attempt: besideReplies(attempt, locks, decisionBytesMaxOf(txn)),
     others: others.map(({ partition }) => partition),
     refusalToGrow: locks.find((lock) => lock.refusalToGrow !== undefined)?.refusalToGrow,
     steps: [

@@ -1,6 +1,6 @@
 /**
  * Lets a gateway's own transactions take turns at each key, so that they do not refuse each other at the owners
- * (protocol, Y14). Transactions that have a key at their host never lock it, and so share their turn.
+ * (protocol, Y14). Transactions that will not lock a key, since it is at their host, share their turn.
  *
  * Invariant: all queues have the order in which the transactions entered, so none waits for another in a circle.
  */

@@ -3,6 +3,7 @@
  * `coordinator.ts` resumes it. This file has the types and the waits that all procedures share.
  */
 import { isUncertain } from '../../common/fault.ts';
+import { TOO_LARGE } from '../../common/memory/root.ts';
 import type { TransactionCounts } from '../../common/message/transaction-usage.ts';
 import { Failure } from '../../common/reply.ts';
 import { after, type Instant } from '../../common/time.ts';
@@ -56,3 +57,7 @@ export const isOutcome = <Kind extends Outcome['kind']>(
 /** Whether the step may have taken effect, or still may. */
 export const isUnknown = (result: StepResult | undefined): boolean =>
   result === undefined || (result instanceof Failure && isUncertain(result));
+
+/** Whether the step's outcome needs more memory than it was given. */
+export const isBeyondShare = (result: StepResult): boolean =>
+  result instanceof Failure && result.text === TOO_LARGE.text;

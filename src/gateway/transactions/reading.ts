@@ -7,13 +7,12 @@
  * A partition that passes a check was unchanged and unlocked from its read on. So all are of the instant at which the
  * last of them was read.
  */
-import { TOO_LARGE } from '../../common/memory/root.ts';
 import { Failure } from '../../common/reply.ts';
 import { flat } from '../../common/util/add-to.ts';
 import type { Copy, Outcome } from '../../redis/keyspace/locks/steps.ts';
 import { mayStray } from './job.ts';
 import { type Assignment, noteReplies, type Plan, planOf, shareOf } from './plan.ts';
-import { isOutcome, type Procedure, resultsOf, type StepResult } from './procedure.ts';
+import { isBeyondShare, isOutcome, type Procedure, resultsOf, type StepResult } from './procedure.ts';
 import { afterSetback } from './setbacks.ts';
 import {
   besideReplies,
@@ -103,9 +102,6 @@ function* read(
     copies,
   );
 }
-
-const isBeyondShare = (result: StepResult): boolean =>
-  result instanceof Failure && result.text === TOO_LARGE.text;
 
 function* check(txn: Txn, due: readonly Assignment[], reads: Reads): Procedure<readonly StepResult[]> {
   const steps = due.map((one) => ({

@@ -90,7 +90,7 @@ function outlastBarrier(txn: Txn): void {
     txn.deadline = deadlineFrom(txn.context);
 }
 
-function noteConflicts(txn: Txn, results: readonly StepResult[]): void {
+export function noteConflicts(txn: Txn, results: readonly StepResult[]): void {
   if (results.some((result) => isOutcome(result, 'busy') || isOutcome(result, 'changed')))
     txn.context.counts.conflicts += 1;
   for (const result of results)

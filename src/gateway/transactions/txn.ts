@@ -32,6 +32,9 @@ export interface Txn extends Planned {
   readonly lastTryAt: Instant;
   /** Whether the client has left. */
   isAbandoned: boolean;
+  /** Both decide the transaction's turn (`turns.ts`). */
+  sharesHost: boolean;
+  hasLargeDecision: boolean;
   priority: number | undefined;
   ttlMs: number;
   copyBytesMax: number;
@@ -87,6 +90,8 @@ export function txnOf(context: Context, { job, sharding, holdsLane, now }: JobRe
     deadline: deadlineFrom(context, now),
     lastTryAt: holdsLane ? after(now, HOLDING_SHARE * context.requestTimeoutMs) : FOREVER,
     isAbandoned: false,
+    sharesHost: true,
+    hasLargeDecision: false,
     priority: undefined,
     ttlMs: TTL_SHARE * context.requestTimeoutMs + TTL_MS_PER_KEY * keyCount,
     copyBytesMax: FIRST_COPY_BYTES_MAX,
@@ -139,10 +144,11 @@ export const nextAttemptOf = (
 export function besideReplies(
   attempt: Attempt,
   held: Iterable<{ readonly replies: readonly Buffer[] }>,
+  bytesMax = Infinity,
 ): Attempt {
   let { replyBytesMax } = attempt;
   for (const { replies } of held) for (const { length } of replies) replyBytesMax -= length;
-  return { ...attempt, replyBytesMax };
+  return { ...attempt, replyBytesMax: Math.min(replyBytesMax, bytesMax) };
 }
 
 export function mayBlock({ job }: Txn): boolean {

@@ -1,6 +1,7 @@
 /** The rules of cross-partition transactions, each in the order of steps that needs it. */
 import { expect } from 'chai';
 
+import { drawOn } from '../../../src/common/memory/drawing.ts';
 import { greetingOf } from '../../../src/gateway/greeting.ts';
 import { errorIn, multi } from './clients.ts';
 import { type Call, Scene } from './scene.ts';
@@ -19,6 +20,8 @@ function restartGateway({ ring }: Scene): void {
 }
 
 describe('a transaction over two partitions', () => {
+  afterEach(() => drawOn(undefined));
+
   it('is whole if its gateway dies after the decision, and absent if the next start dies before', () => {
     const scene = new Scene();
     for (const [step, key] of [
@@ -220,6 +223,25 @@ describe('a transaction over two partitions', () => {
     const calls = [scene.send(1, ['EVAL', script, 2, scene.a, scene.b]), scene.send(0, ['INCR', scene.b])];
     decide.release();
     expect(calls.map((call) => call.wait())).to.deep.equal([1, 2]);
+  });
+
+  it('is decided only in a second attempt if its reply exceeds its share of the memory', () => {
+    const scene = new Scene();
+    const { a, b } = scene;
+    const value = 'v'.repeat(50_000);
+    scene.say('SET', a, value);
+    drawOn({ refusalMark: { bytes: 1 << 20 }, fits: () => true });
+    const first = scene.hold('finish', b);
+    const send = (read, name): Call => scene.send(1, ...multi([read, a], ['INCR', `{${b}}${name}`]));
+    const calls = [send('GET', 1), send('GET', 2), send('STRLEN', 3)];
+    const decisions = () => new Set(scene.ring.openRecords.filter((record) => record.startsWith('d')));
+    expect(decisions().size, 'a decision beyond its share is refused').to.equal(0);
+    first.release();
+    expect(calls.map((call) => call.wait())).to.deep.equal([
+      [value, 1],
+      [value, 1],
+      [value.length, 1],
+    ]);
   });
 
   it('goes before a younger one once it has been refused', () => {

@@ -122,10 +122,12 @@ export function decideStep(
   if (obstacle !== undefined) return locksHost ? lockedIfNeeding(step, base, keys, obstacle) : obstacle;
   const writes = copiedWritesOf(step, trial, base);
   if (typeof writes === 'string') return { kind: 'needs', keys: [writes] };
+  const decision = { at: base.now, others, replies: trial.replies, writes };
+  const refusal = step.budget.charge(step.share, { copied: 0, replied: DECISION.sizeOf(decision) });
+  if (refusal !== undefined) return refusal;
   applyOwn(trial, base);
   noteParticipation(base);
   if (inherited !== undefined) base.delete(inherited.record);
-  const decision = { at: base.now, others, replies: trial.replies, writes };
   base.set(decisionKeyOf(name), recordOf(DECISION, decision));
   return { kind: 'decided', decision };
 }
