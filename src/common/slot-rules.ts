@@ -55,14 +55,19 @@ function matchEndOf(pattern: string, key: string, from: number): number {
   return end;
 }
 
-/** False if no rule applies to the key of database 0 whose name begins at `from`. The test allocates nothing. */
-export function mayHaveRule(bytes: Buffer, from: number, { patterns, databases }: SlotRules): boolean {
+/** False if no rule applies to the key whose name begins at `from`. The test allocates nothing. */
+export function mayHaveRule(
+  bytes: Buffer,
+  from: number,
+  { patterns, databases }: SlotRules,
+  database: number,
+): boolean {
   for (const pattern of patterns) {
     let at = 0;
     while (pattern.charCodeAt(at) !== STAR && pattern.charCodeAt(at) === bytes[from + at]) at += 1;
     if (at === pattern.length || pattern.charCodeAt(at) === STAR) return true;
   }
-  return databases.includes(0);
+  return databases.includes(database);
 }
 
 /** The options that ask for these rules. Equal rules have equal texts. */

@@ -43,7 +43,7 @@ describe('slot rules', () => {
           const [tag] = new RegExp(`^${pattern.replaceAll('*', '.*?')}`).exec(name) ?? [];
           expect(slotOfKey(name, ring(pattern))).to.equal(slotOf(tag ?? name));
           if (tag !== undefined)
-            expect(mayHaveRule(Buffer.from(name), 0, ring(pattern).together)).to.equal(true);
+            expect(mayHaveRule(Buffer.from(name), 0, ring(pattern).together, 0)).to.equal(true);
         },
       ),
     );

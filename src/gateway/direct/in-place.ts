@@ -28,7 +28,7 @@ export class GatewayFastPath {
   answer(connection: Connection, input: Input, output: Output): number {
     const client = this.#dispatcher.passing(connection);
     if (client === undefined) return 0;
-    const count = this.#reads.answer(input, output, connection.protocol);
+    const count = this.#reads.answer(input, output, connection);
     if (count > 0) this.#dispatcher.passed(client, count, this.#reads.lastCommand);
     return count;
   }

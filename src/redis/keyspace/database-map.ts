@@ -113,7 +113,7 @@ export class DatabaseMap {
     const isSpare = (place: number): boolean =>
       place >= selectable && !used.has(this.stored(place)) && !this.isDiscarded(this.stored(place));
     const selected = this.selected(stored);
-    // First try to store the database under its own number again, because its reads then take a faster path.
+    // First try to store the database under its own number again, because the map may then become empty.
     let spare = this.selected(selected);
     for (let next = DATABASES_MAX - 1; !isSpare(spare); next -= 1) {
       if (next < selectable) return undefined;

@@ -11,6 +11,7 @@ import type { Key } from '../../common/ids.ts';
 import { isLfu, isLrm, type Lfu, type Maxmemory } from '../../common/maxmemory.ts';
 import type { Instant } from '../../common/time.ts';
 import type { Prng } from '../../common/util/prng.ts';
+import type { Part } from '../../common/util/short-copy.ts';
 import { FIRST_FREQUENCY, FREQUENCY_MAX, type Uses } from '../../redis/keyspace/lookups.ts';
 import { ABSENT, type UseTable } from './use-table.ts';
 
@@ -47,11 +48,11 @@ export class KeyUses implements Uses {
     this.#touch(this.table.aim(key), now);
   }
 
-  /** Like `touch`, for a key of database 0 given as a byte range. */
-  touchAt(bytes: Buffer, from: number, to: number, now: Instant): void {
+  /** Like `touch`, for a key whose name is given as a byte range. */
+  touchAt({ bytes, from, to }: Part, database: number, now: Instant): void {
     const { policy } = this.#rules.maxmemory;
-    if (isLfu(policy) || isLrm(policy)) return this.#touch(this.table.aimAt(bytes, from, to), now);
-    this.table.nameAt(bytes, from, to);
+    if (isLfu(policy) || isLrm(policy)) return this.#touch(this.table.aimAt(bytes, from, to, database), now);
+    this.table.nameAt(bytes, from, to, database);
     this.table.putSoon(this.#timeOf(now), FIRST_FREQUENCY);
   }
 

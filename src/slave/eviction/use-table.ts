@@ -8,7 +8,7 @@
  *
  * Invariant: no key that was dropped for lack of room has a later time than `droppedAt`.
  */
-import type { Key } from '../../common/ids.ts';
+import { type Key, prefixCodeOf } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { finalise } from '../../common/util/hash.ts';
 
@@ -70,17 +70,21 @@ export class UseTable {
     return this.#find();
   }
 
-  /** Like `aim`, for a key of database 0 given as a byte range. */
-  aimAt(bytes: Buffer, from: number, to: number): number {
+  /** Like `aim`, for a key whose name is given as a byte range. */
+  aimAt(bytes: Buffer, from: number, to: number, database: number): number {
     this.#putWaiting();
-    this.nameAt(bytes, from, to);
+    this.nameAt(bytes, from, to, database);
     return this.#find();
   }
 
   /** Selects a key for `putSoon`, without looking it up. */
-  nameAt(bytes: Buffer, from: number, to: number): void {
+  nameAt(bytes: Buffer, from: number, to: number, database: number): void {
     let first = this.#seed;
     let second = ~first;
+    if (database !== 0) {
+      first = Math.imul(first ^ prefixCodeOf(database), FNV_PRIME);
+      second = Math.imul(second ^ (second >>> 15) ^ prefixCodeOf(database), OTHER_PRIME);
+    }
     for (let at = from; at < to; at += 1) {
       const unit = bytes[at] ?? 0;
       first = Math.imul(first ^ unit, FNV_PRIME);

@@ -6,8 +6,9 @@
  *
  * Entries live in a ring buffer, where new entries overwrite the oldest. The ring starts small, and grows only if
  * evicted keys are requested again, since keys that are read just once would fill any size. Commands other than GET
- * extract the value from the cached reply. Only strings and missing keys of database 0 are cached, and no long keys;
- * other reads use `record-cache.ts`. The cache does not check whether this slave may serve a key.
+ * extract the value from the cached reply. Only strings and missing keys are cached, and no long or hidden keys;
+ * other reads use `record-cache.ts`. The cache does not check whether this slave may serve a key. Databases have their
+ * stored numbers here, so SWAPDB invalidates nothing.
  *
  * Invariant: an entry equals the result of `lookup`, so `tables.ts` invalidates each key that changes. A wipe or flush
  * gives the table a new tag, which invalidates all its entries.
@@ -15,9 +16,9 @@
 import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
 import { fnv1aOfBytes } from '../../common/util/hash.ts';
 import { scaledToMemory } from '../../common/memory/limits.ts';
-import { databaseOf, type Key, type Slot } from '../../common/ids.ts';
+import { databaseOf, isHidden, type Key, nameOf, type Slot } from '../../common/ids.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
-import { SHORT_KEY_BYTES_MAX } from '../../common/limits.ts';
+import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../common/limits.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import type { StoredValue } from './record.ts';
@@ -68,7 +69,7 @@ export class ReadCache {
   /** Views of the ring's memory, for the entries' headers. */
   readonly #words: Uint32Array;
   readonly #times: Float64Array;
-  readonly #index: Uint32Array;
+  readonly #index: Int32Array;
   readonly #buckets: number;
   readonly #name = Buffer.alloc(SHORT_KEY_BYTES_MAX);
   /** The number of the current pass around the ring, starting at 1, and the offset of the next entry. */
@@ -90,12 +91,12 @@ export class ReadCache {
     this.#words = new Uint32Array(buffer, byteOffset, bytes / 4);
     this.#times = new Float64Array(buffer, byteOffset, bytes / 8);
     this.#buckets = bytes / BUCKET_PER_BYTES;
-    this.#index = new Uint32Array(this.#buckets * BUCKET_WORDS);
+    this.#index = new Int32Array(this.#buckets * BUCKET_WORDS);
   }
 
   /** The entry of the key that is between these offsets, or NONE. It is valid until the next entry is made. */
-  find(bytes: Buffer, from: number, to: number): number {
-    const hash = fnv1aOfBytes(bytes, from, to);
+  find(bytes: Buffer, from: number, to: number, database: number): number {
+    const hash = hashOf(bytes, from, to, database);
     const place = this.#placeOf(hash, bytes, from, to);
     return place === NONE ? NONE : (this.#index[place + 2] as number); // Every place has four words.
   }
@@ -136,8 +137,8 @@ export class ReadCache {
     // Do not cache a key that was just written: it is likely to be written again.
     const held = table.memtables.get(name);
     if (held !== undefined) return held.stored;
-    const length = putText(this.#name, 0, name);
-    const entry = this.find(this.#name, 0, length);
+    const length = putText(this.#name, 0, nameOf(name));
+    const entry = this.find(this.#name, 0, length, databaseOf(name));
     if (entry !== NONE && this.isOf(entry, table)) return this.#storedIn(entry);
     const stored = this.records.read(store, table, name);
     this.keep(table, name, stored);
@@ -149,12 +150,12 @@ export class ReadCache {
     if (stored !== undefined && (stored.isCollection || stored.value.length > VALUE_BYTES_MAX)) return NONE;
     const entry = this.#room();
     const from = entry + HEAD_BYTES;
-    const keyEnd = putText(this.#ring, from, name);
+    const keyEnd = putText(this.#ring, from, nameOf(name));
     const at = stored === undefined ? keyEnd : this.#writeReply(stored.value, keyEnd);
     this.#words.set([cacheTag, (partition << 16) | slotOf(name), keyEnd - from, at - keyEnd], entry / 4);
     this.#times[entry / 8 + 2] = stored?.expiresAt ?? NEVER;
     this.#end = Math.ceil(at / ALIGNMENT) * ALIGNMENT;
-    this.#note(entry, from, keyEnd);
+    this.#note(entry, from, keyEnd, databaseOf(name));
     return entry;
   }
 
@@ -166,14 +167,14 @@ export class ReadCache {
   /** Invalidates a key that is about to change. */
   forget(name: Key): void {
     if (!isRemembered(name)) return;
-    this.forgetAt(this.#name, 0, putText(this.#name, 0, name));
+    this.forgetAt(this.#name, 0, putText(this.#name, 0, nameOf(name)), databaseOf(name));
   }
 
   /** Like `forget`, for a key given as a byte range. */
-  forgetAt(bytes: Buffer, from: number, to: number): void {
+  forgetAt(bytes: Buffer, from: number, to: number, database: number): void {
     if (this.#lap === 1 && this.#end === 0) return;
     if (to - from > SHORT_KEY_BYTES_MAX) return;
-    const hash = fnv1aOfBytes(bytes, from, to);
+    const hash = hashOf(bytes, from, to, database);
     const bucket = this.#bucketOf(hash);
     // Also clear index slots of evicted entries, so that the next read of this key does not count towards `#returned`:
     // a larger ring would have missed, too.
@@ -195,9 +196,9 @@ export class ReadCache {
   }
 
   /** Adds an entry to the index, replacing its key's previous entry or else the oldest in its bucket. */
-  #note(entry: number, from: number, to: number): void {
+  #note(entry: number, from: number, to: number, database: number): void {
     const index = this.#index;
-    const hash = fnv1aOfBytes(this.#ring, from, to);
+    const hash = hashOf(this.#ring, from, to, database);
     let chosen = this.#placeOf(hash, this.#ring, from, to);
     if (chosen === NONE) {
       const bucket = this.#bucketOf(hash);
@@ -277,4 +278,11 @@ export class ReadCache {
   }
 }
 
-const isRemembered = (name: Key): boolean => databaseOf(name) === 0 && name.length <= SHORT_KEY_BYTES_MAX;
+const isRemembered = (name: Key): boolean => !isHidden(name) && !isLongKey(name);
+
+/**
+ * One name never has the same hash in two databases, because multiplying by an odd number maps 32-bit numbers one to
+ * one. So an equal hash and an equal name prove the database, and entries need not store it.
+ */
+const hashOf = (bytes: Buffer, from: number, to: number, database: number): number =>
+  fnv1aOfBytes(bytes, from, to) ^ Math.imul(database, 0x5bd1_e995);

@@ -232,7 +232,7 @@ export const prefetchRecord = (store: TableStore, table: Table, name: Key): Pref
 export interface Memory {
   readonly records: { readonly isEmpty: boolean; forget(name: Key): void };
   forget(name: Key): void;
-  forgetAt(bytes: Buffer, from: number, to: number): void;
+  forgetAt(bytes: Buffer, from: number, to: number, database: number): void;
 }
 
 /** Returns the value that a patch applies to, or undefined if damage has destroyed it. */
@@ -248,8 +248,7 @@ export function apply(table: Table, entry: Entry, memory: Memory, baseOf: BaseOf
   if (isFlush(entry)) effect.next();
   while (effect.next()) {
     const written = effect.isPatch ? patchedBy(effect, baseOf(table, effect.key)) : effect;
-    // The cache has only keys of database 0. Invalidating the name for a write to another database is harmless.
-    memory.forgetAt(effect.buffer, effect.keyFrom, effect.keyTo);
+    memory.forgetAt(effect.buffer, effect.keyFrom, effect.keyTo, effect.database);
     hold(table, written, memory);
   }
   table.dedupTable.take(entry.buffer, effect.end, entry.offset + entry.length, entry.stamp);

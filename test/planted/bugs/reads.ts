@@ -98,7 +98,7 @@ export const reads: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/tables/tables.ts',
-        find: '    memory.forgetAt(effect.buffer, effect.keyFrom, effect.keyTo);\n',
+        find: '    memory.forgetAt(effect.buffer, effect.keyFrom, effect.keyTo, effect.database);\n',
         replace: '',
       },
     ],

@@ -30,7 +30,7 @@ describe('a table of uses', () => {
         const times = fill(table, all);
         for (const [number] of all) {
           const [bytes, time] = [bytesOf(number), times.get(number)];
-          const slot = table.aimAt(Buffer.concat([bytes, bytes, bytes]), bytes.length, 2 * bytes.length);
+          const slot = table.aimAt(Buffer.concat([bytes, bytes, bytes]), bytes.length, 2 * bytes.length, 0);
           if (time === undefined) expect(slot).to.equal(ABSENT);
           else expect([table.timeAt(slot), table.counterAt(slot)]).to.deep.equal([time, time % 256]);
         }

@@ -11,7 +11,7 @@ function ask(cache, keys: number, nameOf = (at: number) => `key:${at}`) {
   let [misses, furthest] = [0, 0];
   for (let at = 0; at < keys; at += 1) {
     const name = Buffer.from(nameOf(at));
-    const found = cache.find(name, 0, name.length);
+    const found = cache.find(name, 0, name.length, 0);
     if (found !== NONE) continue;
     misses += 1;
     furthest = Math.max(furthest, cache.keep(table, nameOf(at), stored));

@@ -3,6 +3,7 @@
  * only count. No tick is fed, so there is no background work.
  */
 import { instant, stamp } from '../../../src/common/time.ts';
+import { usersFrom } from '../../../src/redis/acl/users.ts';
 import { RequestParser } from '../../../src/redis/resp/request.ts';
 import { RespWriter } from '../../../src/redis/resp/writer.ts';
 import { decodePeer, encodePeer } from '../../../src/slave/peers/codec.ts';
@@ -37,6 +38,7 @@ export class CountedSlaves {
     };
     const options = { allowFlush: false, isAlone: () => false };
     this.#slave = new SlaveCommands(host, { ...dispatcherOptionsOf(new HandClock()), ...options });
+    this.#slave.dispatcher.accounts.replace(usersFrom(['user app on nopass ~* +@all -@dangerous']));
     const ticket = { answer: (reply) => this.#writer.write(reply, 2) };
     const { connection } = new DispatcherClient(this.#slave.dispatcher);
     this.#connection = Object.assign(connection, { reply: ticket.answer, defer: () => ticket });

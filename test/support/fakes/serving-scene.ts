@@ -5,7 +5,14 @@ import { after, type Instant, instant, stamp } from '../../../src/common/time.ts
 import { DispatcherClient } from './dispatcher-client.ts';
 import { dispatcherOptionsOf } from './dispatcher-options.ts';
 import { HandClock } from './hand-clock.ts';
-import { cluster, configuration, type SlaveBench, type Take, WALL_AT_START } from './slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  SETTINGS,
+  type SlaveBench,
+  type Take,
+  WALL_AT_START,
+} from './slave-bench.ts';
 
 /** It belongs to the other partition, which this slave does not own. */
 export const ELSEWHERE = 'a';
@@ -22,8 +29,11 @@ export class ServingScene {
   lookMs = 0;
   readonly #turns: (() => void)[] = [];
 
-  constructor(members = 'a') {
-    const benches = cluster(configuration(3, members), {}, members) as [SlaveBench, ...SlaveBench[]];
+  constructor(members = 'a', settings = SETTINGS) {
+    const benches = cluster(configuration(3, members), { settings }, members) as [
+      SlaveBench,
+      ...SlaveBench[],
+    ];
     [this.bench, ...this.others] = benches;
     const { bench } = this;
     const host = {
@@ -45,11 +55,17 @@ export class ServingScene {
     return instant(this.bench.now);
   }
 
+  /** Runs the callbacks that wait for the end of the turn, and returns their number. Nothing becomes durable. */
+  endTurn(): number {
+    const ending = this.#turns.splice(0);
+    for (const then of ending) then();
+    return ending.length;
+  }
+
   say(...lines: readonly string[]): readonly string[] {
     const heard = [...this.client.say(...lines)];
     for (let isBusy = true; isBusy;) {
-      const ending = this.#turns.splice(0);
-      for (const then of ending) then();
+      const ended = this.endTurn();
       this.bench.persist();
       const effects = this.bench.effects.splice(0);
       for (const effect of effects) {
@@ -57,7 +73,7 @@ export class ServingScene {
         if (effect.kind === 'paused') this.slave.snapshots.paused(effect.name, effect.why);
       }
       heard.push(...this.client.heard());
-      isBusy = ending.length + effects.length > 0;
+      isBusy = ended + effects.length > 0;
     }
     return heard;
   }

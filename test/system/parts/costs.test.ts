@@ -28,7 +28,10 @@ const MARGINS: Costs = {
   sent: 1.02,
 };
 
-/** In this order: some read what those before them have written. `#` is a random number. Lower a figure when its cost falls. */
+/**
+ * In this order: some read what those before them have written. `#` is a random number. Commands before a semicolon run
+ * once, and are not counted. Lower a figure when its cost falls.
+ */
 const FIGURES: Readonly<Record<string, Costs>> = {
   'SET key:# VALUE': { allocated: 5_387, logged: 287, sent: 194 },
   'GET key:#': { allocated: 437, logged: 0, sent: 0 },
@@ -43,6 +46,10 @@ const FIGURES: Readonly<Record<string, Costs>> = {
   'ZADD ranking # element:#:#': { allocated: 28_415, logged: 3_722, sent: 2_484 },
   'ZREVRANGE ranking 0 9 WITHSCORES': { allocated: 13_592, logged: 0, sent: 0 },
   'ZPOPMIN ranking': { allocated: 22_599, logged: 618, sent: 415 },
+  'SELECT 1; SET key:# VALUE': { allocated: 8_062, logged: 293, sent: 198 },
+  'SELECT 1; GET key:#': { allocated: 527, logged: 0, sent: 0 },
+  'SWAPDB 0 1; SELECT 0; GET key:#': { allocated: 482, logged: 0, sent: 0 },
+  'AUTH app any; GET key:#': { allocated: 440, logged: 0, sent: 0 },
 };
 
 /** Of each command, on new slaves. */
@@ -50,7 +57,10 @@ function measure(allocated: () => number): Record<string, Costs & { readonly com
   const [slaves, random] = [new CountedSlaves(), prng(1)];
   const number = (): string => `${below(random, 10_000)}`.padStart(12, '0');
 
-  function costsOf(line: string) {
+  function costsOf(lines: string) {
+    const setup = lines.split('; ');
+    const line = setup.pop();
+    for (const one of setup) expect(slaves.run(encodeCommand(one.split(' '))).join('')).to.equal('+OK\r\n');
     const args = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
     const batch = (): Buffer => Buffer.concat(Array.from({ length: BATCH }, () => encodeCommand(args())));
     for (let done = 0; done < WARMING_BATCHES; done += 1) slaves.run(batch());

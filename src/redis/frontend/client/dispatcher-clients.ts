@@ -40,8 +40,8 @@ export function refuseCommand(client: Client, { name }: CommandSpec, failure: Fa
 }
 
 /** Whether the connection's own state allows its reads to take the fast path. */
-export const isPlain = ({ subscriptions, database, user, isNoTouch }: DispatcherConnection): boolean =>
-  !isNoTouch && subscriptions === 0 && database === 0 && user?.mayDoAll === true;
+export const isPlain = ({ subscriptions, user, isNoTouch }: DispatcherConnection): boolean =>
+  !isNoTouch && subscriptions === 0 && user !== undefined;
 
 /** Handles SHUTDOWN, SAVE and SYNC, which do not reply in the usual way. Returns false for any other command. */
 export function takeOverBy(

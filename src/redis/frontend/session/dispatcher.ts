@@ -290,8 +290,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   /**
-   * The client, if its reads may bypass the dispatcher: it may do everything, is in database 0 and in no transaction,
-   * and nothing monitors, tracks or pauses its reads.
+   * The client, if its reads may bypass the dispatcher: it is logged in and in no transaction, and nothing monitors,
+   * tracks or pauses its reads. The fast path must check the user's permissions for each command.
    */
   passing(connection: C['connection']): C | undefined {
     const { id, user } = connection;

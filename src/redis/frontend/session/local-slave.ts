@@ -58,11 +58,14 @@ export interface LocalClient {
   takeInPlace(input: Input, accept: (args: readonly Buffer[], size: number) => boolean): boolean;
 }
 
+/** What the fast path needs of a connection. Without a user, the fast path takes no command. */
+export type PlainSession = Pick<Answering, 'database' | 'user' | 'protocol'>;
+
 /** The fast path: answers simple reads directly from the input buffer. */
 export interface LocalReads {
   readonly lastCommand: string;
   /** Returns the number of reads answered. */
-  answer(input: Input, output: Output, protocol: Protocol): number;
+  answer(input: Input, output: Output, session: PlainSession): number;
 }
 
 /** The slave in the gateway's process, in a cluster with one partition. */

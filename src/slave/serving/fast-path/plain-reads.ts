@@ -3,9 +3,9 @@
  *
  *     *2 $3 GET $n key ─► leases valid? ─► read cache ─► output ─► next command … ─► still valid? ─► send or retract
  *
- * The fast path stops at any other command, incomplete input, an expired key, a large or cold value, or a partition
- * that this slave may not serve now. `data-commands.ts` handles the commands from there on. The caller checks that the
- * connection's state allows the fast path (`SlaveCommands.answerInPlace`).
+ * The fast path stops at any other command, incomplete input, an expired key, a large or cold value, a missing
+ * permission, or a partition that this slave may not serve now. The dispatcher handles the commands from there on. The
+ * caller checks that the connection's state allows the fast path (`SlaveCommands.answerInPlace`).
  *
  * Invariant: every reply is identical to what `data-commands.ts` would send.
  */
@@ -13,8 +13,9 @@ import { isPast, NEVER } from '../../../redis/keyspace/time.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../../common/limits.ts';
 import { commands } from '../../../redis/commands/registry.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import type { Key, Slot } from '../../../common/ids.ts';
+import { type Key, keyIn, type Slot } from '../../../common/ids.ts';
 import type { Input, Output } from '../../../common/wire/in-place.ts';
+import type { PlainSession } from '../../../redis/frontend/session/local-slave.ts';
 import { type CommandStats, placeOf } from '../../../redis/frontend/info/command-stats.ts';
 import { putBytes } from '../../../common/util/short-copy.ts';
 import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
@@ -30,6 +31,7 @@ import type { DataHost } from '../commands/data-commands.ts';
 import { ownersTime } from '../reads/committed-reads.ts';
 import { prefetch } from '../prefetch/cold-keys.ts';
 import { ArgsInPlace } from './args-in-place.ts';
+import { PlainRights } from './plain-rights.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
 import { mayHaveRule } from '../../../common/slot-rules.ts';
 
@@ -68,6 +70,10 @@ export class PlainReads {
   #at = 0;
   #nothing = NULL2;
   readonly #args = new ArgsInPlace();
+  readonly #rights = new PlainRights({ reads: true, writes: false });
+  /** The client's database, by the number that it has selected and by the number under which it is stored. */
+  #selected = 0;
+  #stored = 0;
   /** The slot of the current command's keys. */
   #slot: Slot | undefined;
   /** The key usage statistics of the current command's partition. */
@@ -89,12 +95,13 @@ export class PlainReads {
   }
 
   /** Answers commands up to the first that the fast path cannot handle. Returns how many were answered. */
-  answer(input: Input, output: Output, protocol: 2 | 3): number {
+  answer(input: Input, output: Output, session: PlainSession): number {
     const { view, host } = this.#state;
     // In protocols with strong reads at followers, a read may have to ask other members first.
     if (view === undefined || host.protocol.strongReads !== undefined) return 0;
     this.#sharding = view.settings;
-    this.#nothing = protocol === 3 ? NULL3 : NULL2;
+    this.#select(session.database);
+    this.#nothing = session.protocol === 3 ? NULL3 : NULL2;
     this.#args.open(input);
     this.#output = output.buffer;
     this.#at = output.at;
@@ -102,7 +109,7 @@ export class PlainReads {
     this.#until = FOREVER;
     let count = 0;
     let end = input.at;
-    for (let next = this.#command(end); next > 0; next = this.#command(end)) {
+    for (let next = this.#command(end, session); next > 0; next = this.#command(end, session)) {
       end = next;
       count += 1;
     }
@@ -118,8 +125,17 @@ export class PlainReads {
     return count;
   }
 
+  /**
+   * A key's partition is known only from its cache entry, and finding that needs the stored database. So the first
+   * partition's map is assumed, and `#replicaFor` checks the assumption.
+   */
+  #select(database: number): void {
+    this.#selected = database;
+    this.#stored = this.#state.replicas[0]?.table.databaseMap?.stored(database) ?? database;
+  }
+
   /** Answers the command at this offset. Returns the offset after it, or 0 if the fast path cannot answer it. */
-  #command(at: number): number {
+  #command(at: number, session: PlainSession): number {
     const start = this.#at;
     const stats = this.#stats;
     const { host } = this.#state;
@@ -128,7 +144,8 @@ export class PlainReads {
     const count = args.count(at);
     const keys = count === 0 ? 0 : args.arg(args.from);
     this.#slot = undefined;
-    const next = keys === 0 ? 0 : this.#run(count, keys);
+    const name = keys === 0 ? undefined : this.#nameOf(count);
+    const next = name !== undefined && this.#rights.mayRun(session, name) ? this.#run(name, count, keys) : 0;
     if (next > 0) stats.addCall((this.#last = this.#current));
     else {
       this.#at = start;
@@ -138,15 +155,22 @@ export class PlainReads {
     return next;
   }
 
-  #run(count: number, keys: number): number {
+  /** The command name just parsed, if the command is a plain read with `count` arguments. */
+  #nameOf(count: number): keyof typeof AT | undefined {
     const args = this.#args;
-    if (count === 2 && args.is(GET)) {
+    if (count === 2 && args.is(GET)) return 'get';
+    if (count > 1 && args.is(MGET)) return 'mget';
+    if (count === 1 && args.is(PING)) return 'ping';
+    return count === 2 && args.is(EXISTS) ? 'exists' : undefined;
+  }
+
+  #run(name: keyof typeof AT, count: number, keys: number): number {
+    if (name === 'get') {
       this.#current = AT.get;
       return this.#value(keys);
     }
-    if (count > 1 && args.is(MGET)) return this.#values(keys, count - 1);
-    if (count === 1 && args.is(PING)) return this.#pong(keys);
-    return count === 2 && args.is(EXISTS) ? this.#exists(keys) : 0;
+    if (name === 'mget') return this.#values(keys, count - 1);
+    return name === 'ping' ? this.#pong(keys) : this.#exists(keys);
   }
 
   #pong(next: number): number {
@@ -176,8 +200,7 @@ export class PlainReads {
     if (entry === NONE) return 0;
     if (!this.#hasFound(entry)) return this.#put(this.#nothing, next);
     if (this.#output.length - this.#at < REPLY_BYTES_MAX) return 0;
-    const { bytes, from, to } = this.#args;
-    this.#uses?.touchAt(bytes, from, to, this.#now);
+    this.#uses?.touchAt(this.#args, this.#stored, this.#now);
     this.#at = this.#state.host.cache.copyReply(entry, this.#output, this.#at);
     return next;
   }
@@ -194,9 +217,9 @@ export class PlainReads {
   /** The cache entry for the key just parsed, or `NONE` if the fast path cannot serve it. */
   #find(): number {
     const { bytes, from, to } = this.#args;
-    if (to - from > SHORT_KEY_BYTES_MAX) return NONE;
+    if (to - from > SHORT_KEY_BYTES_MAX || !this.#rights.mayUse(this.#args)) return NONE;
     const { cache } = this.#state.host;
-    const entry = cache.find(bytes, from, to);
+    const entry = cache.find(bytes, from, to, this.#stored);
     if (entry === NONE) return this.#load(from, to);
     const replica = this.#replicaFor(this.#slotOf(entry));
     if (replica === undefined) return NONE;
@@ -208,8 +231,8 @@ export class PlainReads {
   #slotOf(entry: number): Slot {
     const { bytes, from, to } = this.#args;
     const { together } = this.#sharding;
-    return together !== undefined && mayHaveRule(bytes, from, together)
-      ? slotOfKey(bytes.toString('latin1', from, to), this.#sharding)
+    return together !== undefined && mayHaveRule(bytes, from, together, this.#selected)
+      ? slotOfKey(bytes.toString('latin1', from, to), this.#sharding, this.#selected)
       : this.#state.host.cache.slotOf(entry);
   }
 
@@ -223,11 +246,12 @@ export class PlainReads {
   #load(from: number, to: number): number {
     const { cache, tables } = this.#state.host;
     const name = this.#args.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
-    const replica = this.#replicaFor(slotOfKey(name, this.#sharding));
+    const replica = this.#replicaFor(slotOfKey(name, this.#sharding, this.#selected));
     if (replica === undefined) return NONE;
-    if (tables.isCold && prefetch(this.#state, name) !== undefined) return NONE;
+    if (tables.isCold && prefetch(this.#state, keyIn(this.#selected, name)) !== undefined) return NONE;
+    const key = keyIn(this.#stored, name);
     try {
-      const entry = cache.keep(replica.table, name, lookup(tables, replica.table, name));
+      const entry = cache.keep(replica.table, key, lookup(tables, replica.table, key));
       return entry === NONE ? NONE : this.#checked(entry, replica);
     } catch (error) {
       noteBroken(this.#state.host, replica.table, error);
@@ -242,8 +266,8 @@ export class PlainReads {
     this.#slot ??= slot;
     const replica = this.#state.replicas[partitionOf(slot, this.#sharding.partitions)];
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
-    // The read cache covers only physical database 0, so it is unusable if SWAPDB has remapped that.
-    if (replica.table.isDamaged || replica.table.databaseMap?.stored(0) !== 0) return undefined;
+    if (replica.table.isDamaged || replica.table.databaseMap?.stored(this.#selected) !== this.#stored)
+      return undefined;
     if (mayHaveLocks(replica)) return undefined;
     this.#uses = usesOf(this.#state, replica, this.#now);
     if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;

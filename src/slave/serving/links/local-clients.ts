@@ -87,7 +87,7 @@ export class LocalClients implements LocalSlave {
       },
       takeInPlace: (input, accept) => {
         const start = input.at;
-        const write = this.#writes.next(input);
+        const write = this.#writes.next(input, connection);
         const isTaken = write !== undefined && accept(write.args, input.at - start);
         if (isTaken) data.write(client, write);
         else input.at = start;
@@ -104,8 +104,8 @@ export class LocalClients implements LocalSlave {
       get lastCommand() {
         return reads.lastCommand;
       },
-      answer: (input, output, protocol) => {
-        const count = reads.answer(input, output, protocol);
+      answer: (input, output, session) => {
+        const count = reads.answer(input, output, session);
         this.commandCount += count;
         if (count > 0) data.tellUse(host.now());
         return count;

@@ -2,13 +2,17 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
+import { keyIn } from '../../../../src/common/ids.ts';
+import { slotOf } from '../../../../src/common/slot.ts';
+import { DATABASE_MAP_KEY } from '../../../../src/redis/keyspace/database-map.ts';
+import { LockTable } from '../../../../src/slave/log/lock-table.ts';
 import { replicaAt } from '../../../../src/slave/state.ts';
 import { RequestParser } from '../../../../src/redis/resp/request.ts';
 import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
 import { after, FOREVER, instant } from '../../../../src/common/time.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';
-import { K1, K2, K3, P } from '../../../support/fakes/slave-bench.ts';
+import { exchange, K1, K2, K3, P, SETTINGS } from '../../../support/fakes/slave-bench.ts';
 
 const asHeard = (text: string): string => text.trimEnd().replaceAll('\r\n', ' ');
 
@@ -143,5 +147,114 @@ describe('plain reads', () => {
     expect(scene.plain('GET', K1)).to.equal('');
     scene.say('PIAZZA RESUME 1 9');
     expect(scene.plain('GET', K1)).to.equal('$3\r\none\r\n');
+  });
+});
+
+const ONE_REDIS = { ...SETTINGS, partitions: 1 };
+
+describe('databases on the fast path', () => {
+  let scene: ServingScene;
+
+  beforeEach(() => {
+    scene = new ServingScene('a', ONE_REDIS);
+    scene.say('SET f zero', 'SELECT 1', 'SET f one');
+  });
+
+  const get = (name: string): string => asHeard(scene.plain('GET', name));
+
+  it('give the replies of a slave that never uses it', () => {
+    const line = fc.oneof(
+      fc.nat(2).map((database) => `SELECT ${database}`),
+      fc.nat(99).map((value) => `SET f ${value}`),
+      fc.constantFrom('SWAPDB 0 1', 'SWAPDB 1 2', 'FLUSHDB', 'FLUSHALL', 'DEL f', 'MOVE f 2', 'APPEND f x'),
+    );
+    const other = new ServingScene('a', ONE_REDIS);
+    other.say('SET f zero', 'SELECT 1', 'SET f one');
+    for (const next of fc.sample(line, { numRuns: 400, seed: 1 })) {
+      const isTaken = scene.takeInPlace(encodeCommand(next.split(' '))) > 0;
+      expect(isTaken, next).to.equal(next.startsWith('SET'));
+      expect(isTaken ? scene.say() : scene.say(next), next).to.deep.equal(other.say(next));
+      expect([get('f')], next).to.deep.equal(other.say('GET f'));
+    }
+  });
+
+  it('are served after FLUSHDB has discarded a large one', () => {
+    scene.say('SELECT 0', `MSET ${Array.from({ length: 10_001 }, (_, at) => `${at} x`).join(' ')}`);
+    expect(get('f')).to.equal('$4 zero');
+    scene.say('FLUSHDB');
+    expect(replicaAt(scene.bench.state, P).table.databaseMap?.stored(0)).to.be.above(0);
+    expect(get('f')).to.equal('$-1');
+    scene.say('SET f new');
+    expect(get('f')).to.equal('$3 new');
+  });
+
+  it('are not read past a SELECT, SWAPDB or FLUSHDB in the pipeline', () => {
+    for (const line of ['SELECT 0', 'SWAPDB 0 1', 'FLUSHDB']) {
+      const commands = ['GET f', line, 'GET f'].map((one) => encodeCommand(one.split(' ')));
+      expect(scene.inPlace(Buffer.concat(commands)).count, line).to.equal(1);
+    }
+  });
+
+  it("are written behind the client's unfinished SWAPDB, and not read until that is done", () => {
+    scene.client.say('SWAPDB 0 1');
+    expect(get('f')).to.equal('');
+    expect(scene.takeInPlace(encodeCommand(['SET', 'f', 'new']))).to.be.above(0);
+    expect(scene.say('GET f', 'SELECT 0', 'GET f')).to.deep.equal(['+OK', '+OK', '$3 new', '+OK', '$3 one']);
+  });
+
+  it("do not show another client's uncommitted SWAPDB", () => {
+    scene = new ServingScene('ab', ONE_REDIS);
+    const commit = (): void => {
+      exchange([scene.bench, ...scene.others]);
+      scene.say();
+    };
+    const other = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
+    other.say('SET f zero');
+    scene.endTurn();
+    commit();
+    other.say('SWAPDB 0 1');
+    scene.endTurn();
+    expect(replicaAt(scene.bench.state, P).prepared.has(DATABASE_MAP_KEY)).to.equal(true);
+    expect(get('f')).to.equal('$4 zero');
+    commit();
+    expect(get('f')).to.equal('$-1');
+  });
+
+  it('count a read as a use of the key in its own database', () => {
+    scene.say('SWAPDB 1 2', 'SELECT 2');
+    scene.bench.now = after(instant(scene.bench.now), 5_000);
+    expect(get('f')).to.equal('$3 one');
+    expect(scene.say('OBJECT IDLETIME f', 'SELECT 0', 'OBJECT IDLETIME f')).to.deep.equal([
+      ':0',
+      '+OK',
+      ':5',
+    ]);
+  });
+
+  it('are left to the dispatcher while a client tracks keys', () => {
+    scene.say('HELLO 3', 'CLIENT TRACKING ON');
+    expect(get('f')).to.equal('');
+  });
+
+  it('are left to the dispatcher while the partition has a lock', () => {
+    expect(get('f')).to.equal('$3 one');
+    const { locks } = (replicaAt(scene.bench.state, P).table.transactions = new LockTable());
+    locks.set(K1, { record: K1, host: P, at: 0, ttlMs: 1, keys: [keyIn(1, K1)], metAt: undefined });
+    expect(get('f')).to.equal('');
+  });
+
+  it('follow --together-database', () => {
+    const databases = [1, 2, 3, 4];
+    const isHere = (database: number): boolean => slotOf(`db${database}`) < 8_192;
+    expect(databases.map(isHere)).to.include.members([true, false]);
+    scene = new ServingScene('a', { ...SETTINGS, together: { patterns: [], databases } });
+    for (const database of databases)
+      for (const name of [K1, ELSEWHERE]) {
+        scene.say(`SELECT ${database}`);
+        scene.takeInPlace(encodeCommand(['SET', name, 'x']));
+        expect(scene.say()).to.deep.equal(scene.say(`SET ${name} x`));
+        // The second read finds the key in the cache.
+        expect([get(name), get(name)]).to.deep.equal(Array(2).fill(isHere(database) ? '$1 x' : ''));
+      }
   });
 });

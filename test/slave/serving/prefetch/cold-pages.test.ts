@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
+import { SERVER } from '../../../../src/redis/acl/user.ts';
 import { PlainWrites } from '../../../../src/slave/serving/fast-path/plain-writes.ts';
 import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
 import { readingCommandOf, readsReplaced } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
@@ -138,7 +139,8 @@ describe('a plain SET', () => {
     replica.table.paged.isPartial = true;
     expect(readsReplaced(state)).to.equal(true);
     const bytes = encodeCommand(['SET', 'k', 'v']);
-    expect(new PlainWrites(state).next({ bytes, at: 0, end: bytes.length })).to.equal(undefined);
+    const session = { database: 0, user: SERVER, protocol: 2 } as const;
+    expect(new PlainWrites(state).next({ bytes, at: 0, end: bytes.length }, session)).to.equal(undefined);
   });
 });
 
