@@ -115,32 +115,41 @@ type Fields<T> = { readonly [Name in keyof Required<T>]: Layout<T[Name]> };
 
 export function struct<T>(fields: Fields<T>): Layout<T> {
   const names = Object.keys(fields) as (keyof T)[]; // The keys of a literal.
+  const all = names.map((name) => ({ name, layout: fields[name] }));
   return {
     sizeOf(value) {
       let size = 0;
-      for (const name of names) size += fields[name].sizeOf(value[name]);
+      for (const { name, layout } of all) size += layout.sizeOf(value[name]);
       return size;
     },
     write(writer, value) {
-      for (const name of names) fields[name].write(writer, value[name]);
+      for (const { name, layout } of all) layout.write(writer, value[name]);
     },
     read(reader) {
       const value: Partial<T> = {};
-      for (const name of names) value[name] = fields[name].read(reader);
+      for (const { name, layout } of all) value[name] = layout.read(reader);
       return value as T; // Every field is set.
     },
   };
 }
 
+/** A value that takes no bytes. */
+const constant = <T>(value: T): Layout<T> => ({ sizeOf: () => 0, write: () => undefined, read: () => value });
+
+/** Each kind has its fields, or a layout of its own. */
 type Kinds<T extends { readonly kind: string }> = {
-  readonly [Kind in T['kind']]: Fields<Omit<Extract<T, { readonly kind: Kind }>, 'kind'>>;
+  readonly [Kind in T['kind']]:
+    Fields<Omit<Extract<T, { readonly kind: Kind }>, 'kind'>> | Layout<Extract<T, { readonly kind: Kind }>>;
 };
 
 export function oneOf<T extends { readonly kind: string }>(described: Kinds<T>): Layout<T> {
   const kinds = Object.keys(described);
   const layouts = Object.values<object>(described).map((fields, index) => {
-    const kind = { sizeOf: () => 0, write: () => undefined, read: () => kinds[index] };
-    return struct({ kind, ...fields } as unknown as Fields<T>); // The fields of one kind of `T`.
+    if ('sizeOf' in fields) return fields;
+    const kind = kinds[index];
+    return Object.keys(fields).length === 0
+      ? constant({ kind })
+      : struct({ kind: constant(kind), ...fields });
   });
   const layoutAt = (index: number): Layout<T> => layouts[index % layouts.length] as Layout<T>; // In bounds.
   return {

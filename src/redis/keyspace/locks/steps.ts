@@ -12,6 +12,7 @@ import {
   f64,
   flag,
   latin1,
+  type Layout,
   listOf,
   maybe,
   oneOf,
@@ -171,11 +172,42 @@ const shares = listOf(
 );
 const named = listOf(struct<NamedStep>({ partition, name: latin1 }));
 
+// A wide MGET has a step and an outcome of these kinds for each key. Written out, they are faster than with `struct`.
+const getStep: Layout<GetStep> = {
+  sizeOf: (step) => partition.sizeOf(step.partition) + qualifiedKey.sizeOf(step.key),
+  write(writer, step) {
+    partition.write(writer, step.partition);
+    qualifiedKey.write(writer, step.key);
+  },
+  read: (reader) => ({ partition: partition.read(reader), key: qualifiedKey.read(reader) }),
+};
+
+const check: Layout<Check> = {
+  sizeOf: (step) => partition.sizeOf(step.partition) + f64.sizeOf(step.seq) + keys.sizeOf(step.keys),
+  write(writer, step) {
+    partition.write(writer, step.partition);
+    f64.write(writer, step.seq);
+    keys.write(writer, step.keys);
+  },
+  read: (reader) => ({ partition: partition.read(reader), seq: f64.read(reader), keys: keys.read(reader) }),
+};
+
+const maybeBytes = maybe(bytes);
+
+const valueOutcome: Layout<Outcome & { readonly kind: 'value' }> = {
+  sizeOf: ({ seq, value }) => f64.sizeOf(seq) + maybeBytes.sizeOf(value),
+  write(writer, { seq, value }) {
+    f64.write(writer, seq);
+    maybeBytes.write(writer, value);
+  },
+  read: (reader) => ({ kind: 'value', seq: f64.read(reader), value: maybeBytes.read(reader) }),
+};
+
 export const STEPS = oneOf<StepsMessage>({
   read: { attempt, steps: shares },
   lock: { attempt, steps: shares },
   decide: { attempt, others: listOf(partition), refusalToGrow: maybe(latin1), steps: shares },
-  check: { steps: listOf(struct<Check>({ partition, seq: f64, keys })) },
+  check: { steps: listOf(check) },
   finish: {
     steps: listOf(
       struct<FinishStep>({ partition, name: latin1, isCommitted: flag, writes: maybe(COPIED_WRITES) }),
@@ -184,7 +216,7 @@ export const STEPS = oneOf<StepsMessage>({
   close: { steps: named },
   forget: { isHeard: flag, steps: named },
   unclaim: { transaction: latin1, steps: listOf(struct<Step>({ partition })) },
-  get: { steps: listOf(struct<GetStep>({ partition, key: qualifiedKey })) },
+  get: { steps: listOf(getStep) },
 });
 
 export const OUTCOME = oneOf<Outcome>({
@@ -196,7 +228,7 @@ export const OUTCOME = oneOf<Outcome>({
   busy: { priority: f64, isAtBarrier: flag },
   changed: {},
   needs: { keys },
-  value: { seq: f64, value: maybe(bytes) },
+  value: valueOutcome,
   cold: {},
 });
 
