@@ -8,6 +8,7 @@
  * Commands are split by slot rather than by partition, because a slave of the previous version accepts only one slot
  * per command. Finding each partition's owner is left to the gateway's state machine.
  */
+import { EMPTY } from '../common/util/empty.ts';
 import { carrying, type Extras } from '../redis/commands/piazza/in-database.ts';
 import { crossSlot } from '../redis/resp/errors.ts';
 import { keysOf } from '../redis/commands/check.ts';
@@ -162,12 +163,33 @@ export function routeCommand(
   request: number,
   spec: CommandSpec,
   command: Request & { readonly keys?: readonly Key[] },
-  { sharding, database, isWhole }: RoutingScope,
+  scope: RoutingScope,
 ): Routed | Failure {
-  const { partitions } = sharding;
+  const { sharding, database } = scope;
   const only = command.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
     return single(request, spec, command, partitionOfKey(key(only), sharding, database));
+  return beginsApart(spec, command.args, scope) ? crossSlot : routeBySlots(request, spec, command, scope);
+}
+
+/** Whether the first two keys of a wide MGET are in different partitions, which saves hashing all the others here. */
+const beginsApart = (
+  { name }: CommandSpec,
+  [, first = EMPTY, second]: readonly Buffer[],
+  { sharding, database, isWhole }: RoutingScope,
+): boolean =>
+  name === 'mget' &&
+  isWhole === true &&
+  second !== undefined &&
+  partitionOfKey(key(first), sharding, database) !== partitionOfKey(key(second), sharding, database);
+
+function routeBySlots(
+  request: number,
+  spec: CommandSpec,
+  command: Request & { readonly keys?: readonly Key[] },
+  { sharding, database, isWhole }: RoutingScope,
+): Routed | Failure {
+  const { partitions } = sharding;
   const slots = slotsOfCommand(spec, command, sharding, database);
   if (partitions === 1 && isOnOnlyPartition(spec))
     return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));

@@ -82,7 +82,10 @@ export const stepLinkOf = (slave: SlaveId): StepLink => `${slave}${STEPS}` as St
 
 export const isStepLink = (name: LinkName): name is StepLink => name.endsWith(STEPS);
 
-export const slaveOf = (link: LinkName): SlaveId => link.split(' ', 1)[0] as SlaveId; // Made from an id.
+export function slaveOf(link: LinkName): SlaveId {
+  const end = link.indexOf(' ');
+  return (end === -1 ? link : link.slice(0, end)) as SlaveId; // Made from an id.
+}
 
 /**
  * The limit on `Reader` records, which take about 100 bytes each. It allows 2,000 clients that each read from 256

@@ -51,16 +51,19 @@ export function sendSteps(
       request: host.expect({ answer: hear, answerRaw: (raw) => hear(decodeReply(raw)) }),
       slave,
       partitions: some.map(({ partition }) => partition),
-      bytes: bytesOf({ ...forEach, steps: some } as StepsMessage, running), // The steps are of the message's kind.
+      bytes: bytesOf(withSteps(forEach, some), running),
       scripts: running?.scripts,
     };
   });
   host.ask(job !== undefined && host.isConnected(job.client) ? job.client : STEPS_CLIENT, commands);
 }
 
+const withSteps = (message: StepsMessage, some: readonly Step[]): StepsMessage =>
+  some.length === message.steps.length ? message : ({ ...message, steps: some } as StepsMessage); // They are its own steps.
+
 /** The owners answer at the same time, so each gets an equal share of the gateway's memory. */
 const forOneOf = (owners: number, message: StepsMessage): StepsMessage =>
-  'attempt' in message
+  owners > 1 && 'attempt' in message
     ? { ...message, attempt: { ...message.attempt, replyBytesMax: message.attempt.replyBytesMax / owners } }
     : message;
 

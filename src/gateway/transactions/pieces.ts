@@ -7,7 +7,7 @@ import { ARG_BYTES } from '../../common/limits.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
 import { partitionOfKey, type Sharding } from '../../common/slot.ts';
-import { addTo } from '../../common/util/add-to.ts';
+import { addTo, flat } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { bytesOfText } from '../../common/util/short-copy.ts';
 import { totalLength } from '../../common/util/slices.ts';
@@ -58,7 +58,7 @@ const leadingKeys = (join: Split['join']): Splitting => ({
 
 const PAIRS: Splitting = {
   argsFor: (args, places) =>
-    args.slice(0, 1).concat(places.flatMap((place) => args.slice(1 + 2 * place, 3 + 2 * place))),
+    args.slice(0, 1).concat(flat(places.map((place) => args.slice(1 + 2 * place, 3 + 2 * place)))),
   join: ({ pieces }) => pieces[0]?.reply ?? EMPTY,
   fits: (args, count) => args.length === 1 + 2 * count,
 };

@@ -54,6 +54,7 @@ const tooEarly = fault('TRYAGAIN', 'this slave has not heard yet that the upgrad
 
 const EXEC = Buffer.from('EXEC');
 const STEP = Buffer.from('STEPS');
+const ENCODED_OK = encoded(OUTCOME, { kind: 'ok' });
 
 /** A notice names at most this many attempts. The others follow when these have ended. */
 const ORPHANS_MAX = 1_024;
@@ -66,7 +67,8 @@ const answering =
   (evaluation: Evaluation): Write =>
   (_, writeSet) => {
     const outcome = evaluation(writeSet);
-    return outcome instanceof Failure ? outcome : encoded(OUTCOME, outcome);
+    if (outcome instanceof Failure) return outcome;
+    return outcome.kind === 'ok' ? ENCODED_OK : encoded(OUTCOME, outcome);
   };
 
 /** A read gets a write set too, and a step that reads adds only notifications to it. */
