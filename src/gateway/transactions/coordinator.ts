@@ -225,13 +225,7 @@ function* getPlainly(state: State, client: number, merged: readonly JobRequest[]
 
 function* transact(state: State, txn: Txn, request: number): Procedure<void> {
   const reply = (txn.isRead ? yield* readWithoutLocks(txn) : undefined) ?? (yield* commit(txn));
-  if (txn.priority !== undefined) {
-    const { host, others } = planOf(txn);
-    state.effects.push({
-      kind: 'send',
-      message: { kind: 'unclaim', transaction: txn.name, steps: [host, ...others] },
-    });
-  }
+  unclaim(state, txn);
   // The transactions that wait for their turn inherit the deadline, so only a queue that makes no progress times out.
   if (!(reply instanceof Failure)) txn.deadline = deadlineFrom(state);
   state.effects.push({
@@ -243,6 +237,15 @@ function* transact(state: State, txn: Txn, request: number): Procedure<void> {
     hasStrayed: txn.found.size > 0,
   });
   if (isMget(txn.job)) nextMgets(state, txn.job.client);
+}
+
+function unclaim({ effects }: State, txn: Txn | undefined): void {
+  if (txn?.priority === undefined) return;
+  const { host, others } = planOf(txn);
+  effects.push({
+    kind: 'send',
+    message: { kind: 'unclaim', transaction: txn.name, steps: [host, ...others] },
+  });
 }
 
 function begin(state: State, procedure: Procedure<void>, txn: Txn | undefined): void {
@@ -263,6 +266,8 @@ function waits(state: State, task: Task, awaited: Awaited): boolean {
   if (awaited.kind === 'turn') {
     leaveTurn(state, task);
     task.turn = state.queues.enter(task, awaited.keys);
+    // Its claims would hold up the transactions that it now waits for.
+    if (task.turn.missing > 0) unclaim(state, task.txn);
     return task.turn.missing > 0;
   }
   if (awaited.kind === 'pause') {

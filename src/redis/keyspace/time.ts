@@ -11,7 +11,7 @@ export interface Time {
    * clock never goes back, so one wrong wall clock reading can leave it ahead for a long time.
    */
   readonly aheadMs: number;
-  /** Stands for `now` in `wallTimeOf` when a transaction runs again under its locks (protocol, Y16). */
+  /** Set if a transaction's run must be repeatable. It then stands for `now` in `wallTimeOf` (protocol, Y16). */
   readonly frozenAt?: number | undefined;
 }
 

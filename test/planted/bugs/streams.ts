@@ -10,7 +10,13 @@ export const streams: readonly Bug[] = [
     rule: 'X1',
     leavesOut: 'Ids follow the clock of the partition, which stays ahead once a machine was.',
     test: `${TESTS}/entries.test.ts`,
-    edits: [{ file: `${SOURCES}/entries.ts`, find: 'Math.floor(now - aheadMs)', replace: 'Math.floor(now)' }],
+    edits: [
+      {
+        file: `${SOURCES}/entries.ts`,
+        find: 'Math.floor(wallTimeOf(time))',
+        replace: 'Math.floor(time.now)',
+      },
+    ],
   },
   {
     name: 'stream-ids-by-the-clock-alone',

@@ -202,6 +202,7 @@ describe('a transaction over two partitions', () => {
   for (const [source, call] of [
     ['new stream ids', "redis.call('XADD', KEYS[1], '*', 'field', 1)"],
     ['the time', "at .. table.concat(redis.call('TIME'))"],
+    ['random numbers', 'math.random(1e9)'],
     ['random members', "redis.call('SPOP', KEYS[2])"],
   ])
     it(`is a script that names keys after ${source}, and leaves no lock`, () => {
@@ -242,6 +243,36 @@ describe('a transaction over two partitions', () => {
       [value, 1],
       [value.length, 1],
     ]);
+  });
+
+  it('gives a script the present time if its keys do not depend on it', () => {
+    const scene = new Scene();
+    const { a, b } = scene;
+    const now = "local time = redis.call('TIME') local now = time[1] * 1000 + math.floor(time[2] / 1000)";
+    const links = Array.from({ length: 40 }, (_, at) => [`{${b}}${at}`, `{${b}}${at + 1}`]);
+    scene.say('MSET', ...links.flat());
+    const follow = `${now} local found = ARGV[1] for _ = 0, 40 do found = redis.call('GET', found) end return now - found`;
+    const elapsed = scene.send(1, ['EVAL', follow, 2, a, b, `{${b}}0`]);
+    scene.say('EVAL', `${now} redis.call('SET', KEYS[2], now)`, 2, `{${a}}host`, `{${b}}40`);
+    expect(elapsed.wait()).to.be.at.least(0);
+  });
+
+  it('does not hold up by its claims a transaction behind which it queues again', () => {
+    const scene = new Scene();
+    const { a, b } = scene;
+    const undeclared = `{${b}}more`;
+    const script =
+      "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2]) return redis.call('INCR', ARGV[1])";
+    const own = scene.hold('decide', a);
+    const call = scene.send(1, ['EVAL', script, 2, a, b, undeclared]);
+    increment(scene);
+    const other = scene.hold('decide', a);
+    scene.send(0, ['MSET', `{${a}}host`, 1, undeclared, 1]);
+    own.release();
+    scene.ring.pass(60);
+    other.release();
+    scene.ring.pass(300);
+    expect(call.reply).to.equal(2);
   });
 
   it('goes before a younger one once it has been refused', () => {

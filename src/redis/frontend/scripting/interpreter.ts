@@ -16,6 +16,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { ScriptErrors } from '../../../common/script-errors.ts';
+import { below } from '../../../common/util/prng.ts';
 import { oom } from '../../resp/errors.ts';
 import { keysOf } from '../../commands/check.ts';
 import { VALUE_BYTES_MAX, withSpare } from '../../../common/limits.ts';
@@ -280,7 +281,9 @@ export class Interpreter {
       onKeys,
       refusalToGrow: overrides(code, refusalToGrow) ? undefined : refusalToGrow,
     });
-    const ending = calls.errors.attributed(this.#call(wanted, calls, () => isTimeOver() && options.onEnd()));
+    const ending = calls.errors.attributed(
+      this.#call(wanted, calls, () => isTimeOver() && options.onEnd(), writeSet),
+    );
     const hasFailedLate = calls.hasChanged && hasOwnError(ending);
     // If this run only serves to find the script's keys (`begin`), restart the script at an owner: only an owner knows
     // whether the messages that a failed script has published are kept.
@@ -297,14 +300,20 @@ export class Interpreter {
     return reply;
   }
 
-  #call({ code, keys, args }: Called, calls: CallRunner, isOver: () => boolean): Ending {
+  #call(
+    { code, keys, args }: Called,
+    calls: CallRunner,
+    isOver: () => boolean,
+    { frozenAt, random }: WriteSet,
+  ): Ending {
     const meter = this.#meter(isOver);
     this.#runs += 1;
     return code.run({
       keys,
       args,
       meter,
-      seed: this.#runs,
+      // A run that may be repeated has a generator that repeats too (Y16).
+      seed: frozenAt === undefined ? this.#runs : below(random, 2 ** 31),
       hasEarlierServers: calls.hasEarlierServers,
       call: (command, protocol) => {
         const reply = calls.call(command, protocol);

@@ -41,7 +41,8 @@ const RECORD_TOO_LARGE = new CommandError(
 );
 
 export function lockStep(step: RunStep, base: WriteSet): Outcome | Failure {
-  if (holdsLocksBack(step.state)) return atBarrier(base);
+  const { state } = step;
+  if (holdsLocksBack(state)) return atBarrier(base);
   const trial = trialOf(step, base);
   const { writeSet, effects, keys, replies, copies } = trial;
   const obstacle = busyFor(step, base, keys, isContended(step, keys)) ?? refusalOfTrial(step, trial);
@@ -108,14 +109,10 @@ export function decideStep(
   { others, refusalToGrow }: Decide,
   base: WriteSet,
 ): Outcome | Failure {
-  const { name, transaction, locksHost } = step.attempt;
+  const { name, locksHost } = step.attempt;
   if (name <= barOf(name, base).closed) return { kind: 'barred' };
   const inherited = inheritedLockOf(step);
-  const trial = trialOf(step, base, {
-    scripts: scriptsUnder(refusalToGrow, base),
-    random: locksHost ? prng(hash32(transaction)) : base.random,
-    frozenAt: inherited?.at,
-  });
+  const trial = trialAtHost(step, base, scriptsUnder(refusalToGrow, base));
   const { keys } = trial;
   const obstacle =
     busyFor(step, base, keys, locksHost && isContended(step, keys)) ?? refusalOfTrial(step, trial);
@@ -132,6 +129,20 @@ export function decideStep(
   return { kind: 'decided', decision };
 }
 
+/** Commands get the time of the inherited lock only if they need further keys at the present time (Y16). */
+function trialAtHost(step: RunStep, base: WriteSet, scripts: Scripts | undefined): Trial {
+  const { transaction, locksHost } = step.attempt;
+  if (!locksHost) return trialOf(step, base, { scripts, random: base.random });
+  const trialAt = (frozenAt: number): Trial =>
+    trialOf(step, base, { scripts, random: prng(hash32(transaction)), frozenAt });
+  const trial = trialAt(base.now);
+  const inherited = inheritedLockOf(step);
+  return inherited !== undefined && isNeeding(trial.obstacle) ? trialAt(inherited.at) : trial;
+}
+
+const isNeeding = (obstacle: Trial['obstacle']): boolean =>
+  !(obstacle instanceof Failure) && obstacle?.kind === 'needs';
+
 const NO_WRITES: Prepared = { effects: [], planted: [], changes: [], messages: [] };
 
 /** Keeps the host's keys as they are, so that the next attempt needs the same foreign keys (Y16). */
@@ -141,7 +152,7 @@ function lockedIfNeeding(
   keys: readonly Key[],
   obstacle: Outcome | Failure,
 ): Outcome | Failure {
-  if (obstacle instanceof Failure || obstacle.kind !== 'needs') return obstacle;
+  if (!isNeeding(obstacle)) return obstacle;
   if (holdsLocksBack(step.state)) return atBarrier(base);
   putLock(step, base, keys, NO_WRITES);
   return obstacle;

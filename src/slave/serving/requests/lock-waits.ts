@@ -68,13 +68,14 @@ export function resumeUnlocked(
 ): void {
   const queues = lockQueues.get(replica);
   if (queues === undefined) return;
-  for (const [from, { lock, requests }] of [...queues]) {
+  for (const [from, { lock, requests, isRepeated }] of [...queues]) {
     if (lock === undefined || isHeld(replica, lock)) continue;
     queues.delete(from);
     for (const { trace } of requests) if (trace !== undefined) mark(trace, 'waited for a lock', host.now);
     for (const request of requests) retry(request);
     const next = queues.get(from);
-    if (next !== undefined) next.isRepeated = true;
+    // A lock that has replaced an inherited one keeps its time, and is no second lock (Y16).
+    if (next !== undefined) next.isRepeated = isRepeated || next.lock?.at !== lock.at;
   }
 }
 
