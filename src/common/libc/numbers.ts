@@ -42,10 +42,21 @@ export function fixed(value: number, digits: number): string {
 const isShort = (value: number): boolean =>
   Number.isInteger(value) && Math.abs(value) < 1e14 && !Object.is(value, -0);
 
+/** Every decimal number of up to this many digits survives the conversion to a double and back. */
+const EXACT_DIGITS_MAX = 15;
+
+/** Whether `%.{digits}g` prints a value as JavaScript does: without rounding, and without an exponent. */
+const isPlain = (value: number, digits: number): boolean =>
+  (digits >= 14 && isShort(value)) ||
+  (digits <= EXACT_DIGITS_MAX &&
+    Math.abs(value) >= 1e-4 &&
+    Math.abs(value) < 1e14 &&
+    String(value).length <= digits);
+
 /** `%.{digits}g`. Lua's default is 14 digits. `isWhole` keeps trailing zeros, as `%#g` does. */
 export function general(value: number, digits: number, isWhole = false): string {
   if (!Number.isFinite(value)) return infinite(value);
-  if (!isWhole && digits >= 14 && isShort(value)) return String(value);
+  if (!isWhole && isPlain(value, digits)) return String(value);
   const trimmed = isWhole ? String : withoutZeros;
   const [mantissa = '', exponent] = exponential(value, digits - 1).split('e');
   const power = Number(exponent);
@@ -82,8 +93,22 @@ const NUMERAL =
  */
 const NUMERAL_BYTES_MAX = 1_100;
 
+/** The value of a text that consists of a few decimal digits. Returns undefined for any other text. */
+function naturalIn(text: string): number | undefined {
+  if (text.length === 0 || text.length > EXACT_DIGITS_MAX) return undefined;
+  let value = 0;
+  for (let at = 0; at < text.length; at += 1) {
+    const digit = text.charCodeAt(at) - 0x30;
+    if (digit < 0 || digit > 9) return undefined;
+    value = value * 10 + digit;
+  }
+  return value;
+}
+
 /** Parses a string as a Lua number. Returns undefined if it is not a number. */
 export function numberIn(text: string): number | undefined {
+  const natural = naturalIn(text);
+  if (natural !== undefined) return natural;
   if (text.length > NUMERAL_BYTES_MAX) return undefined;
   const found = NUMERAL.exec(text);
   if (found === null) return undefined;

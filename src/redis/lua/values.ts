@@ -204,6 +204,10 @@ const LAYOUT_BYTES = 128;
 
 const GAPS = -1;
 
+/** Comparing a key with a few short keys is quicker than making a `Map` of them. */
+const SEARCHED_KEYS_MAX = 8;
+const SEARCHED_BYTES_MAX = 64;
+
 /**
  * String keys above this length cost extra to look up. V8 hashes very long strings by length only, so it must compare
  * their contents.
@@ -218,7 +222,7 @@ export class Table {
   readonly items: Value[];
   /**
    * Maps each key that is not in `items` to its index in `#names` and `#fields`. Removed keys stay, so that an
-   * iteration can continue from them.
+   * iteration can continue from them. A table with a few short keys has no map, and `#names` is searched instead.
    */
   #places: Map<Value, number> | undefined;
   #names: Value[] = [];
@@ -249,8 +253,14 @@ export class Table {
       const item = this.items[key - 1];
       if (item !== undefined) return item;
     }
-    const place = this.#places?.get(key);
+    const place = this.#placeOf(key);
     return place === undefined ? undefined : this.#fields[place];
+  }
+
+  #placeOf(key: Value): number | undefined {
+    if (this.#places !== undefined) return this.#places.get(key);
+    const place = this.#names.indexOf(key);
+    return place === -1 ? undefined : place;
   }
 
   set(run: Run, key: Value, value: Value): void {
@@ -266,7 +276,7 @@ export class Table {
       if (key > this.#arraySize) this.#lay(run, key);
       this.#count(key, value);
       items.push(value);
-      if (this.#places !== undefined) this.#gather();
+      if (this.#names.length > 0) this.#gather();
     } else this.#setField(run, key, value);
     if (value === undefined) this.#layout?.noteNil();
   }
@@ -286,7 +296,7 @@ export class Table {
     if (key === undefined) fail(run, 'table index is nil');
     if (Number.isNaN(key)) fail(run, 'table index is NaN');
     chargeSearch(run, this, key);
-    const place = this.#places?.get(key);
+    const place = this.#placeOf(key);
     const before = place === undefined ? undefined : this.#fields[place];
     if (typeof key === 'number') this.#dense = GAPS;
     if (before === undefined && !isIndex(key, this.#arraySize)) this.#lay(run, key);
@@ -328,8 +338,9 @@ export class Table {
 
   #put(key: Value, value: Value): void {
     if (this.#removed > 16 && this.#removed > this.#names.length / 2) this.#compact();
-    this.#places ??= new Map();
-    this.#places.set(key, this.#names.length);
+    const isLong = typeof key === 'string' && key.length > SEARCHED_BYTES_MAX;
+    if (isLong || this.#names.length === SEARCHED_KEYS_MAX) this.#places ??= placesOf(this.#names);
+    this.#places?.set(key, this.#names.length);
     this.#names.push(key);
     this.#fields.push(value);
   }
@@ -351,7 +362,7 @@ export class Table {
   #gather(): void {
     for (;;) {
       noteProgress();
-      const place = this.#places?.get(this.items.length + 1);
+      const place = this.#placeOf(this.items.length + 1);
       const value = place === undefined ? undefined : this.#fields[place];
       if (place === undefined || value === undefined) return;
       this.#fields[place] = undefined;
@@ -376,21 +387,41 @@ export class Table {
     if (key === undefined) return 0;
     const { items } = this;
     if (isIndex(key, items.length)) return key;
-    const place = this.#places?.get(key);
+    const place = this.#placeOf(key);
     return place === undefined ? -1 : items.length + place + 1;
   }
 
   /** The first key-value pair with a non-nil value, starting at iteration position `from`. */
   entryFrom(run: Run, from: number): readonly [Value, Value] | undefined {
-    const { items } = this;
-    const end = items.length + this.#names.length;
+    const place = this.#placeFrom(run, from);
+    return place === -1 ? undefined : [this.keyAt(place), this.valueAt(place)];
+  }
+
+  #placeFrom(run: Run, from: number): number {
+    const end = this.items.length + this.#names.length;
     for (let place = from; place < end; place += 1) {
-      const isItem = place < items.length;
-      const value = isItem ? items[place] : this.#fields[place - items.length];
-      if (value !== undefined) return [isItem ? place + 1 : this.#names[place - items.length], value];
+      if (this.valueAt(place) !== undefined) return place;
       run.meter.spend(0.1);
     }
-    return undefined;
+    return -1;
+  }
+
+  /**
+   * The next iteration position with a non-nil value, or -1. A loop over positions is quicker than `entries`, and is
+   * charged the same, but it must not change the table.
+   */
+  nextPlace(run: Run, after = -1): number {
+    const place = this.#placeFrom(run, after + 1);
+    if (place !== -1) run.meter.spend(1);
+    return place;
+  }
+
+  keyAt(place: number): Value {
+    return place < this.items.length ? place + 1 : this.#names[place - this.items.length];
+  }
+
+  valueAt(place: number): Value {
+    return place < this.items.length ? this.items[place] : this.#fields[place - this.items.length];
   }
 
   *entries(run: Run): Generator<readonly [Value, Value]> {
@@ -401,6 +432,12 @@ export class Table {
       entry = this.entryFrom(run, this.placeAfter(entry[0]));
     }
   }
+}
+
+function placesOf(names: readonly Value[]): Map<Value, number> {
+  const places = new Map<Value, number>();
+  names.forEach((name, place) => places.set(name, place));
+  return places;
 }
 
 /**

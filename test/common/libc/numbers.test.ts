@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
-import { doubleText } from '../../../src/common/libc/numbers.ts';
+import { doubleText, general, numberIn } from '../../../src/common/libc/numbers.ts';
+import { below, prng } from '../../../src/common/util/prng.ts';
 
 describe('a double', () => {
   for (const [value, text] of [
@@ -22,4 +23,24 @@ describe('a double', () => {
     it(`is written as Redis does: ${text}`, () => {
       expect(doubleText(value)).to.equal(text);
     });
+});
+
+describe('a random number', () => {
+  it('is read from its digits as JavaScript reads it', () => {
+    const random = prng(1);
+    for (let count = 0; count < 500; count += 1) {
+      const text = Array.from({ length: 1 + below(random, 20) }, () => below(random, 10)).join('');
+      expect(numberIn(text), text).to.equal(Number(text));
+    }
+  });
+
+  it('is written by %g as by %#g, without the trailing zeros', () => {
+    const random = prng(1);
+    for (let count = 0; count < 1_000; count += 1) {
+      const value = Number(`${below(random, 2_000) - 1_000}e${below(random, 30) - 10}`);
+      const digits = 1 + below(random, 17);
+      const whole = general(value, digits, true);
+      expect(general(value, digits)).to.equal(whole.replace(/(?:\.|(\.\d*[1-9]))0*(?=e|$)/, '$1'));
+    }
+  });
 });

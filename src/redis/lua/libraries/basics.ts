@@ -170,7 +170,9 @@ const unpack: LuaFunction = (run, ...args) => {
   if (from > to) return NONE;
   if (to - from + 1 + args.length > STACK_MAX) fail(run, 'too many results to unpack');
   run.meter.read(16 * (to - from));
-  return Array.from({ length: to - from + 1 }, (_, at) => table.get(from + at));
+  const values: Value[] = [];
+  for (let at = 0; at <= to - from; at += 1) values.push(table.get(from + at));
+  return values;
 };
 
 /** The metatable of strings, which `getmetatable("")` returns. */

@@ -9,7 +9,9 @@ const BLANK = /[ \t\n\r]*/y;
 
 const PLAIN = /[^"\\\x00]*/y;
 const WORD = /true|false|null/y;
-const UNICODE = /u([0-9a-fA-F]{4})/y;
+/** The usual numbers, which JavaScript reads as C does. */
+const DECIMAL = /-?(?:0|[1-9]\d{0,19})(?:\.\d{1,20})?(?![\w.])/y;
+const UNICODE = /u[0-9a-fA-F]{4}/y;
 /** The number syntax that C's `strtod` accepts. */
 const NUMBER =
   /[-+]?(?:0x(?:[0-9a-f]+\.?[0-9a-f]*|\.[0-9a-f]+)(?:p[-+]?\d+)?|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?|inf(?:inity)?|nan)/iy;
@@ -36,6 +38,12 @@ const SIGNS: Readonly<Record<string, string>> = {
   ':': 'T_COLON',
 };
 
+const SIGNS_BY_CODE = Array.from({ length: 256 }, (_, code) => SIGNS[String.fromCharCode(code)]);
+
+const SPACE = 0x20;
+const QUOTE = 0x22;
+
+const SCALARS = ['T_STRING', 'T_NUMBER', 'T_BOOLEAN', 'T_NULL'];
 const INVALID = 'invalid token';
 const LEVELS_A_TABLE = 2;
 
@@ -78,18 +86,24 @@ export class JsonReader {
     return this.#kind === kind;
   }
 
-  #match(pattern: RegExp): RegExpExecArray | undefined {
-    pattern.lastIndex = this.#at;
-    const found = pattern.exec(this.#text) ?? undefined;
-    this.#at += found?.[0].length ?? 0;
-    return found;
+  /** Consumes and returns the text that a pattern matches at the current position. */
+  #match(pattern: RegExp): string | undefined {
+    const from = (pattern.lastIndex = this.#at);
+    if (!pattern.test(this.#text)) return undefined;
+    this.#at = pattern.lastIndex;
+    return this.#text.slice(from, this.#at);
+  }
+
+  /** The byte at the current position. As in C, a zero follows the text. */
+  #code(): number {
+    return this.#at < this.#text.length ? this.#text.charCodeAt(this.#at) : 0;
   }
 
   /** Parses the value that starts at the current token. Afterwards, the current token is the value's last token. */
   #whole(): Value {
     if (this.#is('T_OBJ_BEGIN')) return this.#nested(() => this.#object());
     if (this.#is('T_ARR_BEGIN')) return this.#nested(() => this.#array());
-    if (!['T_STRING', 'T_NUMBER', 'T_BOOLEAN', 'T_NULL'].includes(this.#kind)) this.#refuse('value');
+    if (!SCALARS.includes(this.#kind)) this.#refuse('value');
     return this.#value;
   }
 
@@ -140,19 +154,27 @@ export class JsonReader {
 
   #next(): void {
     this.#run.meter.spend(1);
-    this.#match(BLANK);
+    if (this.#code() <= SPACE) this.#match(BLANK);
     this.#start = this.#at;
-    const char = this.#text[this.#at] ?? '\0';
-    if (char === '\0') this.#kind = 'T_END';
-    else if (char === '"') this.#string();
-    else if (SIGNS[char] !== undefined) {
-      this.#kind = SIGNS[char];
+    const code = this.#code();
+    const sign = SIGNS_BY_CODE[code];
+    if (code === 0) this.#kind = 'T_END';
+    else if (code === QUOTE) this.#string();
+    else if (sign !== undefined) {
+      this.#kind = sign;
       this.#at += 1;
-    } else this.#word();
+    } else this.#decimal();
+  }
+
+  #decimal(): void {
+    const decimal = this.#match(DECIMAL);
+    if (decimal === undefined) return this.#word();
+    this.#kind = 'T_NUMBER';
+    this.#value = Number(decimal);
   }
 
   #word(): void {
-    const [word] = this.#match(WORD) ?? [];
+    const word = this.#match(WORD);
     if (word === undefined) return this.#number();
     this.#kind = word === 'null' ? 'T_NULL' : 'T_BOOLEAN';
     this.#value = word === 'null' ? this.#null : word === 'true';
@@ -164,32 +186,40 @@ export class JsonReader {
     const isNumber = isOdd ? this.#settings.isInvalidDecoded : /[-0-9]/.test(this.#text.charAt(this.#at));
     this.#kind = isOdd && !isNumber ? 'invalid number' : INVALID;
     if (!isNumber) return;
-    const found = this.#match(NUMBER);
-    this.#value = found && numberIn(found[0]);
+    this.#value = numberIn(this.#match(NUMBER) ?? '');
     this.#kind = this.#value === undefined ? 'invalid number' : 'T_NUMBER';
   }
 
   #string(): void {
-    const parts: string[] = [];
     this.#at += 1;
-    for (;;) {
-      const [plain = ''] = this.#match(PLAIN) ?? [];
-      parts.push(plain);
-      this.#run.meter.spend(1);
-      this.#run.meter.take(plain.length + 8);
-      const char = this.#text[this.#at] ?? '\0';
-      const part = char === '\\' ? this.#escape() : undefined;
-      if (char === '\0') this.#kind = 'unexpected end of string';
-      if (char === '\0' || (char === '\\' && part === undefined)) {
-        this.#start = this.#at;
-        return;
-      }
-      if (part === undefined) break;
-      parts.push(part);
+    const plain = this.#plain();
+    this.#value = this.#code() === QUOTE ? plain : this.#restAfter(plain);
+    if (this.#value === undefined) this.#start = this.#at;
+    else {
+      this.#kind = 'T_STRING';
+      this.#at += 1;
     }
-    this.#at += 1;
-    this.#kind = 'T_STRING';
-    this.#value = parts.join('');
+  }
+
+  /** Reads a string up to its next escape sequence, or its end. */
+  #plain(): string {
+    const plain = this.#match(PLAIN) ?? '';
+    this.#run.meter.spend(1);
+    this.#run.meter.take(plain.length + 8);
+    return plain;
+  }
+
+  /** Reads on to the closing quote, and returns the whole string. Returns undefined if it is invalid. */
+  #restAfter(plain: string): string | undefined {
+    const parts = [plain];
+    while (this.#code() !== 0) {
+      if (this.#code() === QUOTE) return parts.join('');
+      const part = this.#escape();
+      if (part === undefined) return undefined;
+      parts.push(part, this.#plain());
+    }
+    this.#kind = 'unexpected end of string';
+    return undefined;
   }
 
   /** Decodes the escape sequence at the current position. Returns undefined if it is invalid. */
@@ -217,7 +247,7 @@ export class JsonReader {
   }
 
   #unit(): number | undefined {
-    const [, digits] = this.#match(UNICODE) ?? [];
+    const digits = this.#match(UNICODE)?.slice(1);
     return digits === undefined ? undefined : Number.parseInt(digits, 16);
   }
 }

@@ -1,6 +1,7 @@
 /** `cjson.encode`. Fields are written in insertion order, which differs from their order in Redis. */
 import { general } from '../../../common/libc/numbers.ts';
 import { replaced } from './replacing.ts';
+import { StringBuilder } from './string-builder.ts';
 import { fail, type JsonSettings, Null, type Run, Table, typeOf, type Value } from '../values.ts';
 
 const QUOTED: Readonly<Record<string, string>> = {
@@ -17,13 +18,30 @@ const QUOTED: Readonly<Record<string, string>> = {
 const escaped = (char: string): string =>
   QUOTED[char] ?? `\\u00${char.charCodeAt(0).toString(16).padStart(2, '0')}`;
 
+const QUOTE = 0x22;
+
+/** A regular expression searches a longer string more quickly than a loop does. */
+const LOOP_BYTES_MAX = 64;
+
+function isShortAndPlain(text: string): boolean {
+  if (text.length > LOOP_BYTES_MAX) return false;
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at);
+    if (code < 0x20 || code === QUOTE || code === 0x2f || code === 0x5c || code === 0x7f) return false;
+  }
+  return true;
+}
+
+/** What the meter is charged for each token, beside its bytes. */
+const PART_BYTES = 8;
+
 /** The JavaScript stack usage of each nested table, in the units of `Run.levels`. */
 const LEVELS_A_TABLE = 2;
 
 export class JsonWriter {
   readonly #run: Run;
   readonly #settings: JsonSettings;
-  readonly #parts: string[] = [];
+  readonly #output = new StringBuilder();
   #depth = 0;
 
   constructor(run: Run, settings: JsonSettings) {
@@ -33,13 +51,13 @@ export class JsonWriter {
 
   text(value: Value): string {
     this.#value(value);
-    this.#run.meter.takeString(this.#parts.reduce((sum, part) => sum + part.length, 0));
-    return this.#parts.join('');
+    this.#run.meter.takeString(this.#output.length);
+    return this.#output.text();
   }
 
   #put(part: string): void {
-    this.#run.meter.take(part.length + 8);
-    this.#parts.push(part);
+    this.#run.meter.take(part.length + PART_BYTES);
+    this.#output.add(part);
   }
 
   #value(value: Value): void {
@@ -58,8 +76,11 @@ export class JsonWriter {
 
   #string(text: string): void {
     this.#run.meter.takeString(text.length);
-
-    this.#put(`"${replaced(text, /["\\/\x00-\x1f\x7f]/g, escaped)}"`);
+    const content = isShortAndPlain(text) ? text : replaced(text, /["\\/\x00-\x1f\x7f]/g, escaped);
+    this.#run.meter.take(content.length + 2 + PART_BYTES);
+    this.#output.addByte(QUOTE);
+    this.#output.add(content);
+    this.#output.addByte(QUOTE);
   }
 
   #number(value: number): string {
@@ -85,7 +106,8 @@ export class JsonWriter {
   #arrayLength(table: Table): number {
     let most = 0;
     let count = 0;
-    for (const [key] of table.entries(this.#run)) {
+    for (let place = table.nextPlace(this.#run); place !== -1; place = table.nextPlace(this.#run, place)) {
+      const key = table.keyAt(place);
       if (typeof key !== 'number' || key < 1 || !Number.isInteger(key)) return -1;
       most = Math.max(most, key);
       count += 1;
@@ -105,13 +127,14 @@ export class JsonWriter {
 
   #object(table: Table): void {
     let sign = '{';
-    for (const [key, value] of table.entries(this.#run)) {
+    for (let place = table.nextPlace(this.#run); place !== -1; place = table.nextPlace(this.#run, place)) {
+      const key = table.keyAt(place);
       this.#put(sign);
       if (typeof key === 'string') this.#string(key);
       else if (typeof key === 'number') this.#put(`"${this.#number(key)}"`);
       else this.#refuse(key, 'table key must be a number or string');
       this.#put(':');
-      this.#value(value);
+      this.#value(table.valueAt(place));
       sign = ',';
     }
     this.#put(sign === '{' ? '{}' : '}');

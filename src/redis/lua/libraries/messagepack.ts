@@ -1,5 +1,6 @@
 /** The library `cmsgpack`. */
 import { RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
+import { StringBuilder } from './string-builder.ts';
 import { fail, type LuaFunction, newTable, type Run, Table, tableOf, type Value } from '../values.ts';
 
 /** As in Redis, tables that are nested deeper than this are packed as nil. */
@@ -20,85 +21,86 @@ const TEXT: Heads = { fix: 0xa0, fixMax: 31, one: 0xd9, two: 0xda };
 const ARRAY: Heads = { fix: 0x90, fixMax: 15, two: 0xdc };
 const MAP: Heads = { fix: 0x80, fixMax: 15, two: 0xde };
 
-/** A type byte, followed by `value` in `size` bytes. */
-function numbered(head: number, size: 1 | 2 | 4, value: number): Buffer {
-  const bytes = Buffer.alloc(1 + size);
-  bytes[0] = head;
-  bytes.writeUIntBE(value, 1, size);
-  return bytes;
-}
+/** What the meter is charged for each type byte and each string, beside their bytes. */
+const PART_BYTES = 64;
 
-function headOf(length: number, { fix, fixMax, one, two }: Heads): Buffer {
-  if (length <= fixMax) return Buffer.of(fix | length);
-  if (one !== undefined && length < 2 ** 8) return numbered(one, 1, length);
-  return length < 2 ** 16 ? numbered(two, 2, length) : numbered(two + 1, 4, length);
-}
-
-function packedNumber(value: number): Buffer {
-  if (!Number.isInteger(value) || Math.abs(value) >= 2 ** 63) return packedReal(value);
-  if (value >= -32 && value < 128) return Buffer.of(value & 0xff);
-  for (const [power, size] of ([1, 2, 4] as const).entries()) {
-    const range = 2 ** (8 * size);
-    if (value >= 0 && value < range) return numbered(0xcc + power, size, value);
-    if (value < 0 && value >= -range / 2) return numbered(0xd0 + power, size, value + range);
-  }
-  const bytes = Buffer.alloc(9);
-  bytes[0] = value >= 0 ? 0xcf : 0xd3;
-  bytes.writeBigUInt64BE(BigInt.asUintN(64, BigInt(value)), 1);
-  return bytes;
-}
-
-function packedReal(value: number): Buffer {
-  const isShort = Math.fround(value) === value;
-  const bytes = Buffer.alloc(isShort ? 5 : 9);
-  bytes[0] = isShort ? 0xca : 0xcb;
-  if (isShort) bytes.writeFloatBE(value, 1);
-  else bytes.writeDoubleBE(value, 1);
-  return bytes;
-}
+/** Converts floating-point numbers to their bits, and back. */
+const real = new DataView(new ArrayBuffer(8));
 
 class Packer {
   readonly #run: Run;
-  readonly #parts: Buffer[] = [];
+  readonly #output = new StringBuilder();
 
   constructor(run: Run) {
     this.#run = run;
   }
 
   bytes(): string {
-    this.#run.meter.takeString(this.#parts.reduce((sum, part) => sum + part.length, 0));
-    return Buffer.concat(this.#parts).toString('latin1');
-  }
-
-  #put(part: Buffer): void {
-    // A buffer takes much more memory than its few bytes.
-    this.#run.meter.take(64 + part.length);
-    this.#parts.push(part);
+    this.#run.meter.takeString(this.#output.length);
+    return this.#output.text();
   }
 
   add(value: Value, depth = 0): void {
     this.#run.meter.spend(1);
-    if (typeof value === 'string') {
-      this.#put(headOf(value.length, TEXT));
-      this.#put(Buffer.from(value, 'latin1'));
-    } else if (typeof value === 'number') this.#put(packedNumber(value));
-    else if (typeof value === 'boolean') this.#put(Buffer.of(value ? 0xc3 : 0xc2));
+    if (typeof value === 'string') this.#string(value);
+    else if (typeof value === 'number') this.#number(value);
+    else if (typeof value === 'boolean') this.#put(value ? 0xc3 : 0xc2);
     else if (value instanceof Table && depth < DEPTH_MAX) this.#table(value, depth);
-    else this.#put(Buffer.of(0xc0));
+    else this.#put(0xc0);
+  }
+
+  /** Writes a type byte, and then an integer of `size` bytes, which is given as its lower and upper 32 bits. */
+  #put(type: number, size = 0, low = 0, high = 0): void {
+    this.#run.meter.take(PART_BYTES + 1 + size);
+    this.#output.addByte(type);
+    for (let at = size - 1; at >= 0; at -= 1) this.#output.addByte((at < 4 ? low : high) >> (8 * (at % 4)));
+  }
+
+  #head(length: number, { fix, fixMax, one, two }: Heads): void {
+    if (length <= fixMax) this.#put(fix | length);
+    else if (one !== undefined && length < 2 ** 8) this.#put(one, 1, length);
+    else if (length < 2 ** 16) this.#put(two, 2, length);
+    else this.#put(two + 1, 4, length);
+  }
+
+  #string(text: string): void {
+    this.#head(text.length, TEXT);
+    this.#run.meter.take(PART_BYTES + text.length);
+    this.#output.add(text);
+  }
+
+  #number(value: number): void {
+    if (!Number.isInteger(value) || Math.abs(value) >= 2 ** 63) return this.#real(value);
+    if (value >= -32 && value < 128) return this.#put(value & 0xff);
+    // A negative number needs one more bit, for its sign.
+    const range = value < 0 ? -2 * value : value + 1;
+    const power = Number(range > 2 ** 8) + Number(range > 2 ** 16) + Number(range > 2 ** 32);
+    this.#put((value < 0 ? 0xd0 : 0xcc) + power, 1 << power, value | 0, Math.floor(value / 2 ** 32));
+  }
+
+  #real(value: number): void {
+    if (Math.fround(value) === value) {
+      real.setFloat32(0, value);
+      this.#put(0xca, 4, real.getInt32(0));
+    } else {
+      real.setFloat64(0, value);
+      this.#put(0xcb, 8, real.getInt32(4), real.getInt32(0));
+    }
   }
 
   #table(table: Table, depth: number): void {
     let count = 0;
     let most = 0;
-    for (const [key] of table.entries(this.#run)) {
+    for (let place = table.nextPlace(this.#run); place !== -1; place = table.nextPlace(this.#run, place)) {
+      const key = table.keyAt(place);
       count += 1;
       most = typeof key === 'number' && key >= 1 && Number.isInteger(key) ? Math.max(most, key) : Infinity;
     }
     const isArray = most === count;
-    this.#put(headOf(count, isArray ? ARRAY : MAP));
-    for (const [key, value] of table.entries(this.#run)) {
-      if (!isArray) this.add(key, depth + 1);
-      this.add(value, depth + 1);
+    this.#head(count, isArray ? ARRAY : MAP);
+    for (let place = table.nextPlace(this.#run); place !== -1; place = table.nextPlace(this.#run, place)) {
+      if (!isArray) this.add(table.keyAt(place), depth + 1);
+      this.add(table.valueAt(place), depth + 1);
     }
   }
 }
@@ -109,26 +111,26 @@ const LEVELS_A_TABLE = 2;
 class Unpacker {
   readonly #run: Run;
   readonly #text: string;
-  readonly #bytes: Buffer;
   at: number;
 
   constructor(run: Run, text: string, at: number) {
     run.meter.take(text.length);
     this.#run = run;
     this.#text = text;
-    this.#bytes = Buffer.from(text, 'latin1');
     this.at = at;
   }
 
   #take(size: number): number {
     const from = this.at;
     this.at += size;
-    if (this.at > this.#bytes.length) fail(this.#run, 'Missing bytes in input.');
+    if (this.at > this.#text.length) fail(this.#run, 'Missing bytes in input.');
     return from;
   }
 
   #count(size: number): number {
-    return this.#bytes.readUIntBE(this.#take(size), size);
+    let count = 0;
+    for (let at = this.#take(size); at < this.at; at += 1) count = count * 256 + this.#text.charCodeAt(at);
+    return count;
   }
 
   #string(length: number): string {
@@ -149,7 +151,7 @@ class Unpacker {
 
   value(): Value {
     this.#run.meter.spend(1);
-    const type = this.#bytes[this.#take(1)] ?? 0;
+    const type = this.#text.charCodeAt(this.#take(1));
     if (type < 0x80) return type;
     if (type >= 0xe0) return type - 256;
     if (type < 0xa0) return this.#table(type & 15, type >= 0x90);
@@ -166,19 +168,24 @@ class Unpacker {
   #long(type: number): Value {
     if (type <= 0xd3) return this.#number(type);
     if (type < 0xd9) return this.#word(type);
-    if (type <= 0xdb) return this.#string(this.#count(2 ** (type - 0xd9)));
+    if (type <= 0xdb) return this.#string(this.#count(1 << (type - 0xd9)));
     return this.#table(this.#count(type % 2 === 0 ? 2 : 4), type < 0xde);
   }
 
   #number(type: number): number {
-    const bytes = this.#bytes;
-    if (type === 0xca) return bytes.readFloatBE(this.#take(4));
-    if (type === 0xcb) return bytes.readDoubleBE(this.#take(8));
-    if (type === 0xcf) return Number(bytes.readBigUInt64BE(this.#take(8)));
-    if (type === 0xd3) return Number(bytes.readBigInt64BE(this.#take(8)));
-    if (type < 0xcf) return this.#count(2 ** (type - 0xcc));
-    const size = 2 ** (type - 0xd0);
-    return bytes.readIntBE(this.#take(size), size);
+    if (type <= 0xcb) return this.#real(type);
+    const size = 1 << (type & 3);
+    const bits = this.#count(Math.min(size, 4));
+    const unusedBits = Math.max(0, 32 - 8 * size);
+    const high = type < 0xd0 ? bits : (bits << unusedBits) >> unusedBits;
+    return size === 8 ? high * 2 ** 32 + this.#count(4) : high;
+  }
+
+  #real(type: number): number {
+    real.setUint32(0, this.#count(4));
+    if (type === 0xca) return real.getFloat32(0);
+    real.setUint32(4, this.#count(4));
+    return real.getFloat64(0);
   }
 }
 
