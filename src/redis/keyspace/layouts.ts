@@ -22,14 +22,25 @@ const LATEST_BYTES_MAX = 24 << 20;
  */
 const EARLIER_BYTES_MAX = 8 << 20;
 
+/** The size of the LRU cache of the extents of short documents. */
+const EXTENTS_BYTES_MAX = 2 << 20;
+
 const ENTRY_BYTES = 512;
 
 const weightOf = ({ starts, outline }: Layout): number =>
   ENTRY_BYTES + starts.byteLength + (outline?.weight ?? 0);
 
 export class LayoutCache {
-  readonly #latest = new Recent(LATEST_BYTES_MAX);
-  readonly #earlier = new Recent(EARLIER_BYTES_MAX);
+  /**
+   * The extents of short documents after an append (`json/document/extents.ts`). Such documents have no version, so
+   * their extents are kept by key, and hold only if the text is still the same.
+   */
+  readonly extents = new Recent<{ readonly weight: number }>(
+    EXTENTS_BYTES_MAX,
+    ({ weight }, name) => ENTRY_BYTES + name.length + weight,
+  );
+  readonly #latest = new Recent(LATEST_BYTES_MAX, weightOf);
+  readonly #earlier = new Recent(EARLIER_BYTES_MAX, weightOf);
 
   get(version: string): Layout | undefined {
     return this.#latest.get(version) ?? this.#earlier.get(version);
@@ -46,36 +57,38 @@ export class LayoutCache {
   }
 }
 
-class Recent {
-  /** The layouts by version, least recently used first. */
-  readonly #layouts = new Map<string, Layout>();
+class Recent<Value> {
+  /** The values by name, least recently used first. */
+  readonly #values = new Map<string, Value>();
   readonly #bytesMax: number;
+  readonly #weightOf: (value: Value, name: string) => number;
   #bytes = 0;
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number, weigh: (value: Value, name: string) => number) {
+    this.#weightOf = weigh;
     this.#bytesMax = bytesMax;
   }
 
-  get(version: string): Layout | undefined {
-    const layout = this.#layouts.get(version);
-    if (layout !== undefined) this.set(version, layout);
-    return layout;
+  get(name: string): Value | undefined {
+    const value = this.#values.get(name);
+    if (value !== undefined) this.set(name, value);
+    return value;
   }
 
-  take(version: string): Layout | undefined {
-    const layout = this.#layouts.get(version);
-    if (layout !== undefined) this.#bytes -= weightOf(layout);
-    this.#layouts.delete(version);
-    return layout;
+  take(name: string): Value | undefined {
+    const value = this.#values.get(name);
+    if (value !== undefined) this.#bytes -= this.#weightOf(value, name);
+    this.#values.delete(name);
+    return value;
   }
 
-  set(version: string, layout: Layout): void {
-    this.take(version);
-    this.#layouts.set(version, layout);
-    this.#bytes += weightOf(layout);
+  set(name: string, value: Value): void {
+    this.take(name);
+    this.#values.set(name, value);
+    this.#bytes += this.#weightOf(value, name);
     if (this.#bytes <= this.#bytesMax) return;
-    for (const oldest of this.#layouts.keys()) {
-      if (this.#bytes <= this.#bytesMax || oldest === version) return;
+    for (const oldest of this.#values.keys()) {
+      if (this.#bytes <= this.#bytesMax || oldest === name) return;
       this.take(oldest);
     }
   }

@@ -84,11 +84,12 @@ function isChangedBefore(one: Keys, other: Keys): boolean {
 
 export const arrAppend: Write = (args, writeSet) => {
   const { text, nesting } = elementsIn(args.slice(3));
+  const appended = args.length - 3;
   const append = (array: Node): Change<Reply> => {
     checkNesting(array, nesting);
     return {
-      splices: [changes.addition(array, text, !isEmpty(array))],
-      result: countOf(array) + args.length - 3,
+      splices: [{ appended, ...changes.addition(array, text, !isEmpty(array)) }],
+      result: countOf(array) + appended,
     };
   };
   return changeArrays(existing(targetOf(args, writeSet)), writeSet, append, ({ matches }) =>

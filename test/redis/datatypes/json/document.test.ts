@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { type Key, key } from '../../../../src/common/ids.ts';
+import { noteProgressIn, PROGRESS_CELLS, progressIn } from '../../../../src/common/progress.ts';
 import { Failure, isList, PerProtocol, type Reply, Simple } from '../../../../src/common/reply.ts';
 import { below, prng } from '../../../../src/common/util/prng.ts';
 import { bytesOfEffect, type Entry } from '../../../../src/redis/keyspace/entry.ts';
@@ -109,5 +110,49 @@ describe('a JSON document', () => {
     ask(model, 'JSON.CLEAR', 'k', '$.*');
     expect(recordBytes()).to.be.within(20, 50);
     expect(ask(model, 'JSON.GET', 'k')).to.equal('{"items":[],"byName":{},"n":0}');
+  });
+});
+
+describe('a series of JSON.ARRAPPEND', () => {
+  /** The progress that an append notes on average. Each element that is scanned counts at least once. */
+  function workOfAppend(elements: number): number {
+    const model = new Model();
+    const list = new Array<number>(elements).fill(1);
+    const append = (name: string): unknown => ask(model, 'JSON.ARRAPPEND', name, '$.a.list', '1');
+    const names = ['k', 'l'];
+    for (const name of names) ask(model, 'JSON.SET', name, '$', JSON.stringify({ name, a: { list } }));
+    [...names, ...names].forEach(append);
+    const cells = new Uint32Array(PROGRESS_CELLS);
+    noteProgressIn(cells);
+    for (let round = 0; round < 20; round += 1) names.forEach(append);
+    return progressIn(cells).progress / 40;
+  }
+
+  for (const [where, elements] of Object.entries({ 'in one record': 7_000, 'on pages': 20_000 })) {
+    it(`does not scan the elements of an array ${where} again`, () => {
+      expect(workOfAppend(elements)).to.be.within(1, 100);
+    });
+  }
+
+  it('keeps nested and neighbouring arrays apart, between other changes', () => {
+    for (const recordBytes of [40, 4_096]) {
+      const random = prng(recordBytes);
+      const model = Object.assign(new Model(), { recordBytes });
+      const inner: unknown[] = [];
+      const root = { a: [] as unknown[], b: [inner] as unknown[], c: [] as unknown[] };
+      const arrays = Object.entries({ '.a': root.a, '.b': root.b, '.b[0]': inner, '.c': root.c });
+      ask(model, 'JSON.SET', 'k', '$', JSON.stringify(root));
+      for (let count = 0; count < 300; count += 1) {
+        const [path, array] = tree.pick(random, arrays);
+        const added = [111, 'x'.repeat(below(random, 60)), [1]].slice(0, 1 + below(random, 3));
+        const texts = added.map((value) => JSON.stringify(value));
+        expect(ask(model, 'JSON.ARRAPPEND', 'k', path, ...texts)).to.equal(array.push(...added));
+        expect(ask(model, 'JSON.GET', 'k', path)).to.equal(JSON.stringify(array));
+        if (below(random, 20) > 0) continue;
+        // The text keeps its length, but the array has one more element.
+        array.splice(array.lastIndexOf(111), 1, 1, 1);
+        ask(model, 'JSON.SET', 'k', '$', JSON.stringify(root));
+      }
+    }
   });
 });

@@ -22,12 +22,13 @@ import type { WriteSet } from '../../../keyspace/write-set.ts';
 import { DOCUMENT_TOO_LARGE, WRONG_KEY_TYPE } from '../errors.ts';
 import { jsonType } from '../type.ts';
 import type { Layout } from '../../../keyspace/layouts.ts';
+import { EXTENT_BYTES_MIN, Extents } from './extents.ts';
 import { type Node, nodeOf, rootOf } from './node.ts';
 import { outlineOf, type Outline } from './outline.ts';
 import { OutlineUpdate } from './outline-update.ts';
 import { PagedText, piecesOn, startsOf } from './paged-text.ts';
 import { DOCUMENT_BYTES_MAX, elementsOf, sizesFor, versionAfter } from './record.ts';
-import { type Splice, spliced, totalGrowthOf } from './text.ts';
+import { Excerpt, type Splice, spliced, totalGrowthOf } from './text.ts';
 
 export const isDocument = (entry: Entry | undefined): entry is Entry => isOfType(entry, jsonType);
 
@@ -102,8 +103,15 @@ export class Document {
     const sizes = sizesFor(writeSet.recordBytes);
     if (this.#large !== undefined && source instanceof PagedText && length > sizes.shortBytes)
       return this.#changePages(this.#large, source, splices, writeSet);
-    const elements = elementsOf(spliced(source, 0, end, splices), { ...sizes, uncutBytes: 0 });
-    putElements(this.name, elements, writeSet, this.#expiresAt);
+    const text = spliced(source, 0, end, splices);
+    putElements(this.name, elementsOf(text, { ...sizes, uncutBytes: 0 }), writeSet, this.#expiresAt);
+    if (length <= sizes.shortBytes) this.#keepExtents(text, splices);
+  }
+
+  #keepExtents(changed: Buffer, [splice, second]: readonly Splice[]): void {
+    const { extents } = this.root.source;
+    if (extents?.isEmpty !== false || splice?.appended === undefined || second !== undefined) return;
+    this.#data.layouts?.extents.set(this.name, extents.afterAppend(changed, splice.from, splice.appended));
   }
 
   #changePages(large: Large, text: PagedText, splices: readonly Splice[], writeSet: WriteSet): void {
@@ -124,12 +132,19 @@ export class Document {
 
   #findRoot(): Node {
     const version = this.#version().toString('latin1');
-    if (version === '') return nodeOf(this.text());
+    if (version === '') return this.#shortRoot(this.text());
     const layout = this.#data.layouts?.get(version) ?? this.#newLayout(version);
     const { starts } = layout;
     const outline = layout.outline as Outline | undefined; // Only this class fills the cache.
     if (this.#large === undefined) return nodeOf(this.text(), outline);
     return rootOf(new PagedText(this.#large.elements, starts), starts.at(-1) ?? 0, outline);
+  }
+
+  #shortRoot(text: Buffer): Node {
+    if (text.length < EXTENT_BYTES_MIN) return nodeOf(text);
+    const kept = this.#data.layouts?.extents.get(this.name);
+    const extents = kept instanceof Extents && kept.text.equals(text) ? kept.copy() : new Extents(text);
+    return rootOf(new Excerpt(text, 0, 0, extents), text.length, undefined);
   }
 
   #newLayout(version: string): Layout {

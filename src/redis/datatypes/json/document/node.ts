@@ -148,8 +148,12 @@ export function memberOf(parent: Node, name: Buffer): Node | undefined {
 
 export function countOf(parent: Node): number {
   if (parent.outline !== undefined) return parent.outline.count;
+  const { extents } = parent.source;
+  const known = extents?.countOf(parent.at);
+  if (known !== undefined) return known;
   let count = 0;
   forEachChild(parent, () => (count += 1));
+  extents?.note(parent.at, parent.end, count);
   return count;
 }
 
@@ -171,13 +175,13 @@ interface Span {
 
 function everyIn(parent: Node, span: Span, visit: Visit): boolean {
   const source = parent.source.excerpt(span.from, span.to);
-  const { bytes, start } = source;
+  const { bytes, start, extents } = source;
   const hasNames = isObject(parent);
   for (let { from, index } = span; from < span.to; index += 1) {
     noteWork();
     const at = hasNames ? start + endOfString(bytes, from - start) + 1 : from;
-    const end = start + endOfValue(bytes, at - start);
     const first = bytes[at - start] ?? sign.END;
+    const end = extents?.endOf(at, first) ?? start + endOfValue(bytes, at - start);
     if (!visit({ parent, index, childAt: from, at, end, first, source, outline: undefined })) return false;
     from = end + 1;
   }

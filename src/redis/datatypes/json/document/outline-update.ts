@@ -59,13 +59,23 @@ export class OutlineUpdate {
     const to = from + block.bytes;
     const nextAt = this.#splices[this.#passed]?.from ?? Infinity;
     const { long } = block;
-    if (long === undefined) return nextAt > to && !isBehindSplice ? block : undefined;
+    if (long === undefined) return isBehindSplice ? undefined : this.#keptRun(block, to);
     if (nextAt >= to) return block;
     const valueAt = from + long.nameBytes;
     if (long.outline === undefined || nextAt <= valueAt) return undefined;
     const shift = this.#shift;
     const outline = this.of(long.outline, valueAt, to);
     return { ...block, bytes: block.bytes + this.#shift - shift, long: { ...long, outline } };
+  }
+
+  /** A block of short children, which ends at `to`, takes appended elements without a scan until it must be split. */
+  #keptRun(block: Block, to: number): Block | undefined {
+    const next = this.#splices[this.#passed];
+    if (next === undefined || next.from > to) return block;
+    if (next.from < to || next.appended === undefined) return undefined;
+    const bytes = block.bytes + growthOf(next);
+    if (growthOf(next) > this.#blockBytes || bytes >= 1.5 * this.#blockBytes) return undefined;
+    return { bytes, count: block.count + next.appended, hashes: block.hashes, long: undefined };
   }
 
   /** Maps an offset in the old text to the changed text. Must be called with ascending offsets. */

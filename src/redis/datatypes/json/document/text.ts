@@ -1,10 +1,13 @@
 /** The compact text of a document, whether it is in memory or on pages, and the changes that are made to it. */
 import { noteWork } from '../../../../common/memory/drawing.ts';
 import { copyOfPart, putBytes, roomFor } from '../../../../common/util/short-copy.ts';
+import type { Extents } from './extents.ts';
 
 export interface Text {
   /** The bytes that were read from pages for this text. They stay in memory as long as the text does. */
   readonly loadedBytes: number;
+  /** Only the whole text of a short document has extents. */
+  readonly extents?: Extents | undefined;
   /** Returns an excerpt that covers at least the bytes between these offsets. */
   excerpt(from: number, to: number): Excerpt;
 }
@@ -15,8 +18,10 @@ export class Excerpt implements Text {
   /** The offset of the excerpt's first byte in the whole text. */
   readonly start: number;
   readonly loadedBytes: number;
+  readonly extents: Extents | undefined;
 
-  constructor(bytes: Buffer, start = 0, loadedBytes = 0) {
+  constructor(bytes: Buffer, start = 0, loadedBytes = 0, extents?: Extents) {
+    this.extents = extents;
     this.loadedBytes = loadedBytes;
     this.bytes = bytes;
     this.start = start;
@@ -46,6 +51,8 @@ export interface Splice {
   readonly from: number;
   readonly to: number;
   readonly bytes: Buffer;
+  /** If the splice only appends to an array, the number of new elements. The array then need not be scanned again. */
+  readonly appended?: number;
 }
 
 export const growthOf = ({ from, to, bytes }: Splice): number => bytes.length - (to - from);
