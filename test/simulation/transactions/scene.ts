@@ -84,6 +84,21 @@ export class Scene {
     return call;
   }
 
+  /** Sends a command to the first gateway, and closes the connection a moment later. */
+  abandon(...command: Command): void {
+    const [gateway] = this.ring.gateways;
+    const connection = gateway.accept(() => undefined);
+    gateway.process.to(() =>
+      gateway.take(
+        connection,
+        command.map((word) => Buffer.from(`${word}`)),
+      ),
+    );
+    this.ring.pass(MOMENT_MS);
+    gateway.hangUp(connection);
+    this.ring.pass(MOMENT_MS);
+  }
+
   /** Asks the first gateway. */
   say(...command: Command): Answer {
     return this.send(0, command).wait();

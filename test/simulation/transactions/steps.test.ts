@@ -275,6 +275,25 @@ describe('a transaction over two partitions', () => {
     expect(call.reply).to.equal(2);
   });
 
+  it('pops no element for a blocked client that has left during its attempt', () => {
+    const scene = new Scene();
+    scene.say('RPUSH', scene.b, 'job');
+    const lock = scene.hold('lock', scene.b);
+    scene.abandon('BLPOP', scene.a, scene.b, 0);
+    lock.release();
+    expect(scene.say('LRANGE', scene.b, 0, -1)).to.deep.equal(['job']);
+  });
+
+  it('does not begin if its client has left before its turn', () => {
+    const scene = new Scene();
+    const finish = scene.hold('finish', scene.b);
+    scene.send(0, ['MSET', scene.a, 1, scene.b, 1]);
+    scene.abandon('MSET', scene.a, 2, scene.b, 2);
+    finish.release();
+    scene.ring.pass(200);
+    expect(valuesIn(scene)).to.deep.equal(['1', '1']);
+  });
+
   it('goes before a younger one once it has been refused', () => {
     const scene = new Scene();
     const finish = scene.hold('finish', scene.b);
