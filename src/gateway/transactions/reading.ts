@@ -7,7 +7,7 @@
  * A partition that passes a check was unchanged and unlocked from its read on. So all are of the instant at which the
  * last of them was read.
  */
-import { Failure } from '../../common/reply.ts';
+import type { Failure } from '../../common/reply.ts';
 import { flat } from '../../common/util/add-to.ts';
 import type { Copy, Outcome } from '../../redis/keyspace/locks/steps.ts';
 import { mayStray } from './job.ts';

@@ -9,8 +9,10 @@ import { databaseOf, isHidden, type Key, nameOf } from '../../common/ids.ts';
 import { slotOf } from '../../common/slot.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { SortedMap } from '../../common/util/sorted-map.ts';
-import type { Changed, Committed, Effect } from './entry.ts';
+import type { DatabaseMap } from './database-map.ts';
+import type { AllKeys, Changed, Committed, Effect } from './entry.ts';
 import { SPREAD } from './command-error.ts';
+import { maySee, type User } from './rights.ts';
 import type { Underlying } from './underlying.ts';
 
 /** A string that sorts after every store position (`Committed.placeOf`), since positions are latin1. */
@@ -58,4 +60,19 @@ export function changedKeysOf(data: Underlying): ChangedKeys {
   const committed = data.below?.(changed);
   if (committed === undefined) throw SPREAD;
   return new ChangedKeys(committed, changed);
+}
+
+/** The command that looks at all keys. */
+interface Viewer {
+  readonly user: User | undefined;
+  readonly database: number;
+  readonly databaseMap: DatabaseMap;
+  timer(): () => boolean;
+}
+
+export function allKeysOf({ committed, changed, writtenFrom }: ChangedKeys, viewer: Viewer): AllKeys {
+  const { user } = viewer;
+  const database = viewer.databaseMap.stored(viewer.database);
+  const isVisible = (name: Key): boolean => user === undefined || maySee(user, name, viewer.database);
+  return { committed, changed, writtenFrom, database, isVisible, isLate: viewer.timer() };
 }

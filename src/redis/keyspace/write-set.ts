@@ -35,10 +35,10 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from './dumped-keys.ts';
 import type { Replayed } from './locks/records.ts';
-import { maySee, type User } from './rights.ts';
+import type { User } from './rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../common/limits.ts';
 import type { ReplyPart } from './reply-part.ts';
-import { type ChangedKeys, changedKeysOf } from './changed-keys.ts';
+import { allKeysOf, type ChangedKeys, changedKeysOf } from './changed-keys.ts';
 import { checkKnown, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
 import type { Elements, Kind } from './elements.ts';
 import { ENCODING_LIMITS_PRESET, type EncodingLimits } from './encoding-limits.ts';
@@ -152,8 +152,8 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.aheadMs;
   }
 
-  get frozenAt(): number | undefined {
-    return this.#readView.frozenAt;
+  get repetition(): ReadView['repetition'] {
+    return this.#readView.repetition;
   }
 
   get random(): Prng {
@@ -315,13 +315,9 @@ export class WriteSet implements Data, ReadView {
 
   allKeys(): AllKeys {
     const lender = this.#effects === undefined && this.#opened === undefined ? this.#lender : undefined;
-    const { committed, changed, writtenFrom } =
-      lender === undefined ? changedKeysOf(this) : lender.#keptChanged();
+    const changed = lender === undefined ? changedKeysOf(this) : lender.#keptChanged();
     this.stray();
-    const { user } = this;
-    const database = this.databaseMap.stored(this.database);
-    const isVisible = (name: Key): boolean => user === undefined || maySee(user, name, this.database);
-    return { committed, changed, writtenFrom, database, isVisible, isLate: this.timer() };
+    return allKeysOf(changed, this);
   }
 
   /**
@@ -349,7 +345,8 @@ export class WriteSet implements Data, ReadView {
   }
 
   get #under(): Under {
-    return { random: this.random, find: (key) => this.find(key), add: (effect) => this.#add(effect) };
+    const random = this.repetition?.pageRandom ?? this.random;
+    return { random, find: (key) => this.find(key), add: (effect) => this.#add(effect) };
   }
 
   get pages(): Pages {

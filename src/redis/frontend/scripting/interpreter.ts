@@ -304,7 +304,7 @@ export class Interpreter {
     { code, keys, args }: Called,
     calls: CallRunner,
     isOver: () => boolean,
-    { frozenAt, random }: WriteSet,
+    { repetition, random }: WriteSet,
   ): Ending {
     const meter = this.#meter(isOver);
     this.#runs += 1;
@@ -313,7 +313,7 @@ export class Interpreter {
       args,
       meter,
       // A run that may be repeated has a generator that repeats too (Y16).
-      seed: frozenAt === undefined ? this.#runs : below(random, 2 ** 31),
+      seed: repetition === undefined ? this.#runs : below(random, 2 ** 31),
       hasEarlierServers: calls.hasEarlierServers,
       call: (command, protocol) => {
         const reply = calls.call(command, protocol);

@@ -133,11 +133,21 @@ export function decideStep(
 function trialAtHost(step: RunStep, base: WriteSet, scripts: Scripts | undefined): Trial {
   const { transaction, locksHost } = step.attempt;
   if (!locksHost) return trialOf(step, base, { scripts, random: base.random });
-  const trialAt = (frozenAt: number): Trial =>
-    trialOf(step, base, { scripts, random: prng(hash32(transaction)), frozenAt });
-  const trial = trialAt(base.now);
+  const trialAt = (now: () => number): Trial =>
+    trialOf(step, base, {
+      scripts,
+      random: prng(hash32(transaction)),
+      repetition: { now, pageRandom: base.random },
+    });
+  let clockReadings = 0;
+  const trial = trialAt(() => {
+    clockReadings += 1;
+    return base.now;
+  });
   const inherited = inheritedLockOf(step);
-  return inherited !== undefined && isNeeding(trial.obstacle) ? trialAt(inherited.at) : trial;
+  return inherited !== undefined && clockReadings > 0 && isNeeding(trial.obstacle)
+    ? trialAt(() => inherited.at)
+    : trial;
 }
 
 const isNeeding = (obstacle: Trial['obstacle']): boolean =>

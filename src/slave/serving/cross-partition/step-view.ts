@@ -19,14 +19,14 @@ export interface StepView extends ReadView {
 }
 
 /** What a step may choose for its commands, in place of what the partition has. */
-export type Environment = Pick<ReadView, 'scripts' | 'random' | 'frozenAt'>;
+export type Environment = Pick<ReadView, 'scripts' | 'random' | 'repetition'>;
 
 export const isForeign = (key: Key, base: WriteSet): boolean => !isHidden(key) && !base.holds(key);
 
 export function stepViewOf(
   base: WriteSet,
   given: readonly Copy[],
-  { scripts, random, frozenAt }: Environment,
+  { scripts, random, repetition }: Environment,
 ): StepView {
   const used = new KeyMap<Key>();
   const needed = new KeyMap<Key>();
@@ -54,7 +54,7 @@ export function stepViewOf(
     },
     now: base.now,
     aheadMs: base.aheadMs,
-    frozenAt,
+    repetition,
     random,
     typeOfRecord: base.typeOfRecord,
     databases: base.databases,
