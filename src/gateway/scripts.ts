@@ -6,7 +6,7 @@
 import type { Message } from '../common/pubsub.ts';
 import { addAll } from '../common/util/add-to.ts';
 import { EMPTY } from '../common/util/empty.ts';
-import { type Key, keysIn } from '../common/ids.ts';
+import { databaseOf, type Key, keyBytes, keysIn } from '../common/ids.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Stamp } from '../common/time.ts';
 import { keysOf } from '../redis/commands/check.ts';
@@ -70,6 +70,12 @@ export function allByName(
   return { commands, scripts };
 }
 
+interface Place {
+  readonly keys: readonly Key[];
+  /** Tells the slave the key that a trial run has found, since its own trial run might find another (L6). */
+  readonly prefix: readonly (Buffer | string)[];
+}
+
 export interface Caller {
   readonly database: number;
   readonly user: User | undefined;
@@ -89,13 +95,15 @@ export function placeOf(
   { spec, args }: Part,
   scripts: Interpreter,
   { database, user, wall, databases, partitions, maySpan }: Caller,
-): { readonly keys: readonly Key[] } | { readonly reply: Reply; readonly messages: readonly Message[] } {
+): Place | { readonly reply: Reply; readonly messages: readonly Message[] } {
   const named = keysOf(spec, args);
-  if (named.length > 0) return { keys: keysIn(database, named) };
+  if (named.length > 0) return { keys: keysIn(database, named), prefix: [] };
   const writeSet = new WriteSet(nowhere(wall, databases), database, user);
   const begun = scripts.begin(args, writeSet, partitions);
   if (begun.kind === 'done') return { reply: begun.reply, messages: writeSet.messages };
-  return maySpan === true ? { keys: begun.keys.slice(0, 1) } : begun;
+  const [first] = begun.keys;
+  if (maySpan !== true || first === undefined) return { keys: begun.keys, prefix: [] };
+  return { keys: [first], prefix: ['PIAZZA', 'AT', `${databaseOf(first)}`, keyBytes(first)] };
 }
 
 /**

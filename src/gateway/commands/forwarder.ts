@@ -391,6 +391,7 @@ export class Forwarder {
     }
     const raw = this.shaped(connection, [
       ...inNameOf(user, this.#deps.dispatcher.accounts.names),
+      ...place.prefix,
       ...head,
       ...args,
     ]);

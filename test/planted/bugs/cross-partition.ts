@@ -284,6 +284,21 @@ export const crossPartition: readonly Bug[] = [
     ],
   },
   {
+    name: 'slave-routes-a-script-itself',
+    rule: 'L6',
+    leavesOut:
+      'A script with a random first key runs outside its lane, and is taken for a write that is done.',
+    test: STEPS,
+    isOfTransactions: true,
+    edits: [
+      {
+        file: 'src/slave/serving/commands/command-keys.ts',
+        find: 'client.routingKey === undefined',
+        replace: 'true',
+      },
+    ],
+  },
+  {
     name: 'host-is-not-locked-between-attempts',
     rule: 'Y16',
     leavesOut: 'A script that names a key after a new stream id needs another key in each attempt.',

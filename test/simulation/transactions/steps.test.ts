@@ -294,6 +294,13 @@ describe('a transaction over two partitions', () => {
     expect(valuesIn(scene)).to.deep.equal(['1', '1']);
   });
 
+  it('runs each call of a script that declares no key, and names its first key at random', () => {
+    const scene = new Scene();
+    const script = "local name = 'k' .. math.random(1e9) redis.call('SET', name, 1) return name";
+    const names = Array.from({ length: 20 }, (_, at) => scene.send(at % 2, ['EVAL', script, 0]).wait());
+    expect(scene.say('KEYS', '*')).to.have.members([...new Set(names)]);
+  });
+
   it('goes before a younger one once it has been refused', () => {
     const scene = new Scene();
     const finish = scene.hold('finish', scene.b);

@@ -163,6 +163,7 @@ const rows = {
   served: internal('[partition number]', 'The gateway is there, and has the deliveries up to this number'),
   three: internal('command ...', 'Answers in RESP3'),
   as: internal('user command ...', "Runs a command whose scripts have this user's permissions"),
+  at: internal('database key command ...', "Runs a script without declared keys in this key's partition"),
   script: internal('[name text]', 'Later commands name this script'),
   part: internal('name from', 'The next part of a long reply'),
   scanpart: internal('partition after count', 'A page of keys and values'),

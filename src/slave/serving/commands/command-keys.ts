@@ -40,21 +40,29 @@ export class CommandKeys {
     const { connection } = client;
     const { database } = connection;
     const keys = keysIn(database, keysOf(spec, args));
-    const { scripts } = this.#host.state.config;
     if (keys.length > 0) return keys;
     if (isOnOnlyPartition(spec) && (this.#host.state.view?.settings.partitions ?? 1) === 1) return [ANYWHERE];
     if (spec.group !== 'scripting') {
       connection.reply(refusalWithoutKeys(spec, args));
       return undefined;
     }
-    const { view } = this.#host.state;
+    return client.routingKey === undefined ? this.#ofTrialRun(client, args) : [client.routingKey];
+  }
+
+  #ofTrialRun(client: Client, args: readonly Buffer[]): readonly Key[] | undefined {
+    const { connection } = client;
+    const { database } = connection;
+    const {
+      view,
+      config: { scripts },
+    } = this.#host.state;
     const writeSet = new WriteSet(
       nowhere(this.#host.wall(), view && databasesOf(view)),
       database,
       client.user,
     );
     const begun: Beginning = scripts.begin(args, writeSet, view?.settings.partitions);
-    if (begun.kind === 'keys') return routingKeysOf(client, begun.keys);
+    if (begun.kind === 'keys') return begun.keys;
     if (writeSet.messages.length > 0) return this.#publishFor(client, writeSet.messages, begun.reply);
     connection.reply(begun.reply);
     return undefined;
@@ -71,10 +79,6 @@ export class CommandKeys {
     return undefined;
   }
 }
-
-/** A gateway routes a script by the first key that it uses, and takes over if the others are elsewhere (Y15). */
-const routingKeysOf = ({ isServer }: Client, keys: readonly Key[]): readonly Key[] =>
-  isServer ? keys.slice(0, 1) : keys;
 
 export function slotFor(keys: readonly Key[], sharding: Sharding): Slot | Failure {
   const first = keys.at(0);

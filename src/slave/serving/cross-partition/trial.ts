@@ -50,7 +50,7 @@ export function replicaAt({ replicas }: State, { partition }: Step): Replica {
 
 export function trialOf(step: RunStep, base: WriteSet, environment: Environment = base): Trial {
   const { attempt, share, budget } = step;
-  const view = stepViewOf(base, share.copies, environment);
+  const view = stepViewOf(base, share.copies, environment, step.state.config.scripts);
   const writeSet = new WriteSet(view, 0, base.user);
   const left = budget.copiesFor(share);
   const { bytes: allowed } = left;

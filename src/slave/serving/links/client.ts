@@ -7,7 +7,7 @@ import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import { Transaction } from '../../../redis/frontend/transactions/transaction.ts';
 import type { User } from '../../../redis/keyspace/rights.ts';
 import { OWN_CLIENT, SERVER } from '../../../redis/acl/user.ts';
-import type { Partition } from '../../../common/ids.ts';
+import type { Key, Partition } from '../../../common/ids.ts';
 import type { Failure } from '../../../common/reply.ts';
 import { GroupWriter } from '../../../common/commit-group.ts';
 import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
@@ -34,6 +34,8 @@ export class Client<Connection extends Answering = Answering> {
   names: CommandNames | undefined;
   /** Keeps commands in order across refusals and retries. Set only for a gateway's link. */
   order: LinkOrder<InFlight> | undefined;
+  /** The key by which a gateway has routed the current script, which declares none (L6). */
+  routingKey: Key | undefined = undefined;
   readonly pending = new PendingCommands();
   readonly writer = new GroupWriter();
   /** Callbacks to run once the client has no pending commands. */
