@@ -6,11 +6,11 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { hasSetAside } from '../../../src/storage/integrity/io/set-aside.ts';
-import { pause } from '../../support/processes/program.ts';
+import { pause, until } from '../../support/processes/program.ts';
 import { changingFlushes } from '../../support/processes/tools.ts';
 import { type Fault, missing, startAgain, victimOf, type World } from '../fault.ts';
 import { RespClient } from '../resp-client.ts';
@@ -35,7 +35,7 @@ const START_PATIENCE_MS = 60_000;
 
 const ORDER_MS = 1_000;
 
-/** It attaches to some tens of threads. */
+/** Once strace has seized all threads, it still has to stop and restart each of them. */
 const ATTACH_MS = 300;
 
 const slow: Fault = {
@@ -65,6 +65,7 @@ const failing: Fault = {
 };
 
 async function attached(server: Server, rule: string): Promise<ChildProcess> {
+  const { pids } = server;
   const tracer = spawn(
     'strace',
     [
@@ -72,14 +73,21 @@ async function attached(server: Server, rule: string): Promise<ChildProcess> {
         FOLDERS.map((folder) => join(server.spec.dir, folder)),
         rule,
       ),
-      ...server.pids.flatMap((pid) => ['-p', `${pid}`]),
+      ...pids.flatMap((pid) => ['-p', `${pid}`]),
     ],
     { stdio: 'ignore' },
   );
   await Promise.race([once(tracer, 'spawn'), once(tracer, 'error')]);
+  await until('traced', () => tracer.exitCode !== null || !pids.some(hasUntracedThread));
   await pause(ATTACH_MS);
   return tracer;
 }
+
+const hasUntracedThread = (pid: number): boolean =>
+  existsSync(`/proc/${pid}`) &&
+  readdirSync(`/proc/${pid}/task`)
+    .map((thread) => readFileSync(`/proc/${pid}/task/${thread}/status`, 'utf8'))
+    .some((status) => /^TracerPid:\s+0$/m.test(status) && !/^State:\s+Z/m.test(status));
 
 /** Lets go of the server; killed, it would leave a thread of it standing still. */
 async function detach(tracer: ChildProcess): Promise<void> {
