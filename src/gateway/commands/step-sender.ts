@@ -59,7 +59,7 @@ export function sendSteps(
 }
 
 const withSteps = (message: StepsMessage, some: readonly Step[]): StepsMessage =>
-  some.length === message.steps.length ? message : ({ ...message, steps: some } as StepsMessage); // They are its own steps.
+  some.length === message.steps.length ? message : ({ ...message, steps: some } as StepsMessage); // The steps are of the message's kind.
 
 /** The owners answer at the same time, so each gets an equal share of the gateway's memory. */
 const forOneOf = (owners: number, message: StepsMessage): StepsMessage =>

@@ -266,7 +266,7 @@ function waits(state: State, task: Task, awaited: Awaited): boolean {
   if (awaited.kind === 'turn') {
     leaveTurn(state, task);
     task.turn = state.queues.enter(task, awaited.keys);
-    // Its claims would hold up the transactions that it now waits for.
+    // A transaction that queues again drops its claims, which would hold up the transactions ahead of it.
     if (task.turn.missing > 0) unclaim(state, task.txn);
     return task.turn.missing > 0;
   }

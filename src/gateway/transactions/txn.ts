@@ -32,8 +32,9 @@ export interface Txn extends Planned {
   readonly lastTryAt: Instant;
   /** Whether the client has left. */
   isAbandoned: boolean;
-  /** Both decide the transaction's turn (`turns.ts`). */
+  /** Whether the transaction shares its turn at the host's keys with others (`turns.ts`). */
   sharesHost: boolean;
+  /** Whether the decision needs more than its share of the gateway's memory. */
   hasLargeDecision: boolean;
   priority: number | undefined;
   ttlMs: number;
