@@ -1,4 +1,4 @@
-/** Foreign servers that run while something is measured, and end with it. */
+/** Foreign servers that run while something is measured, and end with it. They have Piazza's priority. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,7 @@ import { freePort } from '../support/processes/free-port.ts';
 import { until } from '../support/processes/program.ts';
 import { guardGroup } from '../support/processes/session.ts';
 import { runTool } from '../support/processes/tools.ts';
+import { giveEqualPriority } from './equal-priority.ts';
 
 export interface Background {
   readonly pid: number;
@@ -27,6 +28,7 @@ export function inBackground(
 ): Background {
   const child = spawn(program, args, { stdio: 'ignore', detached });
   if (detached) guardGroup(child);
+  giveEqualPriority(child.pid, { detached });
   const ended = new Promise((resolve) => child.once('close', resolve));
   const kill = (): void => {
     child.kill('SIGKILL');

@@ -11,7 +11,8 @@
  * and so a share of the processors, of its own. The rate is fixed and does not wait for replies. Before that, on the
  * quiet machine, the processor time is taken that the servers need for nothing, and for 200 writes a second.
  *
- * Where root runs this, Piazza takes a larger share of the processors by itself (src/common/io/priority.ts). As another user would see it:
+ * Where root runs this, Piazza takes a larger share of the processors by itself (src/common/io/priority.ts), and Redis and etcd
+ * are given the same. As another user would see it:
  *
  *   nice -n 1 npm run bench -- busy
  *

@@ -10,6 +10,7 @@ import { processorMsOf } from '../support/processes/processor-time.ts';
 import { Program, until } from '../support/processes/program.ts';
 import { startServer, valkey9 } from '../support/processes/real-redis.ts';
 import { toolOutput } from '../support/processes/tools.ts';
+import { giveEqualPriority } from './equal-priority.ts';
 
 export interface Contender {
   readonly host: string;
@@ -105,6 +106,7 @@ async function startValkey(): Promise<Contender> {
   const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--repl-diskless-sync-delay', '0'];
   const master = await startServer(program, ...durable);
   const replica = await startServer(program, ...durable, '--replicaof', HOST, `${master.port}`);
+  for (const { pid } of [master, replica]) giveEqualPriority(pid);
   const info = (): Promise<string> =>
     toolOutput('redis-cli', ['-p', `${master.port}`, 'info', 'replication']);
   await until('replicating', async () => (await info()).includes('state=online'));

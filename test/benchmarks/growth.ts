@@ -17,6 +17,7 @@ import { times } from '../comparison/dice.ts';
 import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
 import { startRedis } from '../support/processes/real-redis.ts';
 import { type Trial, trials } from './growth-trials.ts';
+import { giveEqualPriority } from './equal-priority.ts';
 import { machineFacts, progress, publish, table } from './report.ts';
 
 const { values } = parseArgs({
@@ -108,6 +109,7 @@ async function measure(name: string, port: number, pid: number): Promise<readonl
 
 const facts = machineFacts();
 const redis = await startRedis();
+giveEqualPriority(redis.pid);
 const theirs = await measure('Redis', redis.port, redis.pid ?? 0).finally(redis.stop);
 const cluster = await ClusterProcesses.start({
   slaves: 1,

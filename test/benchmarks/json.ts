@@ -14,6 +14,7 @@ import { HOST } from '../support/processes/cluster-processes.ts';
 import { pause } from '../support/processes/program.ts';
 import { startValkey } from '../support/processes/real-redis.ts';
 import { closedLoad } from './closed-load.ts';
+import { giveEqualPriority } from './equal-priority.ts';
 import { type Contender, processorMsAt, startShape } from './everyday-contenders.ts';
 import { redisBenchmark } from './redis-benchmark.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
@@ -101,6 +102,7 @@ async function figuresOf({ document, args }: Work, at: Contender, requests: numb
 
 async function startOracle(module: string): Promise<Contender> {
   const server = await startValkey('--loadmodule', module, '--appendonly', 'yes', '--appendfsync', 'always');
+  giveEqualPriority(server.pid);
   return {
     host: HOST,
     port: server.port,

@@ -15,7 +15,7 @@ import { getPriority, setPriority } from 'node:os';
 import { type Call, native } from './native.ts';
 
 /** About ten times the scheduling weight of nice 0. */
-const NICE = -10;
+export const NICE = -10;
 const LOWEST = 19;
 
 export function raisePriority(): void {
