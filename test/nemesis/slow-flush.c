@@ -17,14 +17,15 @@ static long delay_ms(void) {
   return length > 0 ? atol(text) : 0;
 }
 
-static long now_ms(void) {
+static long now_us(void) {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
-  return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+  return now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
 static void wait_for_disk(void) {
-  for (long began = now_ms(); now_ms() - began < delay_ms();) usleep(10000);
+  long began = now_us(), left_us;
+  while ((left_us = delay_ms() * 1000 - (now_us() - began)) > 0) usleep(left_us < 10000 ? left_us : 10000);
 }
 
 int fsync(int fd) {
@@ -38,7 +39,7 @@ int fdatasync(int fd) {
 }
 
 ssize_t pwrite64(int fd, const void *bytes, size_t length, off64_t at) {
-  if (fcntl(fd, F_GETFL) & O_DIRECT) wait_for_disk();
+  if (fcntl(fd, F_GETFL) & (O_DIRECT | O_DSYNC)) wait_for_disk();
   return syscall(SYS_pwrite64, fd, bytes, length, at);
 }
 
