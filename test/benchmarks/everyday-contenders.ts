@@ -1,21 +1,23 @@
-/** The servers that `everyday.ts`, `latency.ts` and `costs.ts` compare. All flush every write to the disk. */
+/** The servers that `everyday.ts`, `applications.ts` and other benchmarks compare. All flush every write to the disk. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
 import { HOST } from '../support/processes/cluster-processes.ts';
+import { freePort } from '../support/processes/free-port.ts';
 import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { processorMsOf } from '../support/processes/processor-time.ts';
 import { Program, until } from '../support/processes/program.ts';
 import { startServer, valkey9 } from '../support/processes/real-redis.ts';
-import { toolOutput } from '../support/processes/tools.ts';
+import { hasTool, toolOutput } from '../support/processes/tools.ts';
+import { inBackground } from './background.ts';
 import { giveEqualPriority } from './equal-priority.ts';
 
 export interface Contender {
   readonly host: string;
   readonly port: number;
-  /** Of all its processes. */
+  /** Of all its processes. The first one is the server at `port`. */
   readonly pids: readonly number[];
   stop(): Promise<void>;
 }
@@ -95,24 +97,44 @@ async function startMaster(dist: string, replicas: number): Promise<Contender> {
     'mymaster',
   ]);
   const [host, port] = named.split('\n');
-  const pids = servers.map(({ program }) => program.pid);
+  const pids = servers
+    .toSorted((a, b) => Number(b.host === host) - Number(a.host === host))
+    .map(({ program }) => program.pid);
   return { host, port: Number(port), pids, stop: () => removeAll(servers) };
 }
 
-/** With a replica, for which no write waits. */
-async function startValkey(): Promise<Contender> {
+/** A master and its replicas. No write waits for the replicas, unless its client sends `WAIT`. */
+export async function startValkey(replicas = 1): Promise<Contender> {
   const { program } = valkey9();
   if (program === undefined) throw new Error('this needs Valkey 9, on the PATH or in VALKEY_9_SERVER');
   const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--repl-diskless-sync-delay', '0'];
   const master = await startServer(program, ...durable);
-  const replica = await startServer(program, ...durable, '--replicaof', HOST, `${master.port}`);
-  for (const { pid } of [master, replica]) giveEqualPriority(pid);
+  const servers = [master];
+  while (servers.length <= replicas)
+    servers.push(await startServer(program, ...durable, '--replicaof', HOST, `${master.port}`));
+  for (const { pid } of servers) giveEqualPriority(pid);
   const info = (): Promise<string> =>
     toolOutput('redis-cli', ['-p', `${master.port}`, 'info', 'replication']);
-  await until('replicating', async () => (await info()).includes('state=online'));
+  await until('replicating', async () => (await info()).match(/state=online/g)?.length === replicas);
   const stop = (): Promise<void> => {
-    for (const server of [replica, master]) server.stop();
+    for (const server of servers.toReversed()) server.stop();
     return Promise.resolve();
   };
-  return { host: HOST, port: master.port, pids: [master.pid ?? 0, replica.pid ?? 0], stop };
+  return { host: HOST, port: master.port, pids: servers.map(({ pid }) => pid ?? 0), stop };
+}
+
+/** One server without a replica. */
+export async function startKvrocks(): Promise<Contender> {
+  const program = process.env['KVROCKS_SERVER'] ?? 'kvrocks';
+  if (!hasTool(program)) throw new Error('this needs Kvrocks, on the PATH or in KVROCKS_SERVER');
+  const [port, dir] = [await freePort(), mkdtempSync(join(tmpdir(), 'piazza-kvrocks-'))];
+  const where = ['--bind', HOST, '--port', `${port}`, '--dir', dir];
+  const server = inBackground(program, [...where, '--rocksdb.write_options.sync', 'yes']);
+  const ping = (): Promise<string> => toolOutput('redis-cli', ['-h', HOST, '-p', `${port}`, 'ping']);
+  await until('answering', async () => (await ping()).startsWith('PONG'));
+  const stop = async (): Promise<void> => {
+    await server.stop();
+    rmSync(dir, { recursive: true, force: true });
+  };
+  return { host: HOST, port, pids: [server.pid], stop };
 }

@@ -12,6 +12,10 @@ export function processorMsOf(pid: number): number {
   return ((Number(fields[11]) + Number(fields[12])) * 1_000) / TICKS_PER_SECOND;
 }
 
+/** In milliseconds, since the process began. The scheduler counts nanoseconds, so this also suits short spans. */
+export const mainThreadMsOf = (pid: number): number =>
+  Number.parseInt(readFileSync(`/proc/${pid}/schedstat`, 'latin1')) / 1e6;
+
 /** How much of one processor each took while this was done, in percent. */
 export async function sharesDuring(
   pids: readonly number[],
