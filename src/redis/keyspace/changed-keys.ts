@@ -55,7 +55,7 @@ export class ChangedKeys {
 }
 
 /** @throws CommandError if the keyspace is spread over several partitions, so that this one cannot list all keys. */
-export function changedKeysOf(data: Underlying): ChangedKeys {
+export function changedKeysOf(data: Pick<Underlying, 'below'>): ChangedKeys {
   const changed: Changed = new KeyMap();
   const committed = data.below?.(changed);
   if (committed === undefined) throw SPREAD;

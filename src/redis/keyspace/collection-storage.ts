@@ -70,12 +70,16 @@ export class CollectionStorage {
   type: StoredType;
   /** A counter that grows with each change, by about the size of the change in bytes. */
   changes = 0;
+  /** What the collection's type has derived from the elements, and keeps up to date while the collection is open. */
+  derived: object | undefined = undefined;
   readonly #context: StorageContext;
   readonly #wasStored: boolean;
   #form: PackedElements | Large;
   /** Whether the collection has stored pages, as opposed to none or pages only in memory. */
   #hasPages = false;
   #uses = 0;
+  /** Whether anything differs from what was last read or saved, even if only the encoding. */
+  #isAltered = false;
   /** Whether Redis would now encode this set as a hash table, even if the cluster cannot persist that flag yet. */
   #hasBecomeTable = false;
 
@@ -119,6 +123,13 @@ export class CollectionStorage {
     return this.size > 0 || (this.type.keepsEmpty && (this.#wasStored || this.changes > 0));
   }
 
+  /** Whether the collection is on stored pages, and is exactly as they and its record say. */
+  get isSavedOnPages(): boolean {
+    const form = this.#form;
+    if (form instanceof PackedElements || !this.#hasPages || this.#isAltered) return false;
+    return form.elements.isSaved && form.index?.isSaved !== false;
+  }
+
   /** The record or the pages, for a search or a change. May first move the collection to pages. */
   use(): PackedElements | Large {
     this.#uses += 1;
@@ -129,10 +140,12 @@ export class CollectionStorage {
   /** Must be called after each change. `bytes` is the length of the texts that were added. */
   noteChange(bytes = 0): void {
     this.changes += CHANGE_BYTES + bytes;
+    this.#isAltered = true;
   }
 
   /** Marks that the collection has outgrown its compact encoding in Redis. */
   outgrow(): void {
+    this.#isAltered = true;
     const form = this.#form;
     if (!(form instanceof PackedElements)) form.isOutgrown = true;
     else if (!isOutgrown(form.bytes)) putHead(form.writable(), this.type, true);
@@ -167,6 +180,7 @@ export class CollectionStorage {
   keepArrivals(places: readonly number[]): void {
     const form = this.#form;
     invariant(!(form instanceof PackedElements), 'a record has its elements in order');
+    this.#isAltered = true;
     const index = Tree.plant(this.#context.pages, ARRIVALS, arrivalRows(places));
     this.#form = { ...form, index, nextArrival: places.length };
     if (this.#hasPages) this.#context.notePlanted([index.root]);
@@ -183,6 +197,7 @@ export class CollectionStorage {
   /** Converts a hash to `type`, which stores expiry times for its fields. */
   addTimes(type: StoredType): void {
     if (this.type === type) return;
+    this.#isAltered = true;
     this.#forgetArrivals();
     const form = this.#form;
     this.type = type;
@@ -208,11 +223,12 @@ export class CollectionStorage {
     if (recordBytes < Infinity) this.#plantAbove(recordBytes);
     const form = this.#form;
     if (form instanceof PackedElements) return this.#checked(form.encoded());
-    if (this.#hasPages) return save(form);
-    if (recordBytes === Infinity) return this.#checked(asRecord(form));
+    if (!this.#hasPages && recordBytes === Infinity) return this.#checked(asRecord(form));
     const record = save(form);
+    form.version += 1;
+    if (!this.#hasPages) this.#context.notePlanted(rootsOf(record));
     this.#hasPages = true;
-    this.#context.notePlanted(rootsOf(record));
+    this.#isAltered = false;
     return record;
   }
 

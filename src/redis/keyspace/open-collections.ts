@@ -1,66 +1,52 @@
 /**
- * Caches the decoded ("open") collections of a write set, which holds the uncommitted changes of a command, transaction
- * or script. Each collection is decoded once, however many commands use it. Its changes are encoded as an *effect* (a
- * put or a delete) when the key's raw value is read, or when the write set ends.
+ * The open collections of a workspace. Each is decoded once, however many commands use it. Its changes are encoded as
+ * *effects* (puts and deletes) when the key's raw value is read, around a script, and when the request ends.
  */
 import { noteWork } from '../../common/memory/drawing.ts';
 import { addAll } from '../../common/util/add-to.ts';
-import { EMPTY } from '../../common/util/empty.ts';
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import { type Elements, type Kind, recordIn } from './elements.ts';
-import type { Effect } from './entry.ts';
-import { CollectionStorage, type StorageContext, type Rules } from './collection-storage.ts';
-import { pagesOf, type Under } from './pages/write-set-pages.ts';
+import { recordIn } from './elements.ts';
+import type { Rules } from './collection-storage.ts';
+import type { Keeper } from './kept-collections.ts';
+import { OpenCollection, type Opener } from './open-collection.ts';
+import { StoredPages, type Under } from './pages/write-set-pages.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
-
-export interface Open {
-  readonly key: Key;
-  readonly storage: CollectionStorage;
-  readonly expiresAt: number;
-  /** Whether the key has an entry, which must be deleted if the collection becomes empty. */
-  isThere: boolean;
-  /** The value of `storage.changes` when the collection was last written. */
-  written: number;
-}
-
-/** An open collection of a transaction or a script, with its state from before the current command used it. */
-export interface Borrowed {
-  readonly open: Open;
-  readonly changes: number;
-  readonly wasThere: boolean;
-}
-
-export const borrowed = (open: Open): Borrowed => ({
-  open,
-  changes: open.storage.changes,
-  wasThere: open.storage.exists,
-});
+import { isChanged, type Use } from './savepoint.ts';
+import type { StoredType } from './stored-type.ts';
 
 /**
  * Beyond these limits, all collections are written and closed between two commands. An open collection takes several
  * times its size in memory.
  */
 const OPEN_MAX = 1_024;
-const UNWRITTEN_BYTES_MAX = 32 << 20;
+const CHANGED_BYTES_MAX = 32 << 20;
 
-export class OpenCollections implements StorageContext {
+export class OpenCollections implements Opener {
   readonly rules: Rules;
   /** The root pages of the collections that were moved to pages. */
   readonly planted: PageId[] = [];
+  /** Whether the effect that is being added encodes an open collection, which earlier commands may have changed. */
+  isWriting = false;
   readonly #under: Under;
-  #open = new KeyMap<Open>();
+  readonly #keeper: Keeper | undefined;
+  #open = new KeyMap<OpenCollection>();
   #pages: Pages | undefined;
-  #unwrittenBytes = 0;
+  #changedBytes = 0;
 
-  constructor(under: Under, rules: Rules) {
+  constructor(under: Under, rules: Rules, keeper: Keeper | undefined) {
     this.#under = under;
     this.rules = rules;
+    this.#keeper = keeper;
   }
 
   get pages(): Pages {
-    return (this.#pages ??= pagesOf(this.#under));
+    return (this.#pages ??= new StoredPages(this.#under));
+  }
+
+  get keepsCollections(): boolean {
+    return this.#keeper !== undefined;
   }
 
   notePlanted(roots: readonly PageId[]): void {
@@ -68,12 +54,12 @@ export class OpenCollections implements StorageContext {
   }
 
   /** @throws CommandError if the key holds another type. */
-  open(key: Key, { type }: Pick<Kind<Elements>, 'type'>): Open {
+  open(key: Key, type: StoredType): OpenCollection {
     const known = this.#open.get(key);
-    if (known?.storage.type.code === type.code) return known;
+    if (known?.isCurrent === true && known.storage.type.code === type.code) return known;
     const found = this.#under.find(key);
-    const storage = new CollectionStorage(type, recordIn(found, type), this);
-    const open = { key, storage, expiresAt: found?.expiresAt ?? 0, isThere: found !== undefined, written: 0 };
+    const earlier = recordIn(found, type) && (known ?? this.#keeper?.take(key));
+    const open = earlier?.resume(found, this) === true ? earlier : new OpenCollection(key, type, found, this);
     this.#open.set(key, open);
     return open;
   }
@@ -81,58 +67,69 @@ export class OpenCollections implements StorageContext {
   /** Turns the unwritten changes of the collection at this key into effects. */
   write(key: Key): void {
     const open = this.#open.get(key);
-    if (open !== undefined) this.#write(open);
-  }
-
-  #write(open: Open): void {
-    noteWork();
-    const { key, storage, expiresAt, isThere } = open;
-    if (open.written === storage.changes) return;
-    open.written = storage.changes;
-    open.isThere = storage.exists;
-    const value = storage.save();
-    if (open.isThere) this.#under.add({ kind: 'put', key, value, isCollection: true, expiresAt });
-    else if (isThere) this.#under.add({ kind: 'delete', key, isEmptied: true });
+    if (open?.isUnwritten === true) this.#write(open);
   }
 
   writeAll(): void {
-    for (const open of this.#open.list()) this.#write(open);
+    for (const open of this.#open.list()) if (open.isUnwritten) this.#write(open);
   }
 
-  /** Closes a collection whose key is being overwritten or deleted. Unwritten changes are lost. */
-  forget(key: Key): void {
-    this.#open.delete(key);
-  }
-
-  /** Returns the effects of one finished command of a transaction or script on the open collections that it used. */
-  takeBackAll(all: readonly Borrowed[]): readonly Effect[] {
-    const effects: Effect[] = [];
-    for (const used of all) {
-      const effect = this.#takeBack(used);
-      if (effect !== undefined) effects.push(effect);
+  #write(open: OpenCollection): void {
+    noteWork();
+    const { isWriting } = this;
+    this.isWriting = true;
+    try {
+      const effect = open.save();
+      if (effect !== undefined) this.#under.add(effect);
+    } finally {
+      this.isWriting = isWriting;
     }
-    return effects;
   }
 
   /**
-   * Returns the effect of a finished command on this collection. The effect lacks the value, which is not encoded yet.
+   * Closes a collection whose key is being overwritten or deleted. Unwritten changes are lost. A large collection may
+   * be resumed, since EXPIRE puts the same record again.
    */
-  #takeBack({ open, changes, wasThere }: Borrowed): Effect | undefined {
-    const { key, storage, expiresAt } = open;
-    if (storage.changes === changes) return undefined;
-    this.#unwrittenBytes += storage.changes - changes;
-    if (storage.exists) return { kind: 'put', key, value: EMPTY, isCollection: true, expiresAt };
+  close(key: Key): void {
+    const open = this.#open.get(key);
+    if (open === undefined) return;
+    open.isCurrent = false;
+    if (!open.isResumable) this.#open.delete(key);
+  }
+
+  /** Writes all collections, and closes the small ones. To be called between commands. */
+  settle(): void {
+    this.writeAll();
+    for (const { key } of this.#open.list()) this.close(key);
+  }
+
+  /** Forgets all collections, and their unwritten changes. */
+  drop(): void {
+    this.#open = new KeyMap();
+    this.#changedBytes = 0;
+  }
+
+  /** Ends a command's use of a collection. */
+  release(use: Use): void {
+    if (!isChanged(use)) return;
+    const { key, storage } = use.open;
+    this.#changedBytes += storage.changes - use.changes;
+    if (storage.exists || this.#open.get(key) !== use.open) return;
     // Close the emptied collection, so that a new one at this key does not inherit its expiry time or pages.
     this.write(key);
-    this.forget(key);
-    return wasThere ? { kind: 'delete', key, isEmptied: true } : undefined;
+    this.close(key);
   }
 
   /** To be called between commands. */
   closeIfFull(): void {
-    if (this.#open.size <= OPEN_MAX && this.#unwrittenBytes <= UNWRITTEN_BYTES_MAX) return;
+    if (this.#open.size <= OPEN_MAX && this.#changedBytes <= CHANGED_BYTES_MAX) return;
     this.writeAll();
-    this.#open = new KeyMap();
-    this.#unwrittenBytes = 0;
+    this.drop();
+  }
+
+  /** Leaves the large collections to later requests. All effects must be in a log entry. */
+  keep(): void {
+    for (const open of this.#open.list()) if (open.isResumable) this.#keeper?.keep(open);
+    this.drop();
   }
 }

@@ -1,7 +1,5 @@
 /**
- * A command's write set: its view of the data, and its uncommitted changes. Reads fall through these layers:
- *
- *     a command's write set ─► that of its transaction or script ─► uncommitted writes ─► committed ones ─► the store
+ * A command's write set: its view of the data, through which it changes its request's workspace (`workspace.ts`).
  *
  * A command is a function of its arguments (its name first) and a write set. It reads and writes through the write set,
  * and returns its reply. The changes stay private until the command's caller takes the effects. Only effects are logged
@@ -12,8 +10,8 @@
  *     writeSet.open(name, Hash)   a hash, or an empty one               changed in place, saved when the command ends
  *     writeSet.entry(name)        the raw entry, of any type            writeSet.put(name, entry), writeSet.delete(name)
  *
- * Each command of a transaction or a script gets a nested write set, called a *part*. Parts borrow their parent's open
- * collections (`open-collections.ts`), and change them in place.
+ * A script, and each command of a transaction or script, gets a write set of its own, called a *part*. Parts share the
+ * workspace, and have their own database, keyspace events and savepoint.
  *
  * A key of the wrong type throws a `CommandError` (`command-error.ts`). Commands are run only by `../commands/run.ts`.
  *
@@ -22,47 +20,39 @@
  *   2. No effect puts an already expired value. The key is deleted instead, if it exists (but see `isFromSource`).
  *   3. No effect puts an empty collection, unless its type has `keepsEmpty`.
  */
-import { noteWork, draw, MEASURED_BYTES } from '../../common/memory/drawing.ts';
 import type { Message } from '../../common/pubsub.ts';
 import { type DatabaseMap, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Feature } from '../../common/feature-version.ts';
-import { KeyMap } from '../../common/util/key-map.ts';
 import type { Prng } from '../../common/util/prng.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from './dumped-keys.ts';
 import type { Replayed } from './locks/records.ts';
 import type { User } from './rights.ts';
-import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../common/limits.ts';
+import { KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../common/limits.ts';
 import type { ReplyPart } from './reply-part.ts';
-import { allKeysOf, type ChangedKeys, changedKeysOf } from './changed-keys.ts';
-import { checkKnown, stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
+import { allKeysOf } from './changed-keys.ts';
+import { stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
 import type { Elements, Kind } from './elements.ts';
 import { ENCODING_LIMITS_PRESET, type EncodingLimits } from './encoding-limits.ts';
-import {
-  type AllKeys,
-  bytesOfEffect,
-  type Changed,
-  type Committed,
-  type Effect,
-  type Entry,
-} from './entry.ts';
-import { isGone } from './field-times.ts';
+import type { AllKeys, Changed, Committed, Effect, Entry } from './entry.ts';
+import type { Keeper } from './kept-collections.ts';
 import type { Lookups } from './lookups.ts';
-import { type Borrowed, borrowed, type Open, OpenCollections } from './open-collections.ts';
-import { removePage, type Under } from './pages/write-set-pages.ts';
+import { removePage } from './pages/write-set-pages.ts';
 import { isLargeEntry, type Large, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
+import type { Savepoint } from './savepoint.ts';
 import type { TypeOfRecord } from './stored-type.ts';
 import type { ScriptRunner, Underlying } from './underlying.ts';
 import { ELSEWHERE, TOO_LONG, TOO_MUCH, NO_SEARCH } from './command-error.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, NO_TIME } from './time.ts';
 import { wholeOf, wholeStringOf, movedToPages, needsPages, copyOfLarge } from './whole-values.ts';
+import { Workspace } from './workspace.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -93,24 +83,17 @@ export class WriteSet implements Data, ReadView {
   /** The requested part of a long reply. It applies only to the command itself, not to commands that it calls. */
   replyPart: ReplyPart | undefined = undefined;
   isInScript = false;
-  /** Shared with nested write sets. */
+  /** Shared with the parts. */
   lookups: Lookups | undefined = undefined;
   /**
    * Whether the commands are replayed from a source Redis during a live migration. The source then decides when keys
    * and fields expire (protocol T2).
    */
   isFromSource: boolean;
-  /**
-   * The latest expiry time of a hash field that was treated as expired. After a failover, the new owner's clock must
-   * not be behind this time, or the field would reappear (protocol, H1).
-   */
-  lapsedAt = NEVER;
   /** The number of hash fields that were removed because they had expired. */
   expiredFields = 0;
   /** The number of keys that were deleted by an expiry time in the past. */
   expiredKeys = 0;
-  /** The total size of the effects. */
-  writtenBytes = 0;
   readonly wantsChanges: boolean;
   /**
    * Maps clients' database numbers to stored ones (see SWAPDB). Code that replaces the map must also write it to the
@@ -118,26 +101,26 @@ export class WriteSet implements Data, ReadView {
    */
   databaseMap: DatabaseMap;
   readonly #readView: ReadView;
-  /** The last effect on each key. */
-  #effects: KeyMap<Effect> | undefined;
-  #opened: OpenCollections | undefined;
-  /** The parent write set whose open collections this command borrows, and the collections borrowed so far. */
-  #lender: WriteSet | undefined;
-  #borrowed: KeyMap<Borrowed> | undefined;
-  #changed: ChangedKeys | undefined;
-  #expired: KeyMap<Key> | undefined;
+  readonly #workspace: Workspace;
+  /** The write set of the transaction or script that this part belongs to. */
+  readonly #parent: WriteSet | undefined;
+  /** Undefined if undoing this write set empties the workspace. */
+  #savepoint: Savepoint | undefined;
   #changes: KeyChange[] | undefined;
   #messages: Message[] | undefined;
-  #wholeBytesMax = 0;
   #isLate: (() => boolean) | undefined;
 
-  constructor(readView: ReadView, database = 0, user?: User) {
+  /** Only `begin` and `beginCommand` give a `parent`. */
+  constructor(readView: ReadView, database = 0, user?: User, parent?: WriteSet) {
+    const around = parent ?? readView;
     this.#readView = readView;
+    this.#parent = parent;
+    this.#workspace = parent === undefined ? new Workspace(readView, this) : parent.#workspace;
     this.database = database;
     this.user = user;
-    this.isFromSource = readView.isFromSource === true;
-    this.wantsChanges = readView.wantsChanges ?? true;
-    this.databaseMap = readView.databaseMap ?? UNSWAPPED;
+    this.isFromSource = around.isFromSource === true;
+    this.wantsChanges = around.wantsChanges ?? true;
+    this.databaseMap = around.databaseMap ?? UNSWAPPED;
   }
 
   get now(): Stamp {
@@ -185,7 +168,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   get writtenBytesMax(): number {
-    return Math.max(this.#readView.writtenBytesMax ?? WRITTEN_BYTES_MAX, this.#wholeBytesMax);
+    return Math.max(this.#readView.writtenBytesMax ?? WRITTEN_BYTES_MAX, this.#workspace.wholeBytesMax);
   }
 
   /**
@@ -193,7 +176,7 @@ export class WriteSet implements Data, ReadView {
    * request.
    */
   writeWhole(): void {
-    this.#wholeBytesMax = wholeWrittenBytesMaxOf(this);
+    this.#workspace.wholeBytesMax = wholeWrittenBytesMaxOf(this);
   }
 
   get stringBytesMax(): number {
@@ -216,17 +199,31 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.scripts;
   }
 
+  /** The effects of the whole request. */
   get effects(): readonly Effect[] {
-    return this.#effects === undefined ? NOTHING : this.#effects.list();
+    return this.#workspace.effects;
+  }
+
+  /** The total size of this write set's effects. */
+  get writtenBytes(): number {
+    return this.#workspace.writtenBytes - (this.#savepoint?.earlierBytes ?? 0);
+  }
+
+  /**
+   * The latest expiry time of a hash field that was treated as expired. After a failover, the new owner's clock must
+   * not be behind this time, or the field would reappear (protocol, H1).
+   */
+  get lapsedAt(): number {
+    return this.#workspace.lapsedAt;
   }
 
   /** The keys that were found expired. Once reported as gone, they must never reappear (protocol, W4). */
   get expired(): readonly Key[] {
-    return this.#expired === undefined ? NOTHING : this.#expired.list();
+    return this.#workspace.expired;
   }
 
   /**
-   * The keyspace events from nested write sets and `tell`, in order. If undefined, the command table names the events.
+   * The keyspace events from parts and `tell`, in order. If undefined, the command table names the events.
    */
   get changes(): readonly KeyChange[] | undefined {
     return this.#changes;
@@ -239,7 +236,7 @@ export class WriteSet implements Data, ReadView {
 
   /** The root pages of the B+ trees that were created for large collections. Some may have been deleted again since. */
   get planted(): readonly PageId[] {
-    return this.#opened?.planted ?? NOTHING;
+    return this.#workspace.planted;
   }
 
   get(name: Key): Entry | undefined {
@@ -262,32 +259,14 @@ export class WriteSet implements Data, ReadView {
 
   open<T extends Elements>(name: Key, kind: Kind<T>): T {
     const key = this.keyOf(name);
-    const { storage } = this.#borrow(key, kind) ?? this.#collections.open(key, kind);
+    const storage = this.#workspace.open(key, kind.type);
     this.lookups?.looked(key, storage.exists);
     return new kind(storage);
   }
 
-  /**
-   * Borrows an open collection from the parent write set. Returns undefined if saving the collection might fail,
-   * because the error must be reported by this command, not later by the parent.
-   */
-  #borrow(key: Key, kind: Kind<Elements>): Open | undefined {
-    const lender = this.#lender;
-    if (lender === undefined || this.#effects?.has(key) === true) return undefined;
-    if (this.recordBytes === Infinity || this.hasStringsOnly === true) return undefined;
-    if (isLongKey(key) && this.hasShortKeysOnly === true) return undefined;
-    const open = lender.#collections.open(key, kind);
-    const known = (this.#borrowed ??= new KeyMap<Borrowed>());
-    if (known.get(key)?.open !== open) known.set(key, borrowed(open));
-    return open;
-  }
-
-  /**
-   * Whether this command has changed a collection borrowed from its transaction or script. Such a change can be undone
-   * only by undoing the whole transaction or script.
-   */
-  get hasChangedBorrowed(): boolean {
-    return (this.#borrowed?.list() ?? NOTHING).some(({ open, changes }) => open.storage.changes > changes);
+  /** Whether this part has changed a collection, which can be undone only with its whole transaction or script. */
+  get isIrreversible(): boolean {
+    return this.#savepoint?.isOverrun === true;
   }
 
   whole(found: Entry): Entry {
@@ -299,7 +278,7 @@ export class WriteSet implements Data, ReadView {
     if (!isLargeEntry(entry)) return entry;
     this.writeWhole();
     const value = copyOfLarge(entry.value, this);
-    this.#collections.notePlanted(rootsOf(value));
+    this.#workspace.collections.notePlanted(rootsOf(value));
     return { ...entry, value };
   }
 
@@ -314,26 +293,13 @@ export class WriteSet implements Data, ReadView {
   }
 
   allKeys(): AllKeys {
-    const lender = this.#effects === undefined && this.#opened === undefined ? this.#lender : undefined;
-    const changed = lender === undefined ? changedKeysOf(this) : lender.#keptChanged();
+    const changed = this.#workspace.changedKeys();
     this.stray();
     return allKeysOf(changed, this);
   }
 
-  /**
-   * The changed keys, cached for this transaction's or script's commands. The underlying data does not change while
-   * they run.
-   */
-  #keptChanged(): ChangedKeys {
-    this.#opened?.writeAll();
-    return (this.#changed ??= changedKeysOf(this));
-  }
-
   below(changed: Changed): Committed | undefined {
-    this.#opened?.writeAll();
-    for (const [key, effect] of this.#effects ?? NOTHING)
-      if (!changed.has(key)) changed.set(key, effect.kind === 'put' ? effect : undefined);
-    return this.#readView.below?.(changed);
+    return this.#workspace.below(changed);
   }
 
   /**
@@ -341,42 +307,21 @@ export class WriteSet implements Data, ReadView {
    * `abandonment`). Returns the number of changed records.
    */
   removePage(note: Key): number {
-    return removePage(note, this.#under);
-  }
-
-  get #under(): Under {
-    const random = this.repetition?.pageRandom ?? this.random;
-    return { random, find: (key) => this.find(key), add: (effect) => this.#add(effect) };
+    return removePage(note, this.#workspace);
   }
 
   get pages(): Pages {
-    return this.#collections.pages;
-  }
-
-  get #collections(): OpenCollections {
-    return (this.#opened ??= new OpenCollections(this.#under, this));
+    return this.#workspace.collections.pages;
   }
 
   /** Looks up a stored key. An expired entry counts as absent. */
   find(key: Key): Entry | undefined {
-    noteWork();
-    this.#opened?.write(key);
-    const effect = this.#effects?.get(key);
-    if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
-    const found = this.#readView.find(key);
-    // One look at a value is never measured, so that a full server can delete it. What keeps the value draws all of it.
-    draw(Math.min(found?.value.length ?? 0, MEASURED_BYTES / 2));
-    if (found === undefined || !isGone(found, this.expiredUpTo)) return found;
-    (this.#expired ??= new KeyMap<Key>()).set(key, key);
-    return undefined;
+    return this.#workspace.find(key);
   }
 
   /** Whether this write set has created the key. */
   hasMade(key: Key): boolean {
-    const used = this.#borrowed?.get(key);
-    const before = used === undefined ? this.#readView.find(key) : undefined;
-    const wasThere = used?.wasThere ?? (before !== undefined && !isGone(before, this.expiredUpTo));
-    return !wasThere && this.find(key) !== undefined;
+    return this.#workspace.hasMade(key, this.#savepoint);
   }
 
   /** Puts a string. */
@@ -386,29 +331,31 @@ export class WriteSet implements Data, ReadView {
 
   /** Like `set`, for a string that differs little from the key's current value. */
   edit(name: Key, value: Buffer, expiresAt: number = NEVER): void {
-    this.set(name, value, expiresAt);
-    const effect = this.#effects?.get(this.keyOf(name));
-    if (effect?.kind === 'put') this.#effects?.set(effect.key, { isEdit: true, ...effect });
+    if (isPast(expiresAt, this.expiredUpTo)) return this.expire(name);
+    const key = this.#overwritten(name);
+    this.#workspace.add({ isEdit: true, kind: 'put', key, value, isCollection: false, expiresAt });
   }
 
   put(name: Key, { value, isCollection, expiresAt }: Entry): void {
     if (isPast(expiresAt, this.expiredUpTo)) return this.expire(name);
+    const key = this.#overwritten(name);
+    const isTooLong = isCollection && needsPages(value, this);
+    const record = isTooLong ? movedToPages(value, this, this.#workspace.collections) : value;
+    this.#workspace.add({ kind: 'put', key, value: record, isCollection, expiresAt });
+  }
+
+  /** Prepares for a new value at this name, and returns its stored key. */
+  #overwritten(name: Key): Key {
     const key = this.keyOf(name);
-    this.#opened?.forget(key);
+    this.#workspace.close(key);
     this.lookups?.put(key);
-    this.#add({
-      kind: 'put',
-      key,
-      value: isCollection && needsPages(value, this) ? movedToPages(value, this, this.#collections) : value,
-      isCollection,
-      expiresAt,
-    });
+    return key;
   }
 
   /** Saves a paged value that was changed or created without `open`, and puts it at the key. */
   putLarge(name: Key, large: Large, expiresAt: number): void {
     const value = save(large);
-    if (large.version === 0) this.#collections.notePlanted(rootsOf(value));
+    if (large.version === 0) this.#workspace.collections.notePlanted(rootsOf(value));
     this.put(name, { value, isCollection: true, expiresAt });
   }
 
@@ -416,8 +363,8 @@ export class WriteSet implements Data, ReadView {
   delete(name: Key): boolean {
     const key = this.keyOf(name);
     const isThere = this.find(key) !== undefined;
-    this.#opened?.forget(key);
-    if (isThere) this.#add({ kind: 'delete', key });
+    this.#workspace.close(key);
+    if (isThere) this.#workspace.add({ kind: 'delete', key });
     return isThere;
   }
 
@@ -444,7 +391,7 @@ export class WriteSet implements Data, ReadView {
   }
 
   noteLapse(time: number): void {
-    this.lapsedAt = Math.max(this.lapsedAt, time);
+    this.#workspace.lapsedAt = Math.max(this.lapsedAt, time);
     this.#readView.noteLapse?.(time);
   }
 
@@ -456,12 +403,12 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.dumpedKeys?.(begins);
   }
 
-  /** Starts the time limit for long searches, which all nested write sets share. */
+  /** Starts the time limit for long searches, which all parts share. */
   timer(): () => boolean {
-    return (this.#isLate ??= this.#readView.timer?.() ?? never);
+    return (this.#isLate ??= (this.#parent ?? this.#readView).timer?.() ?? never);
   }
 
-  /** Replaces the time limit for long searches, also for nested write sets. */
+  /** Replaces the time limit for long searches, also for the parts. */
   limitTo(isLate: () => boolean): void {
     this.#isLate = isLate;
   }
@@ -481,105 +428,105 @@ export class WriteSet implements Data, ReadView {
 
   /** Whether this write set's command runs inside a transaction or a script. */
   get isPart(): boolean {
-    return this.#lender !== undefined;
+    return this.#parent !== undefined;
   }
 
-  /** Creates a nested write set for a script. It can be discarded, whatever the script has done. */
+  /** Begins a script, which can be undone whatever it has done. Its part must be passed to `adopt` or `discard`. */
   begin(): WriteSet {
-    const part = new WriteSet(this, this.database, this.user);
-    part.isInScript = true;
-    part.lookups = this.lookups;
+    const part = this.#partIn(this.database, true);
+    part.#savepoint = this.#workspace.beginScript(this.#savepoint);
     return part;
   }
 
-  /**
-   * Creates a nested write set for a command of this transaction or script. It must be passed to `adopt` afterwards.
-   */
+  /** Begins a command of this transaction or script. Unless it only reads, its part must be passed to `adopt`. */
   beginCommand(database: number): WriteSet {
-    const part = new WriteSet(this, database, this.user);
-    part.isInScript = this.isInScript;
+    const part = this.#partIn(database, this.isInScript);
+    part.#savepoint = this.#workspace.beginCommand(this.#savepoint);
+    return part;
+  }
+
+  #partIn(database: number, isInScript: boolean): WriteSet {
+    const part = new WriteSet(this.#readView, database, this.user, this);
+    part.isInScript = isInScript;
     part.lookups = this.lookups;
-    part.#lender = this;
     return part;
   }
 
   /**
-   * Ends the command: its changes to open collections become effects.
+   * Ends the command. Unless more commands follow, the changes to open collections become effects.
    * @throws CommandError if the effects exceed the write limit.
    */
   end(): void {
-    this.#opened?.writeAll();
+    if (this.#savepoint?.isExact !== false) this.#workspace.writeAll();
     this.#checkBytes();
   }
 
   /** Discards the changes of a refused command. The keys that it found expired stay listed in `expired`. */
   undo(): void {
-    this.#effects = this.#opened = this.#changed = this.#changes = this.#messages = undefined;
-    this.writtenBytes = this.expiredFields = this.expiredKeys = 0;
-    this.databaseMap = this.#readView.databaseMap ?? UNSWAPPED;
+    this.#workspace.rollBack(this.#savepoint);
+    this.#changes = this.#messages = undefined;
+    this.expiredFields = this.expiredKeys = 0;
+    this.databaseMap = (this.#parent ?? this.#readView).databaseMap ?? UNSWAPPED;
+  }
+
+  /** Undoes and ends a part. */
+  discard(part: WriteSet): void {
+    part.undo();
+    this.#workspace.release(part.#savepoint, this.#savepoint);
   }
 
   /**
-   * Merges a nested write set into this one. `changesIn` derives keyspace events from the part's effects, unless the
-   * part has recorded its own. `completed` may add further events.
+   * Ends a part, whose changes then belong to this write set. `changesIn` derives keyspace events from a command's
+   * effects, unless it has recorded its own. `completed` may add further events.
    * @throws CommandError if all parts together exceed the write limit.
    */
   adopt(
     part: WriteSet,
-    changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING,
+    changesIn?: (effects: readonly Effect[]) => readonly KeyChange[],
     completed = asTheyAre,
   ): void {
     part.end();
     this.expiredFields += part.expiredFields;
     this.expiredKeys += part.expiredKeys;
-    this.#wholeBytesMax ||= part.#wholeBytesMax;
-    const onBorrowed =
-      part.#borrowed === undefined ? NOTHING : this.#collections.takeBackAll(part.#borrowed.list());
-    const map = (this.databaseMap = part.databaseMap);
+    this.databaseMap = part.databaseMap;
     if (this.wantsChanges)
-      addAll(
-        (this.#changes ??= []),
-        completed(part.#changes ?? map.selectedChanges(changesIn([...part.effects, ...onBorrowed]))),
-      );
-    this.#takeWrites(part);
-  }
-
-  /** Takes over what commands have done on another write set, on top of the same data. */
-  replay(done: Replayed): void {
-    if (done.changes !== undefined) addAll((this.#changes ??= []), done.changes);
-    this.#takeWrites(done);
-  }
-
-  #takeWrites({ effects = NOTHING, planted = NOTHING, messages = NOTHING }: Replayed): void {
-    if (planted.length > 0) this.#collections.notePlanted(planted);
-    for (const effect of effects) this.#take(effect);
-    if (messages.length > 0) addAll((this.#messages ??= []), messages);
-    this.#opened?.closeIfFull();
+      addAll((this.#changes ??= []), completed(part.#changes ?? part.#changesBy(changesIn)));
+    if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
+    this.#workspace.release(part.#savepoint, this.#savepoint);
     this.#checkBytes();
   }
 
-  #take(effect: Effect): void {
-    this.#opened?.forget(effect.key);
-    this.#add(effect);
+  #changesBy(changesIn?: (effects: readonly Effect[]) => readonly KeyChange[]): readonly KeyChange[] {
+    if (changesIn === undefined || this.#savepoint === undefined) return NOTHING;
+    return this.databaseMap.selectedChanges(changesIn(this.#workspace.effectsSince(this.#savepoint)));
+  }
+
+  /** Takes over what commands have done in another workspace, on top of the same data. */
+  replay({ changes, effects = NOTHING, planted = NOTHING, messages = NOTHING }: Replayed): void {
+    if (changes !== undefined) addAll((this.#changes ??= []), changes);
+    if (planted.length > 0) this.#workspace.collections.notePlanted(planted);
+    for (const effect of effects) {
+      this.#workspace.close(effect.key);
+      this.#workspace.add(effect);
+    }
+    if (messages.length > 0) addAll((this.#messages ??= []), messages);
+    this.#checkBytes();
+  }
+
+  /**
+   * Lets a write go on with the collections that earlier writes have decoded. A read must not, since its reply may be
+   * written from the pages later, when other writes have changed them (`../datatypes/listing.ts`).
+   */
+  resumeFrom(keeper: Keeper): void {
+    this.#workspace.keeper = keeper;
+  }
+
+  /** Leaves the large collections to later writes. Call it only once the effects are in a log entry. */
+  keepCollections(): void {
+    this.#workspace.keep();
   }
 
   #checkBytes(): void {
     if (this.writtenBytes > this.writtenBytesMax) throw TOO_MUCH;
-  }
-
-  #add(effect: Effect): void {
-    draw(effect.kind === 'put' ? effect.value.length : 0);
-    checkKnown(effect, this);
-    this.#changed?.note(effect);
-    const effects = (this.#effects ??= new KeyMap<Effect>());
-    const replaced = effects.get(effect.key);
-    if (replaced !== undefined) this.writtenBytes -= bytesOfEffect(replaced);
-    const isMadeHere = effect.kind === 'delete' && replaced !== undefined;
-    if (isMadeHere && this.#readView.find(effect.key) === undefined) {
-      effects.delete(effect.key);
-      return this.lookups?.vanished(effect.key);
-    }
-    this.writtenBytes += bytesOfEffect(effect);
-    effects.set(effect.key, effect);
   }
 }

@@ -20,7 +20,7 @@ const LOWER_CASE = 0x20;
 const LETTER_E = 0x65;
 
 export const fingerprintOf = (args: readonly Buffer[], scriptCache: ScriptCache): number =>
-  hashOf(((args[0]?.[0] ?? 0) | LOWER_CASE) === LETTER_E ? withoutSha(args, scriptCache) : args) || 1;
+  (((args[0]?.[0] ?? 0) | LOWER_CASE) === LETTER_E ? hashOfScript(args, scriptCache) : hashOf(args)) || 1;
 
 /**
  * `pieces` are the packed commands, whose boundaries differ by route. A transaction of one command counts as that
@@ -42,16 +42,19 @@ export function transactionFingerprintOf(
 }
 
 /** Gateways turn EVAL into EVALSHA and back, so a script counts by its text, without the command's name. */
-function withoutSha(args: readonly Buffer[], scriptCache: ScriptCache): readonly Buffer[] {
+function hashOfScript(args: readonly Buffer[], scriptCache: ScriptCache): number {
   const [name = EMPTY] = args;
-  if (isKeyword(name, 'eval') || isKeyword(name, 'eval_ro')) return args.slice(1);
+  if (isKeyword(name, 'eval') || isKeyword(name, 'eval_ro')) return hashOf(args.slice(1));
   const sha = shaIn(args);
   const script = sha === undefined ? undefined : scriptCache.textNamed(sha);
-  return script === undefined ? args : [Buffer.from(script.text, 'latin1'), ...args.slice(2)];
+  if (script === undefined) return hashOf(args);
+  script.textHash ??= hashOf([Buffer.from(script.text, 'latin1')]);
+  return hashOf(args.slice(2), script.textHash);
 }
 
-function hashOf(args: readonly Buffer[]): number {
-  let hash = FNV_PRIME;
+/** `before` is the hash of the arguments before these. */
+function hashOf(args: readonly Buffer[], before = FNV_PRIME): number {
+  let hash = before;
   for (const arg of args) {
     // Skip the continuation token of a long search, which differs in each attempt.
     if (arg[0] === 0 && stepIn(arg) !== undefined) continue;

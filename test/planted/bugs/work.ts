@@ -71,15 +71,10 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: WRITE_SET,
-        find: 'for (const effect of effects) this.#take(effect);\n',
-        replace: `for (const [place, effect] of effects.entries())
-      if (place === 0 || effect.kind !== 'put' || effect.isCollection || isHidden(effect.key)) this.#take(effect);
+        find: "    this.#workspace.add({ kind: 'put', key, value: record, isCollection, expiresAt });\n",
+        replace: `    if (!this.isInScript || isCollection || this.effects.length === 0)
+      this.#workspace.add({ kind: 'put', key, value: record, isCollection, expiresAt });
 `,
-      },
-      {
-        file: WRITE_SET,
-        find: 'import { type Key, keyIn }',
-        replace: 'import { isHidden, type Key, keyIn }',
       },
     ],
   },

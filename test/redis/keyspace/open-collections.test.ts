@@ -4,54 +4,11 @@ import fc from 'fast-check';
 
 import { isHidden, type Key } from '../../../src/common/ids.ts';
 import type { KeyChange } from '../../../src/common/key-change.ts';
-import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
-import { Failure, type Reply } from '../../../src/common/reply.ts';
-import { checkCommand } from '../../../src/redis/commands/check.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { changesOf } from '../../../src/redis/commands/events.ts';
-import { runPart } from '../../../src/redis/commands/part.ts';
 import { argsOf, expectTalk, Model, textOf } from '../datatypes/model.ts';
-
-function together(model: Model, lines: readonly string[], writeSet = new WriteSet(model)): Reply {
-  const runLine = (line: string): Reply => {
-    const args = argsOf(line);
-    const checked = checkCommand(args);
-    return checked instanceof Failure ? checked : runPart(writeSet, { args, spec: checked.spec });
-  };
-  return model.evaluate({ kind: 'write', write: () => lines.map(runLine) }, [], writeSet);
-}
-
-/** K is any key, L that of a list, and so on. M is a member, and N a small number. No reply is left to chance. */
-const LINES = `
-  RPUSH L M M M, RPUSH L M M M M M M, LPUSH L M, LPOP L N, RPOP L, LMOVE L L LEFT RIGHT, LREM L 0 M, LTRIM L N -2, LRANGE L 0 -1
-  ZADD Z N M N M N M, ZADD Z N M N M N M N M, ZREM Z M, ZPOPMIN Z N, ZREMRANGEBYRANK Z 1 -2, ZINCRBY Z N M, ZRANGE Z 0 -1 WITHSCORES
-  ZUNIONSTORE Z 2 Z S, ZINTERSTORE K 2 Z Z, ZRANGESTORE Z Z 0 N REV, SORT S ALPHA STORE L, SORT S ALPHA
-  SADD S M M M, SREM S M M, SMOVE S S M, SCARD S, SUNIONSTORE S S S, HSET H M M, HDEL H M M, HGET H M, HINCRBY H M 1, HLEN H
-  DEL K, SET K M, RENAME K K, COPY K K REPLACE, EXPIRE K 100, TTL K, TYPE K, RPUSH K M, OBJECT ENCODING Z
-  EVAL return(redis.call('rpush',KEYS[1],ARGV[1])+redis.call('lpush',KEYS[1],ARGV[1])) 1 L M
-  EVAL redis.pcall('lpop',KEYS[1])redis.pcall('rpush',KEYS[1],'x')error('broken') 1 L
-`
-  .trim()
-  .split(/,\s|\n\s*/);
-
-function lineFrom(random: Prng): string {
-  const pick = (args: readonly string[]): string => args[below(random, args.length)] ?? '';
-  const argFor = (arg: string): string => {
-    if (arg === 'N') return String(below(random, 4));
-    if (arg === 'M') return 'm'.repeat(below(random, 3) * 300) + String(below(random, 9));
-    if (arg === 'K') return argFor(pick(['L', 'Z', 'S', 'H']));
-    return arg.toLowerCase() + String(below(random, 2));
-  };
-  return pick(LINES).replaceAll(/\b[KLZSHMN]\b/g, argFor);
-}
-
-const LOOKS = ['l0', 'l1', 'z0', 'z1', 's0', 's1', 'h0', 'h1'].flatMap((name) =>
-  ['TTL #', 'LRANGE # 0 -1', 'ZRANGE # 0 -1 WITHSCORES', 'SORT # ALPHA', 'HLEN #'].map((look) =>
-    look.replace('#', name),
-  ),
-);
-
-const shown = (model: Model): readonly string[] => LOOKS.map((look) => textOf(model.answer(argsOf(look))));
+import { lineFrom, shown, together } from './random-lines.ts';
 
 describe('the commands of a transaction', () => {
   it('answer, change and tell what they would one by one, also those that fail', () => {
@@ -70,7 +27,7 @@ describe('the commands of a transaction', () => {
             const alone = lines.map((line) => {
               const args = argsOf(line);
               const writeSet = new WriteSet(other);
-              const reply = line.startsWith('EVAL')
+              const reply = /^(EVAL|X|HP)/.test(line)
                 ? together(other, [line], writeSet)
                 : [other.answer(args)];
               changes.push(...(writeSet.changes ?? changesOf(args, other.effects)));

@@ -104,10 +104,42 @@ function goneFromFirst(stream: Stream, most: number, { entries, bytes }: NodeLim
   return meanBytes * entries < bytes ? gone : 0;
 }
 
+/** A lower bound for the entries of the first node, which holds however many entries are added. */
+function leastInFirst(stream: Stream, limits: NodeLimits): number {
+  const first = firstOf(stream.entries, limits.entries - goneFromFirst(stream, limits.entries, limits));
+  const { runs, bytes } = stream.rows.items.runsOf(first, READ_BYTES_MAX);
+  if (bytes > READ_BYTES_MAX) return 0;
+  if (bytes < limits.bytes) return sizeOf(first);
+  let passed = 0;
+  let node: StreamNode | undefined;
+  for (const { page, from, to } of runs)
+    for (let place = from; place < to; place += 1, passed += 1) {
+      noteWork();
+      if (node === undefined) node = new StreamNode(page, place, limits);
+      else if (!node.add(page, place)) return passed;
+    }
+  return passed;
+}
+
+/**
+ * Whether the first node is known to have more than `most` entries. The node is measured when it is asked about for the
+ * second time, which only happens to a stream that stays open.
+ */
+function isInFirst(stream: Stream, most: number, limits: NodeLimits): boolean {
+  const { derived } = stream;
+  const known = derived.firstNode;
+  if (known?.limits.entries === limits.entries && known.limits.bytes === limits.bytes)
+    return most < (known.least ??= leastInFirst(stream, limits));
+  // The estimate of `goneFromFirst` changes as long as the stream is shorter than a full node.
+  if (stream.size > limits.entries) derived.firstNode = { limits, least: undefined };
+  return false;
+}
+
 /** How many of the first `most` entries fill whole nodes. */
 export function inWholeNodes(stream: Stream, most: number, given: NodeLimits): number {
   if (most >= stream.size) return most;
   const limits = inForce(given);
+  if (isInFirst(stream, most, limits)) return 0;
   const gone = goneFromFirst(stream, most, limits);
   const { runs, bytes } = stream.rows.items.runsOf(firstOf(stream.entries, most + 1), READ_BYTES_MAX);
   if (bytes > READ_BYTES_MAX) return most;

@@ -145,7 +145,7 @@ const xrestore: Write = (args, writeSet) => {
     const [key] = row;
     const value = shiftedValue(row, writeSet.aheadMs);
     if (isProducerRow(key) && !key.equals(SETTINGS_KEY)) stream.producers.put(rememberedBy(row));
-    else if (key[0] !== ROW.pending) stream.rows.put(key, value);
+    else if (key[0] !== ROW.pending) stream.putRow(key, value);
     else new Group(stream.rows, namesIn(key, 1)[0] ?? EMPTY).deliver(idIn(key), decodeDelivery(value));
   }
   return OK;

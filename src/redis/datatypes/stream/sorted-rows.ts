@@ -101,6 +101,14 @@ export class SortedRows {
     this.#storage.noteChange(key.length + value.length);
   }
 
+  /** Like `put`, for a key above all others. */
+  putLast(key: Buffer, value: Buffer): void {
+    const form = this.#storage.use();
+    if (form instanceof PackedElements) form.put(form.size, form.size, [key, value]);
+    else form.elements.putLast([key, value]);
+    this.#storage.noteChange(key.length + value.length);
+  }
+
   /** The row must exist. */
   delete(key: Buffer): void {
     const form = this.#storage.use();

@@ -9,6 +9,7 @@
  */
 import type { Elements } from '../../keyspace/elements.ts';
 import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
+import type { EncodingLimits } from '../../keyspace/encoding-limits.ts';
 import { Group } from './group.ts';
 import { higherOf, type Id, ID_MIN } from './id.ts';
 import type { Summary } from './lag.ts';
@@ -31,12 +32,34 @@ import { Producers } from './producers.ts';
 import { type Range, sizeOf, SortedRows } from './sorted-rows.ts';
 import { streamType } from './type.ts';
 
+/** What XADD would otherwise look up each time. It holds until `putRow`, which follows each removal of entries. */
+class Derived {
+  lastId: Id | undefined = undefined;
+  /** The place of the first entry, which moves with the rows of groups. It holds while `changes` is the storage's. */
+  entriesFrom = 0;
+  changes = -1;
+  firstNode: FirstNode | undefined = undefined;
+}
+
+/** With these limits, the first node has at least `least` entries, however many are added (`nodes.ts`). */
+export interface FirstNode {
+  readonly limits: EncodingLimits['streamNode'];
+  least: number | undefined;
+}
+
 export class Stream implements Elements {
   static readonly type = streamType;
   readonly rows: SortedRows;
+  readonly #storage: CollectionStorage;
 
   constructor(storage: CollectionStorage) {
     this.rows = new SortedRows(storage);
+    this.#storage = storage;
+  }
+
+  get derived(): Derived {
+    const storage = this.#storage;
+    return storage.derived instanceof Derived ? storage.derived : (storage.derived = new Derived());
   }
 
   /** The number of entries. */
@@ -49,7 +72,11 @@ export class Stream implements Elements {
   }
 
   get entries(): Range {
-    return { from: this.rows.placeOf(ENTRIES), to: this.rows.size };
+    const { derived } = this;
+    const { changes } = this.#storage;
+    if (derived.changes !== changes) derived.entriesFrom = this.rows.placeOf(ENTRIES);
+    derived.changes = changes;
+    return { from: derived.entriesFrom, to: this.rows.size };
   }
 
   /** The id of the last entry, or 0-0 if there is none. */
@@ -60,6 +87,10 @@ export class Stream implements Elements {
 
   /** The last id, even if its entry was deleted. A new entry must have a higher id. */
   get lastId(): Id {
+    return (this.derived.lastId ??= this.#storedLastId);
+  }
+
+  get #storedLastId(): Id {
     const head = this.rows.get(HEAD_KEY);
     return head === undefined ? ID_MIN : higherOf(lastIdIn(head), this.topId);
   }
@@ -83,7 +114,13 @@ export class Stream implements Elements {
 
   /** Stores the head row, which creates the stream if it does not exist. */
   setHead(head: StreamHeader): void {
-    this.rows.put(HEAD_KEY, encodeHead(head));
+    this.putRow(HEAD_KEY, encodeHead(head));
+  }
+
+  /** Stores a row of any kind, as when a stream is restored. */
+  putRow(key: Buffer, value: Buffer): void {
+    this.rows.put(key, value);
+    this.#storage.derived = undefined;
   }
 
   idAt(place: number): Id {
@@ -109,9 +146,13 @@ export class Stream implements Elements {
     return this.rows.get(withId(ENTRIES, id));
   }
 
-  /** The stream must exist. */
+  /** The stream must exist, and `id` must be above its last id. */
   add(id: Id, fields: Buffer): void {
-    this.rows.put(withId(ENTRIES, id), fields);
+    const { derived } = this;
+    const isPlaced = derived.changes === this.#storage.changes;
+    this.rows.putLast(withId(ENTRIES, id), fields);
+    derived.lastId = id;
+    if (isPlaced) derived.changes = this.#storage.changes;
   }
 
   /** Deletes an entry, and returns whether it existed. Its id stays in the groups' pending lists. */

@@ -1,7 +1,7 @@
 /**
  * Runs scripts and functions (protocol, L1 to L11). Each run is atomic: all its effects go into one write set.
  *
- *     EVAL text n key … ─► compiled once ─┬► redis.call ─► write set of the script ─► … ─► merged or discarded
+ *     EVAL text n key … ─► compiled once ─┬► redis.call ─► write set of the script ─► … ─► kept or undone
  *     FCALL name n key … ─► its library ──┘
  *
  * Invariants
@@ -78,6 +78,18 @@ interface Timed {
 /** The script or function that a command calls, with its keys and arguments. */
 interface Called extends ScriptArgs, Pick<CallsOptions, 'isReadOnly'> {
   readonly code: Script | LibraryFunction;
+}
+
+/** The write set of the command that runs a script, and the script's `own` part of it. */
+interface WriteSets {
+  readonly writeSet: WriteSet;
+  readonly own: WriteSet;
+}
+
+interface Outcome {
+  readonly reply: Reply;
+  /** Whether the script's changes stay. */
+  readonly isKept: boolean;
 }
 
 const notFound = new Failure('ERR Function not found');
@@ -266,10 +278,25 @@ export class Interpreter {
   }
 
   /** Runs the script once. If this throws, `writeSet` is unchanged. */
-  #attempt({ args, wanted, isTimeOver }: Timed, writeSet: WriteSet, options: RunOptions): Reply {
+  #attempt(timed: Timed, writeSet: WriteSet, options: RunOptions): Reply {
+    const own = writeSet.begin();
+    let outcome: Outcome | undefined;
+    try {
+      outcome = this.#outcomeOf(timed, { writeSet, own }, options);
+    } finally {
+      if (outcome?.isKept !== true) writeSet.discard(own);
+    }
+    if (outcome.isKept) writeSet.adopt(own);
+    return outcome.reply;
+  }
+
+  #outcomeOf(
+    { args, wanted, isTimeOver }: Timed,
+    { writeSet, own }: WriteSets,
+    options: RunOptions,
+  ): Outcome {
     const { code } = wanted;
     const { refusalToGrow, onKeys, errors } = options;
-    const own = writeSet.begin();
     own.limitTo(isTimeOver);
     const observer = this.observerOf(args, writeSet.user, onKeys !== undefined);
     const calls = new CallRunner(own, {
@@ -289,15 +316,9 @@ export class Interpreter {
     // whether the messages that a failed script has published are kept.
     if (hasFailedLate) onKeys?.([ANYWHERE]);
     observer?.ended(ending.reply);
-    if (!isKept(ending, errors) && !writeSet.isFromSource) return this.#undo(code, ending, hasFailedLate);
-    writeSet.adopt(own);
-    return ending.reply;
-  }
-
-  /** The reply of a script whose write set is dropped. `hasFailedLate`: it failed after it had written or published. */
-  #undo(code: Called['code'], { reply }: Ending, hasFailedLate: boolean): Reply {
-    if (hasFailedLate) this.undone.note(`the ${kindOf(code)} ${nameOf(code)}`);
-    return reply;
+    const outcome = { reply: ending.reply, isKept: isKept(ending, errors) || writeSet.isFromSource };
+    if (hasFailedLate && !outcome.isKept) this.undone.note(`the ${kindOf(code)} ${nameOf(code)}`);
+    return outcome;
   }
 
   #call(

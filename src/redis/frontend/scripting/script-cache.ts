@@ -14,6 +14,8 @@ import { sha1 } from '../../../common/util/sha1.ts';
 export interface NamedText {
   readonly sha: string;
   readonly text: string;
+  /** The text's share of a command's fingerprint, once a slave has computed it. */
+  textHash?: number;
 }
 
 export interface CachedScript extends NamedText {

@@ -72,7 +72,7 @@ export function rootsOf(record: Buffer): readonly PageId[] {
 export interface Large extends Trees {
   readonly type: StoredType;
   isTable: boolean;
-  readonly version: number;
+  version: number;
   /** The insertion number for the next new element, cached once it has been computed (`insertion-order.ts`). */
   nextArrival: number | undefined;
 }

@@ -38,6 +38,10 @@ export class OpenPages {
     this.#width = width;
   }
 
+  get isSaved(): boolean {
+    return this.#changed === undefined && this.#abandoned === undefined;
+  }
+
   /** @throws CommandError if the root does not have `count` elements below it. */
   root(id: PageId, count: number): Page {
     return this.#known.get(id) ?? this.#keep(this.#read(id, count), Infinity);

@@ -45,6 +45,18 @@ export function pathToPlace(pages: OpenPages, root: Page, index: number, isRoom:
   return { page, place: left, above };
 }
 
+/** The path to the position after the last element. */
+export function pathToEnd(pages: OpenPages, root: Page): Step {
+  noteWork();
+  let above: Step | undefined;
+  let page = root;
+  while (page.height > 0) {
+    above = { page, place: page.items.size - 1, above };
+    page = pages.below(page, above.place);
+  }
+  return { page, place: page.items.size, above };
+}
+
 export const isAt = ({ page: { items }, place }: Step, key: Buffer): boolean =>
   place < items.size && items.isAt(place, key);
 

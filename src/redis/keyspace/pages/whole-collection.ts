@@ -7,7 +7,7 @@ import type { Entry } from '../entry.ts';
 import { CommandError, TOO_MUCH } from '../command-error.ts';
 import type { TypeOfRecord } from '../stored-type.ts';
 import { isPagedString } from '../strings/pieces.ts';
-import { pagesOf } from './write-set-pages.ts';
+import { StoredPages } from './write-set-pages.ts';
 import { isHeavier, PagedItems } from './items.ts';
 import { isLargeEntry, type Large, largeIn, listedOf, recordOf, timesOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';
@@ -85,7 +85,7 @@ function wholePartOf(
   typeOfRecord: TypeOfRecord,
 ): EntryPart {
   if (!isLargeEntry(entry)) return { entry, next: 0 };
-  const pages = pagesOf({ find, random: prng(0), add: () => invariant(false, 'it is only read') });
+  const pages = new StoredPages({ find, random: prng(0), add: () => invariant(false, 'it is only read') });
   const string = isPagedString(entry) ? pagedStringIn(entry, pages) : undefined;
   // A string is returned as pieces only if it is too long for one record.
   if (string !== undefined && string.length <= Math.max(bytes, valueBytes, PART_BYTES_MAX))

@@ -39,52 +39,65 @@ export function removePage(note: Key, under: Pick<Under, 'find' | 'add'>): numbe
   under.add({ kind: 'delete', key: note });
   if (page === undefined) return 1;
   under.add({ kind: 'delete', key: pageKey(id) });
-  const below = heightOf(page) > 0 ? idsBelow(page) : idsBelowOverflow(page, under.find);
-  const isLowest =
-    heightOf(page) === 1 && !below.slice(0, 1).some((first) => hasOverflowed(first, under.find));
+  const below = heightOf(page) > 0 ? idsBelow(page) : idsBelowOverflow(page, under);
+  const isLowest = heightOf(page) === 1 && !below.slice(0, 1).some((first) => hasOverflowed(first, under));
   for (const lower of below)
     under.add(isLowest ? { kind: 'delete', key: pageKey(lower) } : abandonment(lower));
   return 2 + below.length;
 }
 
 /** The children of a page whose height has overflowed its byte, so that it looks like a leaf (`open-pages.ts`). */
-function idsBelowOverflow(page: Buffer, find: Under['find']): readonly PageId[] {
+function idsBelowOverflow(page: Buffer, under: Pick<Under, 'find'>): readonly PageId[] {
   const ids = idsIn(page);
-  const isHighest = (id: PageId): boolean => heightOf(find(pageKey(id))?.value ?? EMPTY) === HEIGHT_MAX;
+  const isHighest = (id: PageId): boolean => heightOf(under.find(pageKey(id))?.value ?? EMPTY) === HEIGHT_MAX;
   return ids.every(isHighest) ? ids : [];
 }
 
-const hasOverflowed = (id: PageId, find: Under['find']): boolean =>
-  idsBelowOverflow(find(pageKey(id))?.value ?? EMPTY, find).length > 0;
+const hasOverflowed = (id: PageId, under: Pick<Under, 'find'>): boolean =>
+  idsBelowOverflow(under.find(pageKey(id))?.value ?? EMPTY, under).length > 0;
 
 export interface Under {
   readonly random: Prng;
-  readonly find: (key: Key) => Entry | undefined;
-  readonly add: (effect: Effect) => void;
+  find(key: Key): Entry | undefined;
+  add(effect: Effect): void;
 }
 
-export const pagesOf = ({ random, find, add }: Under, given = new Set<PageId>()): Pages => ({
-  // Ids that were handed out are remembered in `given`, because their pages may not have been written yet (D3).
-  fresh() {
+/** The pages that are stored in `under`. */
+export class StoredPages implements Pages {
+  readonly #under: Under;
+  /** The ids that were handed out, whose pages may not have been written yet (D3). */
+  #given: Set<PageId> | undefined;
+
+  constructor(under: Under) {
+    this.#under = under;
+  }
+
+  fresh(): PageId {
+    const { random } = this.#under;
+    const given = (this.#given ??= new Set());
     for (;;) {
       const id = String.fromCharCode(...Array.from({ length: PAGE_ID_BYTES }, () => below(random, 256)));
-      if (given.has(id) || find(pageKey(id)) !== undefined) continue;
+      if (given.has(id) || this.#under.find(pageKey(id)) !== undefined) continue;
       given.add(id);
       return id;
     }
-  },
-  read(id) {
-    const found = find(pageKey(id));
+  }
+
+  read(id: PageId): Buffer {
+    const found = this.#under.find(pageKey(id));
     invariant(found !== undefined, 'a collection has all its pages');
     return found.value;
-  },
-  write(id, value) {
-    add({ kind: 'put', key: pageKey(id), value, isCollection: false, expiresAt: 0 });
-  },
-  delete(id) {
-    add({ kind: 'delete', key: pageKey(id) });
-  },
-  abandon(id) {
-    add(abandonment(id));
-  },
-});
+  }
+
+  write(id: PageId, value: Buffer): void {
+    this.#under.add({ kind: 'put', key: pageKey(id), value, isCollection: false, expiresAt: 0 });
+  }
+
+  delete(id: PageId): void {
+    this.#under.add({ kind: 'delete', key: pageKey(id) });
+  }
+
+  abandon(id: PageId): void {
+    this.#under.add(abandonment(id));
+  }
+}

@@ -147,7 +147,7 @@ function serve(serving: Serving, waiter: Waiter, ready: Key): boolean {
   const { blocked } = waiter;
   if (blocked === undefined) return true;
   const { command } = blocked;
-  const writeSet = new WriteSet(pendingEntry.readView, command.database, command.user);
+  const writeSet = batch.writeSetFor(pendingEntry, command);
   writeSet.lookups = lookupsFor(state, pendingEntry.replica, state.host.now, command);
   pendingEntry.readView.begin(false);
   const reply = duringMove(state, writeSet, evaluate(state, writeSet, command.run, command));

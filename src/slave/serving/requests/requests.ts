@@ -266,7 +266,7 @@ function evaluateNew(
   const dedupTable = dedupTableOf(replica);
   const pendingEntry = batch.pendingEntry(replica);
   const { now } = pendingEntry.readView;
-  const writeSet = new WriteSet(pendingEntry.readView, request.database, request.user);
+  const writeSet = batch.writeSetFor(pendingEntry, request);
   writeSet.lookups = lookupsFor(state, replica, state.host.now, request);
   pendingEntry.readView.begin(maySpan(request, run));
   const found = replyOf(state, writeSet, run, request);

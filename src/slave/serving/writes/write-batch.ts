@@ -36,6 +36,7 @@ import type { State } from '../../state.ts';
 import { notificationsOf } from '../notifications/command-notifications.ts';
 import { notesFor } from './field-notes.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
+import type { ClientCommand } from '../requests/request.ts';
 import { ReplyCacheAdmission } from './reply-cache-admission.ts';
 
 /** The entry to which a batch's commands to one partition are added. */
@@ -53,6 +54,8 @@ export interface PendingEntry {
   /** The number of entries that this batch has already completed for the partition. */
   drafted: number;
 }
+
+type Writer = Pick<ClientCommand, 'database' | 'user'>;
 
 export class WriteBatch {
   readonly kept: ReplyCacheAdmission;
@@ -101,6 +104,13 @@ export class WriteBatch {
     return found;
   }
 
+  /** The write set for a client's write, which goes on with the collections that earlier writes have decoded. */
+  writeSetFor({ readView, replica }: PendingEntry, { database, user }: Writer): WriteSet {
+    const writeSet = new WriteSet(readView, database, user);
+    writeSet.resumeFrom((replica.prepared.keeper ??= this.#state.keptCollections.newKeeper()));
+    return writeSet;
+  }
+
   /** The sequence number of the last entry that a command evaluated now depends on. */
   seqOf({ replica, isNeeded, drafted }: PendingEntry): number {
     return replica.log.end.seq + drafted + (isNeeded ? 1 : 0);
@@ -117,6 +127,17 @@ export class WriteBatch {
     writeSet: WriteSet,
     args: readonly Buffer[],
     changes?: readonly KeyChange[],
+  ): boolean {
+    const hasEffects = this.#add(pendingEntry, writeSet, args, changes);
+    writeSet.keepCollections();
+    return hasEffects;
+  }
+
+  #add(
+    pendingEntry: PendingEntry,
+    writeSet: WriteSet,
+    args: readonly Buffer[],
+    changes: readonly KeyChange[] | undefined,
   ): boolean {
     const { host } = this.#state;
     const { effects: own } = writeSet;
