@@ -28,15 +28,19 @@ export class OutlineUpdate {
    * Updates a container's outline. `from` and `to` are its offsets before the change, which must not have removed its
    * brackets.
    */
-  of({ isObject, blocks: before }: Outline, from: number, to: number): Outline {
+  of(outline: Outline, from: number, to: number): Outline {
+    const { isObject } = outline;
+    const shift = this.#moved(from) - from;
+    const touched = firstTouched(outline, to, this.#splices[this.#passed]?.from ?? Infinity);
+    const before = outline.blocks.slice(touched.index);
     const blocks: Block[] = [];
     // The offset in the changed text of the first child that is not yet in `blocks`.
-    let uncovered = this.#moved(from) + 1;
+    let uncovered = touched.at + shift;
     const scanUpTo = (end: number): void => {
       if (end > uncovered)
         addAll(blocks, blocksOf(sliceOf(this.#text, uncovered, end), isObject, this.#blockBytes));
     };
-    let blockAt = from + 1;
+    let blockAt = touched.at;
     for (const block of before) {
       const isBehindSplice = (this.#splices[this.#passed]?.to ?? Infinity) <= blockAt;
       const movedAt = this.#moved(blockAt);
@@ -48,7 +52,7 @@ export class OutlineUpdate {
       uncovered = movedAt + kept.bytes + 1;
     }
     scanUpTo(this.#moved(to - 1));
-    return outlineWith(isObject, blocks);
+    return withEnd(outline, outlineWith(isObject, before), outlineWith(isObject, blocks));
   }
 
   /**
@@ -87,3 +91,22 @@ export class OutlineUpdate {
     return offset + this.#shift;
   }
 }
+
+/**
+ * The first block that does not end before the offset `spliceAt`, and where it begins. The search begins at the
+ * container's end `to`, so that an append does not visit the earlier blocks.
+ */
+function firstTouched({ blocks }: Outline, to: number, spliceAt: number): { index: number; at: number } {
+  let index = blocks.length;
+  let at = to;
+  while (index > 0 && at > spliceAt) at -= (blocks[(index -= 1)]?.bytes ?? 0) + 1;
+  return { index, at };
+}
+
+/** Replaces the last blocks of an outline, which are those of `end`, with those of `newEnd`. */
+const withEnd = ({ isObject, blocks, count, weight }: Outline, end: Outline, newEnd: Outline): Outline => ({
+  isObject,
+  blocks: blocks.slice(0, blocks.length - end.blocks.length).concat(newEnd.blocks),
+  count: count - end.count + newEnd.count,
+  weight: weight - end.weight + newEnd.weight,
+});

@@ -116,9 +116,10 @@ export class PagedText implements Text {
   #startsAfter(rewrites: readonly Rewrite[]): Uint32Array {
     const added = rewrites.reduce((sum, { first, end, pieces }) => sum + pieces.length - (end - first), 0);
     const starts = new Uint32Array(this.starts.length + added);
-    let count = 0;
-    let offset = 0;
-    let kept = 0;
+    let kept = rewrites[0]?.first ?? 0;
+    let count = kept;
+    let offset = this.#startOf(kept);
+    starts.set(this.starts.subarray(0, kept + 1));
     for (const { first, end, pieces } of [...rewrites, { first: this.#count, end: 0, pieces: [] }]) {
       for (; kept < first; kept += 1)
         starts[(count += 1)] = offset += this.#startOf(kept + 1) - this.#startOf(kept);
