@@ -6,7 +6,7 @@ import { ClientConnection } from '../../src/redis/resp/io/client-connection.ts';
 import { closedLoad } from './closed-load.ts';
 
 /** A server that has not answered this long after the end of a round has failed. */
-const OVERTIME_MS_MAX = 20_000;
+const OVERTIME_MS_MAX = 60_000;
 
 export interface Target {
   readonly host: string;
@@ -141,11 +141,31 @@ function connect({ host, port, awaitedReplicas }: Target): Redis {
   return client;
 }
 
-/** Adds a job whenever one is completed, until the time is over. Every job must be completed exactly once. */
-function completeJobs(queue: Queue, worker: Worker, ms: number): Promise<Done> {
-  const began = performance.now();
-  const open = new Set<unknown>();
-  let count = 0;
+/** How many jobs the worker takes at a time. */
+const CONCURRENCY = 50;
+
+interface Jobs {
+  /** Those beyond `CONCURRENCY` wait in the queue, as a backlog. */
+  readonly underWay: number;
+  readonly ms: number;
+}
+
+/**
+ * Adds a job whenever one is completed, until the time is over. Every job must be completed exactly once.
+ *
+ * A worker first fetches its jobs one by one, and then completes them in bursts. So the clock starts at the first
+ * completion, and stops after a multiple of `CONCURRENCY` more.
+ */
+function completeJobs(queue: Queue, worker: Worker, { underWay, ms }: Jobs): Promise<Done> {
+  const open = new Set<number>();
+  let [count, completed, began] = [0, 0, 0];
+  let perSecond: number | undefined;
+  const noteCompletion = (): void => {
+    if (completed === 0) began = performance.now();
+    const tookMs = performance.now() - began;
+    if (tookMs > ms && completed % CONCURRENCY === 0) perSecond ??= (1_000 * completed) / tookMs;
+    completed += 1;
+  };
   return new Promise((resolve, reject) => {
     const add = (): void => {
       open.add((count += 1));
@@ -154,29 +174,28 @@ function completeJobs(queue: Queue, worker: Worker, ms: number): Promise<Done> {
     queue.on('error', reject);
     worker.on('error', reject).on('failed', (_, error) => reject(error));
     worker.on('completed', ({ data }: { data: { number: number } }) => {
-      const tookMs = performance.now() - began;
+      noteCompletion();
       if (!open.delete(data.number)) reject(new Error(`job ${data.number} was not under way`));
-      else if (tookMs < ms) add();
-      else if (open.size === 0) resolve({ count, perSecond: (1_000 * count) / tookMs });
+      else if (perSecond === undefined) add();
+      else if (open.size === 0) resolve({ count, perSecond });
     });
-    while (count < worker.concurrency) add();
+    while (count < underWay) add();
   });
 }
 
-/** Keeps `concurrency` jobs of BullMQ under way. */
-export async function runQueue(at: Target, concurrency: number, ms: number): Promise<Done> {
+export async function runQueue(at: Target, jobs: Jobs): Promise<Done> {
   const [adding, working] = [connect(at), connect(at)];
   // Kvrocks calls itself Redis 4, which BullMQ would refuse without trying.
-  const options = { prefix: `{bull${concurrency}}`, skipVersionCheck: true };
+  const options = { prefix: `{bull${jobs.underWay}}`, skipVersionCheck: true };
   const queue = new Queue('applications', { connection: adding, ...options });
   const worker = new Worker('applications', () => Promise.resolve(), {
     connection: working,
-    concurrency,
+    concurrency: CONCURRENCY,
     ...options,
   });
   try {
     await inTime(Promise.all([queue.waitUntilReady(), worker.waitUntilReady()]), 0);
-    return await inTime(completeJobs(queue, worker, ms), ms);
+    return await inTime(completeJobs(queue, worker, jobs), jobs.ms);
   } finally {
     await Promise.allSettled([worker.close(true), queue.close()]);
     for (const client of [adding, working]) client.disconnect();

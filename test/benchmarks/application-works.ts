@@ -68,8 +68,8 @@ function script(name: string, text: string, reply: RegExp, nextArgs: () => reado
   };
 }
 
-function bullmq(concurrency: number): Work {
-  return { name: `BullMQ, ${concurrency} jobs under way`, run: (at, ms) => runQueue(at, concurrency, ms) };
+function bullmq(underWay: number): Work {
+  return { name: `BullMQ, ${underWay} jobs under way`, run: (at, ms) => runQueue(at, { underWay, ms }) };
 }
 
 const EDIT_SESSION = `local text = redis.call('GET', KEYS[1])
