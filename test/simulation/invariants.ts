@@ -93,6 +93,8 @@ export class Invariants {
   readonly #meanings: Map<number, string>[] = [];
   /** By slave and partition. */
   readonly #seen = new Map<SlaveProcess, (Seen | undefined)[]>();
+  /** By partition: the slaves that have ever had a replica of it. Only these can be rivals of its owner. */
+  readonly #holders: Set<SlaveId>[] = [];
   readonly leaders = new LeaderInvariants();
   /** By coordination server: declared dead, and not registered since. */
   readonly #dead = new Map<Place, Set<SlaveId>>();
@@ -141,7 +143,7 @@ export class Invariants {
       if (replica === undefined) continue;
       let seen = all[replica.partition];
       // Another start of the process has other replicas.
-      if (seen?.replica !== replica) all[replica.partition] = seen = seenOf(replica);
+      if (seen?.replica !== replica) all[replica.partition] = seen = this.#firstSeen(slave, replica);
       this.#checkQuorum(slave, replica, seen);
       if (replica.configuration !== seen.configuration) this.#checkConfiguration(slave, replica, seen);
       this.#checkLog(slave, replica, seen);
@@ -156,6 +158,11 @@ export class Invariants {
       if (replica.authorityUntil > seen.heldUntil) this.#promises.checkHeld(slave, replica);
       seen.heldUntil = replica.authorityUntil;
     }
+  }
+
+  #firstSeen({ id }: SlaveProcess, replica: Replica): Seen {
+    (this.#holders[replica.partition] ??= new Set()).add(id);
+    return seenOf(replica);
   }
 
   /** A step that has also changed the configuration is left out, since it may have committed under the old one. */
@@ -227,8 +234,9 @@ export class Invariants {
   #checkAuthority(slave: SlaveProcess, replica: Replica): void {
     // Who has slept compares its clocks before it does anything; only the step in which it fell asleep goes on.
     if (slave.process.isDrowsy || !isAuthority(replica, slave.process.clock.monotonic())) return;
-    for (const other of this.#slaves.values()) {
-      if (other === slave || !other.isUp || other.process.isDrowsy) continue;
+    for (const id of this.#holders[replica.partition]) {
+      const other = this.#slaves.get(id);
+      if (other === undefined || other === slave || !other.isUp || other.process.isDrowsy) continue;
       const rival = other.state.replicas[replica.partition];
       const isRival =
         rival !== undefined && isOpen(rival) && isAuthority(rival, other.process.clock.monotonic());

@@ -7,7 +7,7 @@
  * times; a new one is made a little later, unless the two are cut apart. A cut breaks nothing at once: frames
  * vanish until somebody notices the silence. It does not know what the messages mean.
  */
-import type { SlaveId } from '../../src/common/ids.ts';
+import type { SlaveId, StoreId } from '../../src/common/ids.ts';
 import { isHelloProven } from '../../src/common/message/claims.ts';
 import type { Hello } from '../../src/common/wire/hello.ts';
 import { encodePeer } from '../../src/slave/peers/codec.ts';
@@ -25,7 +25,7 @@ import type { World } from './world.ts';
 interface PeerLink {
   readonly ends: readonly [SlaveProcess, SlaveProcess];
   /** Their stores when it was opened. */
-  readonly stores: string;
+  readonly stores: readonly [StoreId, StoreId];
   /** Whether each end holds it open. */
   readonly isOpen: [boolean, boolean];
   /** By direction: when the last frame arrives, so that in calm weather order is kept; of data, and of what goes beside it. */
@@ -44,7 +44,11 @@ const SILENCE_MS = 5_000;
 
 type Side = 0 | 1;
 
-const storesOf = (a: SlaveProcess, b: SlaveProcess): string => `${a.directory.store} ${b.directory.store}`;
+const hasSameStores = ({ ends, stores }: PeerLink): boolean =>
+  ends[0].directory.store === stores[0] && ends[1].directory.store === stores[1];
+
+const isSettled = (link: PeerLink | undefined): boolean =>
+  link !== undefined && link.isOpen[0] && hasSameStores(link);
 
 interface Lag {
   readonly until: number;
@@ -61,6 +65,8 @@ export class PeerNetwork {
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   readonly #cuts: Cuts;
   readonly #links = new Map<string, PeerLink>();
+  /** The same links by their first and second end. `connect` looks at every pair whenever any slave gets a view. */
+  readonly #linksByEnds = new Map<SlaveProcess, Map<SlaveProcess, PeerLink>>();
   /** By direction. */
   readonly #lags = new Map<string, Lag>();
 
@@ -111,8 +117,11 @@ export class PeerNetwork {
   connect(): void {
     const nodes = [...this.#slaves.values()];
     for (const a of nodes) {
-      for (const b of nodes)
-        if (a.id < b.id && this.#mayConnect(a, b) && this.names?.knows(a, b.id) !== false) this.#open(a, b);
+      const links = this.#linksByEnds.get(a);
+      for (const b of nodes) {
+        if (a.id >= b.id || isSettled(links?.get(b))) continue;
+        if (this.#mayConnect(a, b) && this.names?.knows(a, b.id) !== false) this.#open(a, b);
+      }
     }
   }
 
@@ -120,7 +129,7 @@ export class PeerNetwork {
     if (!a.isUp || !b.isUp || !knows(a, b) || !knows(b, a)) return false;
     const link = this.#links.get(pairOf(a, b));
     // As in production, a link to a store that the view no longer names is closed.
-    if (link !== undefined && link.stores !== storesOf(a, b))
+    if (link !== undefined && !hasSameStores(link))
       for (const side of [0, 1] as const) this.#close(link, side);
     return !(link?.isOpen.includes(true) ?? false) && this.#cuts.joins(a.id, b.id);
   }
@@ -129,12 +138,13 @@ export class PeerNetwork {
     const lastArrival: PeerLink['lastArrival'] = { data: [0, 0], urgent: [0, 0] };
     const link: PeerLink = {
       ends: [a, b],
-      stores: storesOf(a, b),
+      stores: [a.directory.store, b.directory.store],
       isOpen: [true, true],
       lastArrival,
       overdue: [undefined, undefined],
     };
     this.#links.set(pairOf(a, b), link);
+    this.#linksByEnds.set(a, (this.#linksByEnds.get(a) ?? new Map<SlaveProcess, PeerLink>()).set(b, link));
     // Each waits for the other's greeting, and one that stands still greets when it goes on.
     a.process.to(() => b.process.to(() => this.#tellOpened(link)));
   }
