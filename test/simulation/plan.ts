@@ -26,6 +26,8 @@ export interface Plan {
   readonly slaves: number;
   readonly replicas: number;
   readonly partitions: number;
+  /** Virtual nodes of each slave. Undefined for a trial's usual few. */
+  readonly tokens?: number;
   readonly weather: Weather;
   readonly pace: Pace;
   readonly clients: readonly Manner[];
@@ -37,6 +39,8 @@ export interface Plan {
   readonly graces: Policy;
   /** Undefined for the delays of production. */
   readonly delays?: Delays | undefined;
+  /** Whether all wall clocks agree at the start. If this is left out, they do only in a plan without faults. */
+  readonly hasRightClocks?: boolean;
   /** With a bound, further clients use the cluster as a cache (`cache-clients.ts`). */
   readonly maxmemoryBytes?: number | undefined;
   /** Simulated milliseconds of trouble, before peace is made. */
