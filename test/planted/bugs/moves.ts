@@ -34,8 +34,8 @@ export const moves: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/keyspace/write-set.ts',
-        find: 'isPast(expiresAt, this.expiredUpTo)',
-        replace: '!isAppliedOffset(name) && isPast(expiresAt, this.now)',
+        find: 'Entry): void {\n    if (isPast(expiresAt, this.expiredUpTo))',
+        replace: 'Entry): void {\n    if (!isAppliedOffset(name) && isPast(expiresAt, this.now))',
       },
       {
         file: 'src/redis/keyspace/write-set.ts',

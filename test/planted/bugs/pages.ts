@@ -6,7 +6,7 @@ const OPEN = 'src/redis/keyspace/open-collection.ts';
 const WORKSPACE = 'src/redis/keyspace/workspace.ts';
 const KEPT_TEST = 'test/redis/keyspace/kept-collections.test.ts';
 const WORKSPACE_TEST = 'test/redis/keyspace/workspace.test.ts';
-const BATCH_TEST = 'test/slave/serving/writes/kept-collections.test.ts';
+const BATCH_TEST = 'test/slave/serving/writes/write-batch.test.ts';
 
 export const pages: readonly Bug[] = [
   {

@@ -11,8 +11,8 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/frontend/scripting/interpreter.ts',
-        find: '!isKept(ending, errors) && !writeSet.isFromSource',
-        replace: 'false',
+        find: 'isKept(ending, errors) || writeSet.isFromSource',
+        replace: 'true',
       },
     ],
   },

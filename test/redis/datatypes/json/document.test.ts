@@ -76,6 +76,14 @@ describe('a JSON document', () => {
     });
   }
 
+  it('finds what is appended to a long array that was emptied', () => {
+    const model = Object.assign(new Model(), { recordBytes: 8 });
+    ask(model, 'JSON.SET', 'k', '$', JSON.stringify({ a: ['x'.repeat(40)], b: 'y'.repeat(600) }));
+    ask(model, 'JSON.ARRPOP', 'k', '$.a');
+    ask(model, 'JSON.ARRAPPEND', 'k', '$.a', '1', '2');
+    expect(ask(model, 'JSON.GET', 'k', '$.a[*]')).to.equal('[1,2]');
+  });
+
   it('reads few records and logs less than 8 kB for a small change of a megabyte', () => {
     const model = withItems(3_500);
     ask(model, 'JSON.TYPE', 'k');

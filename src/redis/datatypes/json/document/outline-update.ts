@@ -9,6 +9,11 @@ import { addAll } from '../../../../common/util/add-to.ts';
 import { type Block, blocksOf, type Outline, outlineWith } from './outline.ts';
 import { growthOf, sliceOf, type Splice, type Text } from './text.ts';
 
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
 export class OutlineUpdate {
   /** The text after the change. */
   readonly #text: Text;
@@ -31,7 +36,7 @@ export class OutlineUpdate {
   of(outline: Outline, from: number, to: number): Outline {
     const { isObject } = outline;
     const shift = this.#moved(from) - from;
-    const touched = firstTouched(outline, to, this.#splices[this.#passed]?.from ?? Infinity);
+    const touched = firstTouched(outline, { from, to }, this.#splices[this.#passed]?.from ?? Infinity);
     const before = outline.blocks.slice(touched.index);
     const blocks: Block[] = [];
     // The offset in the changed text of the first child that is not yet in `blocks`.
@@ -96,11 +101,16 @@ export class OutlineUpdate {
  * The first block that does not end before the offset `spliceAt`, and where it begins. The search begins at the
  * container's end `to`, so that an append does not visit the earlier blocks.
  */
-function firstTouched({ blocks }: Outline, to: number, spliceAt: number): { index: number; at: number } {
+function firstTouched(
+  { blocks }: Outline,
+  { from, to }: Span,
+  spliceAt: number,
+): { index: number; at: number } {
   let index = blocks.length;
   let at = to;
   while (index > 0 && at > spliceAt) at -= (blocks[(index -= 1)]?.bytes ?? 0) + 1;
-  return { index, at };
+  // An emptied container has no block, and no comma or bracket behind one.
+  return { index, at: index === 0 ? from + 1 : at };
 }
 
 /** Replaces the last blocks of an outline, which are those of `end`, with those of `newEnd`. */
