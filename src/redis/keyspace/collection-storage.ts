@@ -127,6 +127,7 @@ export class CollectionStorage {
   get isSavedOnPages(): boolean {
     const form = this.#form;
     if (form instanceof PackedElements || !this.#hasPages || this.#isAltered) return false;
+    if (this.#hasBecomeTable && !form.isTable) return false;
     return form.elements.isSaved && form.index?.isSaved !== false;
   }
 

@@ -33,8 +33,9 @@ export class Savepoint {
   isExact = false;
   /** The size of the workspace's effects that do not count as written since the savepoint. */
   earlierBytes: number;
-  /** How many trees the workspace had planted when the savepoint became exact. */
+  /** The workspace's number of planted trees, and its raised write limit, when the savepoint became exact. */
   planted = 0;
+  wholeBytesMax = 0;
   #overwrites: KeyMap<Overwrite> | undefined;
   #uses: KeyMap<Use> | undefined;
   #hasReplacedChanged = false;

@@ -200,7 +200,11 @@ export class Workspace implements Under {
    */
   beginCommand(outer: Savepoint | undefined): Savepoint {
     const savepoint = new Savepoint(outer, this.writtenBytes);
-    if (this.#mayFailToEncode) this.#makeExact(savepoint);
+    if (this.#mayFailToEncode) {
+      this.#makeExact(savepoint);
+      // Effects, and so events, come in the order in which collections were opened, which must be this command's.
+      this.#opened?.drop();
+    }
     return (this.#savepoint = savepoint);
   }
 
@@ -225,6 +229,7 @@ export class Workspace implements Under {
     savepoint.isExact = true;
     savepoint.earlierBytes = this.writtenBytes;
     savepoint.planted = this.planted.length;
+    savepoint.wholeBytesMax = this.wholeBytesMax;
   }
 
   /** The effects of a command. The effect on an open collection lacks the value, which is not encoded yet. */
@@ -261,6 +266,7 @@ export class Workspace implements Under {
     if (savepoint.isExact) {
       this.#opened?.drop();
       this.#opened?.planted.splice(savepoint.planted);
+      this.wholeBytesMax = savepoint.wholeBytesMax;
     }
     for (const { before, effect } of savepoint.overwrites) this.#restore(effect.key, before);
     savepoint.reset();

@@ -101,7 +101,13 @@ export const pages: readonly Bug[] = [
     rule: 'D9',
     leavesOut: 'A failed script in a transaction leaves its changes in the open collections.',
     test: WORKSPACE_TEST,
-    edits: [{ file: WORKSPACE, find: '      this.#opened?.drop();\n', replace: '' }],
+    edits: [
+      {
+        file: WORKSPACE,
+        find: 'if (savepoint.isExact) {\n      this.#opened?.drop();',
+        replace: 'if (savepoint.isExact) {',
+      },
+    ],
   },
   {
     name: 'script-undoes-earlier-commands',

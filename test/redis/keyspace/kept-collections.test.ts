@@ -152,6 +152,12 @@ describe('kept collections', () => {
     expect(['RPUSH l3999 b', 'RPUSH l0 b'].map(pagesReadBy)).to.deep.equal([0, 1]);
   });
 
+  it('do not include a set whose encoding the cluster cannot store yet', () => {
+    const owner = Object.assign(new Owner(), { supports: (feature: string) => feature !== 'set-encodings' });
+    owner.write(`SADD s ${times(2_000, (number) => `m${number}`).join(' ')}`);
+    expect(owner.kept.bytes).to.equal(0);
+  });
+
   it('do not include one with a huge element', () => {
     const owner = new Owner();
     owner.write(`RPUSH l ${'x'.repeat(100_000)}`);

@@ -8,7 +8,7 @@ import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
 import { WRONG_TYPE } from '../../../src/redis/keyspace/command-error.ts';
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
-import { expectTalk, Model, textOf } from '../datatypes/model.ts';
+import { argsOf, expectTalk, Model, textOf } from '../datatypes/model.ts';
 import { lineFrom, runLine, shown, together } from './random-lines.ts';
 
 /** Runs its arguments as commands, which `;` ends, and fails if its first argument says so. */
@@ -80,6 +80,24 @@ describe('a transaction', () => {
     ]);
     expect(textOf(replies)).to.match(/^\[1 nil 3 ERR .*broken.* 4\]$/);
     expectTalk('LRANGE l 0 -1 → ["a" "b" "c" "e"]\nMGET s t → ["1" nil]', model);
+  });
+
+  it('has the usual write limit again after a failing script has copied a large collection', () => {
+    const model = Object.assign(new Model(), { recordBytes: 0, writtenBytesMax: 9_000 });
+    model.answer(argsOf('RPUSH l a'));
+    const value = 'x'.repeat(6_000);
+    const lines = [`EVAL ${SCRIPT} 0 fail COPY l m ;`, `SET s ${value}`, `SET t ${value}`];
+    expect(textOf(together(model, lines))).to.match(/^LIMIT .* writes at most/);
+  });
+
+  it('tells of a move in the same order beside servers of earlier versions', () => {
+    const keysTold = (hasShortKeysOnly: boolean): unknown => {
+      const model = Object.assign(new Model(), { recordBytes: 0, hasShortKeysOnly });
+      const writeSet = new WriteSet(model);
+      together(model, ['RPUSH a x y', 'LMOVE a b LEFT RIGHT'], writeSet);
+      return writeSet.changes?.map((change) => change.key);
+    };
+    expect(keysTold(true)).to.deep.equal(keysTold(false));
   });
 
   it('keeps what earlier commands have done to the keys that a refused command has overwritten', () => {

@@ -8,7 +8,7 @@
  * The watchdog thread reports which command was running if this slave dies. All slaves then refuse that command for a
  * while: it is *in quarantine*. After slow commands, evaluation pauses so that the slave can handle I/O.
  *
- * A command changes only its own write set, so a command that throws has no effect.
+ * A request changes only its own workspace, so a command that throws has no effect.
  */
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { textOf } from '../../../redis/resp/errors.ts';
