@@ -1,5 +1,6 @@
 /** A connection to Piazza and one to Redis. What is sent to both must be answered alike; otherwise this throws. */
 import type { Answer, Connection } from './connection.ts';
+import { times } from './dice.ts';
 import { differenceIn, shownReply, shownCommand } from './difference.ts';
 import { forOracle, ORACLE_CALL } from './empty-weights.ts';
 import type { Command } from './scene.ts';
@@ -16,6 +17,37 @@ return answers`;
 /** Lua's `unpack` takes no more than 8,000. */
 export const CALL_ARGS_MAX = 7_000;
 
+const UNDONE = 'undone on purpose';
+
+/** Scripts for Piazza alone, by the place of the command that each precedes. Piazza undoes them, unlike Redis. */
+export type Failing = ReadonlyMap<number, Command>;
+
+const NONE: Failing = new Map();
+
+function evalOf(text: string, commands: readonly Command[], keys: Command): Command {
+  const args = commands.flatMap((command) => [`${command.length}`, ...command]);
+  return ['EVAL', text, `${keys.length}`, ...keys, ...args];
+}
+
+/** A script that runs these commands, and then fails. */
+export const failingScript = (commands: readonly Command[], keys: Command): Command =>
+  evalOf(
+    `local call = redis.pcall\n${CALLING.replace('return answers', `error('${UNDONE}')`)}`,
+    commands,
+    keys,
+  );
+
+const withFailing = (commands: readonly Command[], failing: Failing): readonly Command[] =>
+  commands.flatMap((command, at) => [failing.get(at), command].filter((one) => one !== undefined));
+
+/** The answers to the other commands. The scripts must have failed by their own error. */
+function withoutFailing(answers: readonly Answer[], failing: Failing): readonly Answer[] {
+  const others = answers.filter((answer) => typeof answer !== 'string' || !answer.includes(UNDONE));
+  if (answers.length - others.length === failing.size) return others;
+  const errors = others.filter((answer) => typeof answer === 'string' && answer.startsWith('-'));
+  throw new Error(`a failing script has another answer; the errors are ${errors.slice(0, 9).join(', ')}`);
+}
+
 export class Pair {
   readonly ours: Connection;
   readonly theirs: Connection;
@@ -29,28 +61,26 @@ export class Pair {
     this.#tell = tell;
   }
 
-  async pipeline(commands: readonly Command[]): Promise<void> {
-    const [ours, theirs] = await this.#send('a pipeline', commands, commands);
-    this.#expectEach(commands, ours, theirs);
+  async pipeline(commands: readonly Command[], failing = NONE): Promise<void> {
+    this.begin(`a pipeline${failing.size > 0 ? ' with failing scripts' : ''}`, commands);
+    const [ours, theirs] = await this.#send(withFailing(commands, failing), commands);
+    this.#expectEach(commands, withoutFailing(ours, failing), theirs);
   }
 
-  async transaction(commands: readonly Command[]): Promise<void> {
-    const queueing = [['MULTI'], ...commands];
-    const [ours, theirs] = await this.#send('a transaction', commands, [...queueing, ['EXEC']]);
-    this.#expectEach(queueing, ours, theirs);
+  async transaction(commands: readonly Command[], failing = NONE): Promise<void> {
+    this.begin(`a transaction${failing.size > 0 ? ' with failing scripts' : ''}`, commands);
+    const queueing = [['MULTI'], ...withFailing(commands, failing)];
+    const [ours, theirs] = await this.#send([...queueing, ['EXEC']], [['MULTI'], ...commands, ['EXEC']]);
+    const queued = [theirs[0] ?? '', ...times(failing.size, () => '+QUEUED'), ...theirs.slice(1)];
+    this.#expectEach(queueing, ours, queued);
     this.compared -= queueing.length;
-    this.#expectParts('EXEC', commands, ours.at(-1), theirs.at(-1));
+    const done = ours.at(-1);
+    const others = typeof done === 'object' ? { ...done, items: withoutFailing(done.items, failing) } : done;
+    this.#expectParts('EXEC', commands, others, theirs.at(-1));
   }
 
   async script(commands: readonly Command[], keys: Command = []): Promise<void> {
-    const args = commands.flatMap((command) => [`${command.length}`, ...command]);
-    const scriptWith = (call: string): Command => [
-      'EVAL',
-      `${call}\n${CALLING}`,
-      `${keys.length}`,
-      ...keys,
-      ...args,
-    ];
+    const scriptWith = (call: string): Command => evalOf(`${call}\n${CALLING}`, commands, keys);
     this.begin('a script', commands);
     const [ours, theirs] = await Promise.all([
       this.ours.ask(scriptWith('local call = redis.pcall')),
@@ -72,12 +102,10 @@ export class Pair {
   }
 
   #send(
-    what: string,
-    commands: readonly Command[],
-    sent: readonly Command[],
+    ours: readonly Command[],
+    theirs: readonly Command[],
   ): Promise<[readonly Answer[], readonly Answer[]]> {
-    this.begin(what, commands);
-    return Promise.all([this.ours.pipeline(sent), this.theirs.pipeline(sent.map(forOracle))]);
+    return Promise.all([this.ours.pipeline(ours), this.theirs.pipeline(theirs.map(forOracle))]);
   }
 
   #expectEach(commands: readonly Command[], ours: readonly Answer[], theirs: readonly Answer[]): void {

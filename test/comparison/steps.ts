@@ -5,9 +5,9 @@
  */
 import { checkCommand, keysOf } from '../../src/redis/commands/check.ts';
 import { valuesIn } from './connection.ts';
-import { times } from './dice.ts';
+import { Dice, times } from './dice.ts';
 import { families } from './families.ts';
-import { CALL_ARGS_MAX, type Pair } from './pair.ts';
+import { CALL_ARGS_MAX, type Failing, failingScript, type Pair } from './pair.ts';
 import { probes } from './probes.ts';
 import type { Command, Scene } from './scene.ts';
 import { streamFilling } from './streams.ts';
@@ -127,13 +127,28 @@ function batchesOf(commands: readonly Command[]): readonly (readonly Command[])[
   return batches;
 }
 
-function send({ dice, isAtRing }: Scene, pair: Pair, commands: readonly Command[]): Promise<void> {
+function send(scene: Scene, pair: Pair, commands: readonly Command[]): Promise<void> {
+  const { dice, isAtRing } = scene;
   const way = dice.pick(['pipeline', 'pipeline', 'transaction', 'script'] as const);
   const isCallable = commands.every((command) => command.length <= CALL_ARGS_MAX);
-  if (way !== 'script') return pair[way](commands);
+  if (way !== 'script') return pair[way](commands, failingAmong(scene, commands));
   if (!isCallable) return pair.transaction(commands);
   const keys = isAtRing ? [...new Set(commands.flatMap(keysIn))].slice(dice.below(UNDECLARED_MAX + 1)) : [];
   return pair.script(commands, keys);
+}
+
+/** In half of the batches, a few scripts repeat some of the commands, and then fail. */
+function failingAmong({ seed, isBulky }: Scene, commands: readonly Command[]): Failing {
+  const dice = new Dice(seed + commands.length);
+  const failing = new Map<number, Command>();
+  if (isBulky || commands.length < 2 || dice.oneIn(2)) return failing;
+  for (let left = dice.upTo(3); left > 0; left -= 1) {
+    const from = dice.below(commands.length);
+    const calls = commands.slice(from, from + dice.upTo(8)).filter(({ length }) => length <= CALL_ARGS_MAX);
+    const keys = [...new Set(calls.flatMap(keysIn))];
+    if (keys.length > 0) failing.set(dice.below(commands.length), failingScript(calls, keys));
+  }
+  return failing;
 }
 
 function keysIn(command: Command): Command {
