@@ -70,8 +70,14 @@ const wakeUpsOf = (pid: number): number =>
     }),
   );
 
-/** Over the connections that are open, and have one of these processes at each end. */
-async function sentAmong(pids: readonly number[]): Promise<number> {
+const sentAmong = async (pids: readonly number[]): Promise<number> =>
+  sumOf((await endsAmong(pids)).map(({ sent }) => sent));
+
+export const connectionsAmong = async (pids: readonly number[]): Promise<number> =>
+  (await endsAmong(pids)).length / 2;
+
+/** Both ends of each open connection that has one of these processes at each end. */
+async function endsAmong(pids: readonly number[]): Promise<readonly { readonly sent: number }[]> {
   const lines = (await toolOutput('ss', ['-tinpHO', 'state', 'established'])).split('\n');
   const ends = lines
     .filter((line) => pids.some((pid) => line.includes(`pid=${pid},`)))
@@ -81,5 +87,5 @@ async function sentAmong(pids: readonly number[]): Promise<number> {
     });
   const isInside = ({ local, remote }): boolean =>
     ends.some((other) => other.local === remote && other.remote === local);
-  return sumOf(ends.filter(isInside).map(({ sent }) => sent));
+  return ends.filter(isInside);
 }
