@@ -39,7 +39,7 @@ export function renew(replicas: Iterable<Replica>, host: Host): ReadonlySet<Slav
     const lead = isOpen(replica) ? leadOf(replica, host) : 0;
     for (const peer of replica.peers.keys()) {
       let wanted = ours.get(peer);
-      if (wanted === undefined) ours.set(peer, (wanted = { answeredAt: NEVER, byPartition: [] }));
+      if (wanted === undefined) ours.set(peer, (wanted = { answeredAt: NEVER, byPartition: new Map() }));
       wantLease(wanted, replica, lead, host.now);
     }
   }
@@ -53,9 +53,9 @@ export function renew(replicas: Iterable<Replica>, host: Host): ReadonlySet<Slav
 
 function wantLease({ byPartition }: WantedLeases, replica: Replica, lead: number, now: Instant): void {
   const { partition, configuration } = replica;
-  const before = byPartition[partition];
+  const before = byPartition.get(partition);
   if (before === undefined) {
-    byPartition[partition] = { partition, epoch: configuration.epoch, lead, changedAt: now, meantAt: now };
+    byPartition.set(partition, { partition, epoch: configuration.epoch, lead, changedAt: now, meantAt: now });
     return;
   }
   before.meantAt = now;
@@ -83,8 +83,7 @@ function ask(peer: SlaveId, wanted: WantedLeases, host: Host): boolean {
   const { answeredAt: after } = wanted;
   const items: RenewItem[] = [];
   let isAny = false;
-  for (const lease of wanted.byPartition) {
-    if (lease === undefined) continue;
+  for (const lease of wanted.byPartition.values()) {
     if (lease.meantAt === sentAt) isAny = true;
     else if (lease.epoch !== NONE) {
       lease.epoch = NONE;
@@ -111,8 +110,7 @@ export function onRenew(find: Find, from: SlaveId, renew: Renew, host: Host): vo
   const heard = hear(host.rolls.theirs, from, renew);
   if (heard === undefined) return;
   const except: EpochItem[] = [];
-  for (const item of heard.byPartition) {
-    if (item === undefined) continue;
+  for (const item of heard.byPartition.values()) {
     const replica = find(item.partition);
     const isGiven = replica?.configuration.epoch === item.epoch && giveAgain(replica, from, host);
     if (!isGiven) except.push({ partition: item.partition, epoch: item.epoch });
@@ -133,10 +131,13 @@ function hear(
 ): RequestedLeases | undefined {
   const before = theirs.get(from);
   if (before === undefined ? after > NEVER : sentAt <= before.sentAt) return undefined;
-  const heard = before === undefined || after === NEVER ? { sentAt, byPartition: [] } : before;
+  const heard: RequestedLeases =
+    before === undefined || after === NEVER ? { sentAt, byPartition: new Map() } : before;
   theirs.set(from, heard);
   heard.sentAt = sentAt;
-  for (const item of items) heard.byPartition[item.partition] = item.epoch === NONE ? undefined : item;
+  for (const item of items)
+    if (item.epoch === NONE) heard.byPartition.delete(item.partition);
+    else heard.byPartition.set(item.partition, item);
   return heard;
 }
 
@@ -151,8 +152,8 @@ export function onRenewed(
   if (wanted === undefined) return;
   if (echo > wanted.answeredAt) wanted.answeredAt = instant(echo);
   const refused = new Set(items.map(({ partition }) => partition));
-  for (const lease of wanted.byPartition) {
-    if (lease === undefined || lease.epoch === NONE || lease.changedAt > echo) continue;
+  for (const lease of wanted.byPartition.values()) {
+    if (lease.epoch === NONE || lease.changedAt > echo) continue;
     if (refused.size > 0 && refused.has(lease.partition)) continue;
     const replica = find(lease.partition);
     if (replica?.configuration.epoch === lease.epoch) hold(replica, from, echo, host);

@@ -21,14 +21,14 @@ export interface WantedLease {
 export interface WantedLeases {
   /** The send time of the newest renewal that the peer has answered, or -1 if there is none. */
   answeredAt: Instant;
-  readonly byPartition: (WantedLease | undefined)[];
+  readonly byPartition: Map<Partition, WantedLease>;
 }
 
 /** The leases that a peer requests from this slave. */
 export interface RequestedLeases {
   /** When the last renewal was sent, by the peer's clock. */
   sentAt: number;
-  readonly byPartition: (RenewItem | undefined)[];
+  readonly byPartition: Map<Partition, RenewItem>;
 }
 
 /** The rolls of all links. */
