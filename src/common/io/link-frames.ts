@@ -14,6 +14,7 @@
  */
 import { invariant } from '../invariant.ts';
 import { beforeAllocating } from '../util/large-buffers.ts';
+import { putPart } from '../util/short-copy.ts';
 
 /** The maximum frame size, including the type byte. It fits the largest log entry: a write's changes plus its reply. */
 export const FRAME_MAX = 1024 * 1024 * 1024;
@@ -86,8 +87,7 @@ export class FrameSplitter {
 
   #readHeader(chunk: Buffer, at: number): number {
     const take = Math.min(HEADER_BYTES - this.#headerFill, chunk.length - at);
-    chunk.copy(this.#header, this.#headerFill, at, at + take);
-    this.#headerFill += take;
+    this.#headerFill = putPart(this.#header, this.#headerFill, { bytes: chunk, from: at, to: at + take });
     return at + take;
   }
 

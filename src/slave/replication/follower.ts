@@ -21,7 +21,8 @@ import {
   TURNS_MAX,
 } from '../peers/messages.ts';
 import { adopt } from './hard-state.ts';
-import { entryBytes } from '../log/entry.ts';
+import type { Entry } from '../log/entry.ts';
+import { tailOf } from '../peers/envelope.ts';
 import { withholdsAck } from '../migration/flow-control.ts';
 import { isOutOfRoom } from './table-damage.ts';
 import { advance, cutAfter, merge } from './history.ts';
@@ -170,12 +171,13 @@ export function onAppend(
   host: Host,
 ): void {
   const taken: { replica: Replica; item: AppendItem; learning: Learning | undefined }[] = [];
+  const appended: Entry[] = [];
   for (const item of message.items) {
     const replica = find(item);
     if (replica === undefined) continue;
     // Lack of room is not reported as a gap, or the source would resend everything at once.
     if (!isForUs(replica, from, item, host) || isOutOfRoom(replica, host)) continue;
-    if (!appendItem(replica, item, host)) {
+    if (!appendItem(replica, item, appended)) {
       const { partition, epoch } = item;
       host.out.ack(from, { partition, epoch, seq: replica.durable, echo: message.sentAt, isGap: true });
       continue;
@@ -183,6 +185,8 @@ export function onAppend(
     taken.push({ replica, item, learning: learningOf(replica) });
     advance(replica, Math.min(item.committed, replica.durable), host);
   }
+  // A frame's entries lie in one buffer, so they usually reach the WAL as one slice, without a copy.
+  for (const bytes of tailOf(appended)) host.out.logItems.push(bytes);
   if (taken.length === 0) return;
   whenDurable(host, () => {
     for (const { replica, item, learning } of taken) {
@@ -206,14 +210,17 @@ function isForUs(replica: Replica, from: SlaveId, item: { readonly epoch: Epoch 
   return learning?.base === item.epoch && learning.owner.slave === from;
 }
 
-/** Appends the entry if it continues the log. Returns whether the log has it now. */
-function appendItem(replica: Replica, { entry }: AppendItem, host: Host): boolean {
+/**
+ * Appends the entry if it continues the log, and then adds it to `appended`, which the caller must write to the WAL.
+ * Returns whether the log has the entry now.
+ */
+function appendItem(replica: Replica, { entry }: AppendItem, appended: Entry[]): boolean {
   const { log } = replica;
   if (!isInSync(replica)) return false;
   if (log.epochAt(entry.seq) === entry.epoch) return true;
   if (!log.isNext(entry)) return false;
   log.append(entry);
-  host.out.logItems.push(entryBytes(entry));
+  appended.push(entry);
   return true;
 }
 
