@@ -1,8 +1,8 @@
 /**
- * What everyday commands cost at an owner and its two followers, in counts. They are the same on every machine, so a regression
- * fails on the day on which it is made. `npm run bench -- costs` has those of real servers.
+ * What everyday commands cost, in counts: at an owner and its two followers, and through the gateway of a ring. Counts are the same
+ * on every machine, so a regression fails on the day on which it is made. `npm run bench -- costs` has those of real servers.
  *
- * Commands come 50 at a time. V8's optimizers are off, since they remove allocations at a moment that varies. That is why this
+ * Commands come 50 at a time, or in a ring 16 for each slave. V8's optimizers are off, since they remove allocations at a moment that varies. That is why this
  * file needs a process of its own. V8 also allocates for itself now and then, which only adds, so the lesser of two equal passes counts.
  */
 import { setFlagsFromString } from 'node:v8';
@@ -11,6 +11,7 @@ import { expect } from 'chai';
 
 import { below, prng } from '../../../src/common/util/prng.ts';
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
+import { CountedRing } from '../../support/costs/counted-ring.ts';
 import { CountedSlaves } from '../../support/costs/counted-slaves.ts';
 import { watchHeap } from '../../support/costs/heap.ts';
 
@@ -98,3 +99,110 @@ describe('what a command costs', function () {
         expect(Math.min(...found.map((one) => one[name])), name).to.be.at.most(figures[name] * margin);
     });
 });
+
+const RING_BATCH = 16;
+const RING_WARMING_COMMANDS = 1_152;
+const RING_MEASURED_COMMANDS = 384;
+const REST_MS = 1_000;
+
+/** Stands for a second in which the slaves are in use, but get no command. Its figures are for each slave. */
+const UPKEEP = 'upkeep';
+
+/** `forwarded` is bytes from the gateway to the slaves, `frames` are between slaves, and `commits` are of the WAL. */
+type RingCosts = Costs & Readonly<Record<'forwarded' | 'frames' | 'commits', number>>;
+
+const RING_MARGINS: RingCosts = { ...MARGINS, forwarded: 1.02, frames: 1.02, commits: 1.02 };
+
+/**
+ * A row has `allocated`, `logged`, `sent`, `forwarded`, `frames` and `commits`, in the order of `RING_MARGINS`. With more
+ * partitions, fewer writes share a log entry. With more slaves, fewer entries share a frame.
+ */
+const RINGS: readonly { slaves: number; partitions: number; rows: Record<string, readonly number[]> }[] = [
+  {
+    slaves: 3,
+    partitions: 256,
+    rows: {
+      'SET key:# VALUE': [25_128, 296, 182, 107, 0.25, 0.125],
+      'GET key:#': [5_371, 0, 0, 36, 0, 0],
+      [UPKEEP]: [4_515_339, 0, 16_844, 0, 44, 0],
+      'SET key:# VALUE EX 100': [28_853, 298, 184, 124, 0.25, 0.125],
+      'INCR counter:#': [27_534, 208, 139, 41, 0.25, 0.125],
+      'HSET hash:# field VALUE': [30_053, 342, 206, 120, 0.25, 0.125],
+    },
+  },
+  {
+    slaves: 3,
+    partitions: 16,
+    rows: {
+      'SET key:# VALUE': [17_284, 225, 127, 107, 0.25, 0.125],
+      [UPKEEP]: [1_000_392, 0, 16_844, 0, 44, 0],
+    },
+  },
+  {
+    slaves: 12,
+    partitions: 256,
+    rows: {
+      'SET key:# VALUE': [24_894, 253, 160, 107, 0.77, 0.125],
+      'GET key:#': [4_907, 0, 0, 36, 0, 0],
+      [UPKEEP]: [2_774_125, 0, 35_326, 0, 166, 0],
+    },
+  },
+];
+
+/** Of each command, on a new ring. */
+function measureRing({ slaves, partitions, rows }: (typeof RINGS)[number], allocated: () => number) {
+  const [ring, random] = [new CountedRing(slaves, partitions), prng(1)];
+  const number = (): string => `${below(random, 1_000)}`.padStart(12, '0');
+
+  function during(work: () => void, count: number): RingCosts {
+    const before = { ...ring.sums, allocated: allocated() };
+    work();
+    const after = { ...ring.sums, allocated: allocated() };
+    return Object.fromEntries(Object.keys(after).map((name) => [name, (after[name] - before[name]) / count]));
+  }
+
+  function costsOf(line: string): RingCosts {
+    const args = (): string[] => line.replaceAll('#', number).replaceAll('VALUE', 'x'.repeat(64)).split(' ');
+    const size = RING_BATCH * slaves;
+    const batch = (): Buffer => Buffer.concat(Array.from({ length: size }, () => encodeCommand(args())));
+    for (let done = 0; done < RING_WARMING_COMMANDS; done += size) ring.run(batch());
+    const batches = Array.from({ length: RING_MEASURED_COMMANDS / size }, batch);
+    const replies: Buffer[] = [];
+    const costs = during(
+      () => replies.push(...batches.flatMap((one) => ring.run(one))),
+      RING_MEASURED_COMMANDS,
+    );
+    expect(replies, line).to.have.lengthOf(RING_MEASURED_COMMANDS);
+    expect(replies.join(''), line).not.to.match(/^-/m);
+    return costs;
+  }
+
+  function upkeep(): RingCosts {
+    ring.rest(REST_MS);
+    return during(() => ring.rest(REST_MS), slaves);
+  }
+
+  return Object.fromEntries(
+    Object.keys(rows).map((line) => [line, line === UPKEEP ? upkeep() : costsOf(line)]),
+  );
+}
+
+for (const ring of RINGS)
+  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions`, function () {
+    this.timeout(60_000);
+    let passes: ReturnType<typeof measureRing>[];
+
+    before(() => {
+      setFlagsFromString('--no-turbofan --no-maglev');
+      const allocated = watchHeap();
+      passes = [measureRing(ring, allocated), measureRing(ring, allocated)];
+    });
+
+    for (const [line, figures] of Object.entries(ring.rows))
+      it(line, () => {
+        for (const [place, [name, margin]] of Object.entries(RING_MARGINS).entries())
+          expect(Math.min(...passes.map((pass) => pass[line][name])), name).to.be.at.most(
+            figures[place] * margin,
+          );
+      });
+  });

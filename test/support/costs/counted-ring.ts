@@ -1,0 +1,240 @@
+/**
+ * A ring and its gateway in this process, from the bytes of commands to the bytes of replies. The placement is the real one, with
+ * two replicas. Disks and links take no time, and only count. Time passes only in `rest`.
+ */
+import { slaveId } from '../../../src/common/ids.ts';
+import { invariant } from '../../../src/common/invariant.ts';
+import { instant, stamp } from '../../../src/common/time.ts';
+import { viewOf, type WireView } from '../../../src/common/view.ts';
+import { placementOf } from '../../../src/coordination/placement/placement.ts';
+import { ringOf } from '../../../src/coordination/placement/ring.ts';
+import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
+import * as gateway from '../../../src/gateway/gateway.ts';
+import { greetingOf } from '../../../src/gateway/greeting.ts';
+import { RequestParser } from '../../../src/redis/resp/request.ts';
+import { ReplyScanner } from '../../../src/redis/resp/scanner.ts';
+import { encodeCommand, encodeReply, RespWriter } from '../../../src/redis/resp/writer.ts';
+import { InputBatch } from '../../../src/slave/input-batch.ts';
+import { decodePeer, encodePeer } from '../../../src/slave/peers/codec.ts';
+import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
+import { step, wakeAt } from '../../../src/slave/slave.ts';
+import { costOf } from '../../../src/slave/tables/commit-watch.ts';
+import { DispatcherClient } from '../fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../fakes/dispatcher-options.ts';
+import { HandClock } from '../fakes/hand-clock.ts';
+import {
+  configuration,
+  exchange,
+  member,
+  SETTINGS,
+  SlaveBench,
+  WALL_AT_START,
+  wireView,
+} from '../fakes/slave-bench.ts';
+
+const NAMES = 'abcdefghijklmnopqrstuvwxyz';
+const CLUSTER_ID = 'c'.repeat(32);
+const GATEWAY = { id: 'e'.repeat(32), start: 1 };
+const TOKENS = 32;
+const REST_STEP_MS = 10;
+
+function ringViewOf(names: readonly string[], partitions: number): WireView {
+  const settings = { ...SETTINGS, partitions, tokens: TOKENS };
+  const { slaves, ...view } = wireView(configuration(1, 'a'), settings);
+  const recordOf = (name: string) => ({
+    ...slaves[0],
+    id: slaveId(name),
+    store: member(name).store,
+    boot: { count: 1, nonce: `${name}.1` },
+  });
+  const placement = placementOf(ringOf(names.map(slaveId), TOKENS), settings);
+  const configurations = placement.map((members) => configuration(3, members.join('')));
+  return { ...view, slaves: names.map(recordOf), configurations };
+}
+
+/** A connection to a dispatcher. Its replies leave in the order of its commands. */
+class Wire {
+  readonly #parser = new RequestParser();
+  readonly #writer = new RespWriter();
+  readonly #replies: { raw: Buffer | undefined }[] = [];
+  readonly #dispatcher;
+  readonly connection;
+
+  constructor(dispatcher) {
+    const defer = () => {
+      const reply = { raw: undefined };
+      this.#replies.push(reply);
+      this.connection.nextReply += 1;
+      return { answer: (one) => (reply.raw = encodeReply(one, 2)), answerRaw: (raw) => (reply.raw = raw) };
+    };
+    const [reply, replyRaw] = [(one) => defer().answer(one), (raw) => defer().answerRaw(raw)];
+    this.#dispatcher = dispatcher;
+    this.connection = Object.assign(new DispatcherClient(dispatcher).connection, { defer, reply, replyRaw });
+    // A slave numbers a gateway's writes by their places on the link.
+    Object.defineProperty(this.connection, 'nextReply', { value: 0, writable: true });
+  }
+
+  /** With a slave's commands, plain reads and writes take its fast path. */
+  send(bytes: Buffer, slave?: SlaveCommands): void {
+    const input = { bytes, at: 0, end: bytes.length };
+    if (slave !== undefined) this.#sendInPlace(input, slave);
+    const requests = [];
+    this.#parser.push(bytes.subarray(input.at));
+    for (let next = this.#parser.next(); next !== undefined; next = this.#parser.next())
+      requests.push(next.request);
+    if (requests.length > 0) this.#dispatcher.commands(this.connection, requests);
+  }
+
+  #sendInPlace(input, slave: SlaveCommands): void {
+    const { connection } = this;
+    while (slave.takeInPlace(connection, input));
+    for (let count = 1; count > 0 && this.#replies.length === 0; connection.nextReply += count)
+      count = slave.answerInPlace(connection, input, this.#writer.room());
+    for (const raw of this.#writer.take()) this.#replies.push({ raw });
+  }
+
+  take(): readonly Buffer[] {
+    const owed = this.#replies.findIndex(({ raw }) => raw === undefined);
+    return this.#replies.splice(0, owed === -1 ? Infinity : owed).map(({ raw }) => raw);
+  }
+}
+
+interface Slave {
+  readonly bench: SlaveBench;
+  readonly inputs: InputBatch;
+  readonly commands: SlaveCommands;
+  /** The gateway's link. */
+  readonly wire: Wire;
+}
+
+export class CountedRing {
+  /** Of all servers. `sent` and `frames` are between the slaves, and `forwarded` is from the gateway. The first three are bytes. */
+  readonly sums = { logged: 0, sent: 0, forwarded: 0, frames: 0, commits: 0 };
+  readonly #slaves = new Map<string, Slave>();
+  readonly #due: (() => void)[] = [];
+  readonly #scanner = new ReplyScanner();
+  readonly #clock = new HandClock();
+  readonly #state: gateway.State;
+  readonly #commands: GatewayCommands;
+  readonly #client: Wire;
+
+  constructor(size: number, partitions: number) {
+    const names = [...NAMES.slice(0, size)];
+    const view = ringViewOf(names, partitions);
+    const { requestTimeoutMs } = view.settings;
+    const limits = { commandsMax: gateway.COMMANDS_MAX, readersMax: 0, largeBytes: Infinity };
+    this.#state = gateway.init({ partitions, requestTimeoutMs, readFrom: 'owner', ...limits });
+    this.#commands = new GatewayCommands(
+      { relay: { name: 'gateway' }, feed: (input) => this.#feedGateway(input) },
+      { ...dispatcherOptionsOf(this.#clock), partitions, requestTimeoutMs, name: GATEWAY },
+    );
+    this.#commands.view = viewOf(CLUSTER_ID, view);
+    this.#feedGateway({ kind: 'view', view: this.#commands.view, unavailable: new Set() });
+    this.#client = new Wire(this.#commands.dispatcher);
+    const benches = names.map((name) => new SlaveBench(name, { settings: view.settings }));
+    for (const bench of benches) {
+      bench.open(...names.filter((name) => name !== bench.name));
+      bench.control({ kind: 'registered', clusterId: CLUSTER_ID, view, tendsDamage: true });
+    }
+    exchange(benches);
+    for (const bench of benches) this.#link(bench);
+  }
+
+  /** The gateway takes these commands in one turn. Returns their replies. */
+  run(bytes: Buffer): readonly Buffer[] {
+    this.#client.send(bytes);
+    this.#settle();
+    return this.#client.take();
+  }
+
+  /** Lets the slaves do their background work for so long. */
+  rest(ms: number): void {
+    for (let left = ms; left > 0; left -= REST_STEP_MS) {
+      for (const { bench } of this.#slaves.values()) bench.wait(REST_STEP_MS);
+      for (const slave of this.#slaves.values())
+        if (wakeAt(slave.bench.state) <= slave.bench.now) this.#feed(slave, { kind: 'tick' });
+      this.#settle();
+    }
+  }
+
+  #settle(): void {
+    while (this.#due.length > 0) this.#due.shift()();
+  }
+
+  #link(bench: SlaveBench): void {
+    const atTurnEnd = (then): void => void this.#due.push(then);
+    const feed = (input): void => this.#feed(this.#slaves.get(bench.name), input);
+    const inputs = new InputBatch({ atTurnEnd, feed });
+    const host = {
+      state: bench.state,
+      feed,
+      feedSoon: (take) => inputs.add(take),
+      now: () => instant(bench.now),
+      wall: () => stamp(WALL_AT_START + bench.now),
+      isAwake: () => true,
+      atTurnEnd,
+    };
+    const options = { ...dispatcherOptionsOf(this.#clock), allowFlush: false, isAlone: () => false };
+    const commands = new SlaveCommands(host, options);
+    const wire = new Wire(commands.dispatcher);
+    wire.send(encodeCommand(greetingOf(GATEWAY)));
+    invariant(wire.take().join('').startsWith('+'), 'a slave accepts the gateway');
+    this.#slaves.set(bench.name, { bench, inputs, commands, wire });
+    this.#feedGateway({ kind: 'link-opened', slave: bench.name });
+  }
+
+  #feedGateway(input): void {
+    for (const effect of gateway.step(this.#state, Object.assign(input, { now: this.#clock.now() }))) {
+      if (effect.kind === 'answer') this.#commands.answer(effect);
+      if (effect.kind === 'send') this.#forward(this.#slaves.get(effect.slave), Buffer.concat(effect.parts));
+    }
+  }
+
+  #forward(slave: Slave, bytes: Buffer): void {
+    this.sums.forwarded += bytes.length;
+    this.#due.push(() => {
+      slave.wire.send(bytes, slave.commands);
+      this.#reply(slave);
+    });
+  }
+
+  #reply({ bench, wire }: Slave): void {
+    const pieces = wire.take();
+    if (pieces.length === 0) return;
+    const replies = [];
+    this.#scanner.push(Buffer.concat(pieces));
+    for (let next = this.#scanner.next(); next !== undefined; next = this.#scanner.next())
+      replies.push(next.raw);
+    this.#due.push(() => this.#feedGateway({ kind: 'replies', slave: bench.name, replies }));
+  }
+
+  #feed(slave: Slave, input): void {
+    const { state, now, name } = slave.bench;
+    const time = { now: instant(now), wall: stamp(WALL_AT_START + now) };
+    for (const effect of step(state, Object.assign(input, time))) {
+      if (effect.kind === 'answer') slave.commands.data.answer(effect.replies);
+      if (effect.kind === 'send') this.#send(name, effect);
+      if (effect.kind === 'commit') this.#commit(slave, effect);
+    }
+    this.#reply(slave);
+  }
+
+  #send(from: string, { to, messages }): void {
+    const frames = messages.map((message) => Buffer.concat(encodePeer(message)));
+    this.sums.frames += frames.length;
+    for (const { length } of frames) this.sums.sent += length;
+    const arrival = () => ({ kind: 'peer', from, messages: frames.map(decodePeer) });
+    this.#due.push(() => this.#slaves.get(to).inputs.add(arrival));
+  }
+
+  #commit(slave: Slave, { store, changes }): void {
+    const done = (): void => this.#feed(slave, { kind: 'durable', store });
+    if (store === 'tables') {
+      slave.bench.tables.commit(changes, done);
+      return void this.#due.push(() => slave.bench.tables.completeNext());
+    }
+    this.sums.commits += 1;
+    this.sums.logged += costOf(changes);
+    this.#due.push(done);
+  }
+}
