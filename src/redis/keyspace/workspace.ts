@@ -54,13 +54,14 @@ export class Workspace implements Under {
   readonly #request: Request;
   /** The last effect on each key. */
   #effects: KeyMap<Effect> | undefined;
+  /** The same effects as a list, for which a write is asked several times. */
+  #list: readonly Effect[] | undefined;
   #expired: KeyMap<Key> | undefined;
   #opened: OpenCollections | undefined;
   /** The innermost savepoint. */
   #savepoint: Savepoint | undefined;
   /** The cached view of all keys, and the command that asked for it last. */
   #changed: { readonly keys: ChangedKeys; viewer: Savepoint } | undefined;
-  #hasUndone = false;
 
   constructor(below: Underlying, request: Request) {
     this.#below = below;
@@ -68,7 +69,7 @@ export class Workspace implements Under {
   }
 
   get effects(): readonly Effect[] {
-    return this.#effects?.list() ?? NOTHING;
+    return (this.#list ??= this.#effects?.list() ?? NOTHING);
   }
 
   get expired(): readonly Key[] {
@@ -138,6 +139,7 @@ export class Workspace implements Under {
   }
 
   #replace(key: Key, before: Effect | undefined, effect: Effect | undefined): void {
+    this.#list = undefined;
     if (before !== undefined) this.writtenBytes -= bytesOfEffect(before);
     if (effect === undefined) return void this.#effects?.delete(key);
     this.writtenBytes += bytesOfEffect(effect);
@@ -257,9 +259,10 @@ export class Workspace implements Under {
   /** Undoes all changes since the savepoint, or without one, all changes. Keys that were found expired stay listed. */
   rollBack(savepoint: Savepoint | undefined): void {
     this.#savepoint = savepoint;
-    this.#hasUndone = true;
+    // Nothing is kept after an undo, since a command may have stopped in the middle of a change.
+    this.keeper = undefined;
     if (savepoint === undefined) {
-      this.#effects = this.#opened = this.#changed = undefined;
+      this.#effects = this.#list = this.#opened = this.#changed = undefined;
       this.writtenBytes = 0;
       return;
     }
@@ -279,11 +282,8 @@ export class Workspace implements Under {
     this.#replace(key, this.#effects?.get(key), before);
   }
 
-  /**
-   * Leaves the large collections to later writes, once the effects are in a log entry. After an undo nothing is left,
-   * since a command may have stopped in the middle of a change.
-   */
+  /** Leaves the large collections to later writes, once the effects are in a log entry. */
   keep(): void {
-    if (this.keeper !== undefined && !this.#hasUndone) this.#opened?.keep();
+    if (this.keeper !== undefined) this.#opened?.keep();
   }
 }

@@ -10,40 +10,46 @@ import { runOn } from '../../../src/redis/commands/run.ts';
 import { Hash } from '../../../src/redis/datatypes/hash/hash.ts';
 import { KeptCollections } from '../../../src/redis/keyspace/kept-collections.ts';
 import { keptBytesMax } from '../../../src/redis/keyspace/open-collection.ts';
-import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
+import { type Scripts, WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { argsOf, expectTalk, Model, textOf } from '../datatypes/model.ts';
 import { lineFrom, runLine, shown, together } from './random-lines.ts';
 
-class Owner extends Model {
-  readonly kept = new KeptCollections();
-  readonly #keeper = this.kept.newKeeper();
-  override recordBytes = 0;
-  pagesRead = 0;
+/** A model whose writes keep their collections, all of which are on pages. */
+function ownerOf(scripts?: Scripts) {
+  const model = new Model(scripts);
+  const kept = new KeptCollections();
+  const keeper = kept.newKeeper();
+  const owner = Object.assign(model, {
+    kept,
+    recordBytes: 0,
+    pagesRead: 0,
 
-  override find(name: Key): ReturnType<Model['find']> {
-    const found = super.find(name);
-    if (found !== undefined && isHidden(name)) this.pagesRead += 1;
-    return found;
-  }
+    find(name: Key): ReturnType<Model['find']> {
+      const found = model.entries.get(name);
+      if (found !== undefined && isHidden(name)) owner.pagesRead += 1;
+      return found;
+    },
 
-  writeSet(): WriteSet {
-    const writeSet = new WriteSet(this);
-    writeSet.resumeFrom(this.#keeper);
-    return writeSet;
-  }
+    writeSet(): WriteSet {
+      const writeSet = new WriteSet(model);
+      writeSet.resumeFrom(keeper);
+      return writeSet;
+    },
 
-  write(...lines: readonly string[]): string {
-    const writeSet = this.writeSet();
-    const reply = together(this, lines, writeSet);
-    writeSet.keepCollections();
-    return textOf(reply);
-  }
+    write(...lines: readonly string[]): string {
+      const writeSet = owner.writeSet();
+      const reply = together(model, lines, writeSet);
+      writeSet.keepCollections();
+      return textOf(reply);
+    },
 
-  /** Evaluates a write that is then refused, or has to wait. */
-  drop(...lines: readonly string[]): void {
-    const writeSet = this.writeSet();
-    runOn(writeSet, { kind: 'write', write: () => lines.map((line) => runLine(writeSet, line)) }, []);
-  }
+    /** Evaluates a write that is then refused, or has to wait. */
+    drop(...lines: readonly string[]): void {
+      const writeSet = owner.writeSet();
+      runOn(writeSet, { kind: 'write', write: () => lines.map((line) => runLine(writeSet, line)) }, []);
+    },
+  });
+  return owner;
 }
 
 const times = (count: number, lineOf: (number: number) => string): readonly string[] =>
@@ -54,7 +60,7 @@ describe('kept collections', () => {
     const { scripts } = new Model();
     const property = (seed: number): void => {
       const random = prng(seed);
-      const [owner, plain] = [new Owner(scripts), Object.assign(new Model(scripts), { recordBytes: 0 })];
+      const [owner, plain] = [ownerOf(scripts), Object.assign(new Model(scripts), { recordBytes: 0 })];
       const streamNode = { entries: 3, bytes: below(random, 2) * 700 };
       owner.encodingLimits = plain.encodingLimits = { ...plain.encodingLimits, streamNode };
       for (let round = 0; round < 80; round += 1) {
@@ -77,7 +83,7 @@ describe('kept collections', () => {
   it('trim a capped stream exactly as a stream that is opened for each entry', () => {
     const property = (seed: number, entries: number, bytes: number): void => {
       const random = prng(seed);
-      const [owner, plain] = [new Owner(), new Model()];
+      const [owner, plain] = [ownerOf(), new Model()];
       owner.encodingLimits = plain.encodingLimits = {
         ...plain.encodingLimits,
         streamNode: { entries, bytes },
@@ -96,7 +102,7 @@ describe('kept collections', () => {
   });
 
   it('spare a write the reading of pages, also after EXPIRE and in scripts', () => {
-    const owner = new Owner();
+    const owner = ownerOf();
     owner.write(...times(3_000, (number) => `ZADD z ${number} job-${number}`));
     owner.pagesRead = 0;
     owner.write('ZINCRBY z 1 job-7', 'EXPIRE z 100');
@@ -107,7 +113,7 @@ describe('kept collections', () => {
   });
 
   it('do not carry a dropped write into another with the same record', () => {
-    const owner = new Owner();
+    const owner = ownerOf();
     owner.write('RPUSH l a');
     owner.drop('LSET l 0 dropped');
     owner.answer(argsOf('LSET l 0 b'));
@@ -115,7 +121,7 @@ describe('kept collections', () => {
   });
 
   it('do not carry the changes of a command that has ended with an error', () => {
-    const owner = new Owner();
+    const owner = ownerOf();
     owner.write('HSET h f 1');
     const writeSet = owner.writeSet();
     const write = (): Reply => {
@@ -129,7 +135,7 @@ describe('kept collections', () => {
   });
 
   it('give their record a new version with each write', () => {
-    const owner = new Owner();
+    const owner = ownerOf();
     owner.write('RPUSH l a');
     owner.write('LSET l 0 b');
     owner.write('LSET l 0 c');
@@ -141,7 +147,7 @@ describe('kept collections', () => {
   });
 
   it('stay within their share of the memory, and give up the least recently written first', () => {
-    const owner = new Owner();
+    const owner = ownerOf();
     for (const line of times(4_000, (number) => `RPUSH l${number} a`)) owner.write(line);
     expect(owner.kept.bytes).to.be.within(keptBytesMax() / 2, keptBytesMax());
     const pagesReadBy = (line: string): number => {
@@ -153,13 +159,13 @@ describe('kept collections', () => {
   });
 
   it('do not include a set whose encoding the cluster cannot store yet', () => {
-    const owner = Object.assign(new Owner(), { supports: (feature: string) => feature !== 'set-encodings' });
+    const owner = Object.assign(ownerOf(), { supports: (feature: string) => feature !== 'set-encodings' });
     owner.write(`SADD s ${times(2_000, (number) => `m${number}`).join(' ')}`);
     expect(owner.kept.bytes).to.equal(0);
   });
 
   it('do not include one with a huge element', () => {
-    const owner = new Owner();
+    const owner = ownerOf();
     owner.write(`RPUSH l ${'x'.repeat(100_000)}`);
     expect(owner.kept.bytes).to.equal(0);
   });
