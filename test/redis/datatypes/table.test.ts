@@ -18,9 +18,10 @@ function afterLastPop(keepsEmpty: boolean): readonly Effect[] {
   const opened = new OpenCollections(
     { random: prng(0), find: () => stored, add: (effect) => effects.push(effect) },
     new WriteSet(nowhere(stamp(0))),
+    undefined,
   );
-  const kind = { type: { ...List.type, keepsEmpty } };
-  new List(opened.open(key('l'), kind).storage).pop('left', 1);
+  const type = { ...List.type, keepsEmpty };
+  new List(opened.open(key('l'), type).storage).pop('left', 1);
   opened.writeAll();
   return effects;
 }
