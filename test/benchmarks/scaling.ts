@@ -18,7 +18,7 @@ import { connectionsAmong } from '../support/costs/counts.ts';
 import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
 import { useBuild } from '../support/processes/earlier-builds.ts';
 import { processorMsOf } from '../support/processes/processor-time.ts';
-import { type Asker, closedLoad, ownersOf, respAsker } from './closed-load.ts';
+import { type Asker, closedLoad, keyOf, ownersOf, respAsker } from './closed-load.ts';
 import { giveEqualPriority } from './equal-priority.ts';
 import { buildOf } from './everyday-contenders.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
@@ -39,8 +39,11 @@ const { values } = parseArgs({
 const KEYS = 10_000;
 const VALUE = 'x'.repeat(64);
 
-/** Each slave compiles its own hot code, so a larger ring needs longer to warm up. This is for each slave, with `SET`. */
-const WARMING_MS = 1_000;
+/**
+ * Each slave compiles its own hot code, and a slave that has seen few commands takes several times as long for each. So
+ * each slave gets this many before a work is measured, in pipelines, which get there sooner.
+ */
+const WARMING = { commands: 12_000, pipeline: 16, ms: 1_000 };
 
 const UPKEEP_PAUSE_MS = 25;
 
@@ -94,9 +97,12 @@ const pidsOf = (ring: ClusterProcesses): readonly number[] => [
   ...ring.ids.map((id) => ring.slave(id).pid),
 ];
 
-async function clientsOf(ring: ClusterProcesses, work: Work): Promise<readonly Asker[]> {
+async function clientsOf(ring: ClusterProcesses, work: Work, pipeline = 1): Promise<readonly Asker[]> {
   const portOf = work.isThroughGateway ? () => ring.ports.port : await ownersOf(ring.location('s1').port);
-  const question = { bytesOf: work.bytesOf, answers: 1, portOf, keys: KEYS };
+  // The keys of a cluster client's pipeline must have one owner.
+  const nextOf = (key: string): Buffer => work.bytesOf(work.isThroughGateway ? keyOf(KEYS) : key);
+  const piped = (key: string): Buffer => Buffer.concat(Array.from({ length: pipeline }, () => nextOf(key)));
+  const question = { bytesOf: pipeline === 1 ? work.bytesOf : piped, answers: pipeline, portOf, keys: KEYS };
   if (work.isUpkeep) return [pausing(respAsker(question))];
   return Array.from({ length: Number(values.clients) * ring.ids.length }, () => respAsker(question));
 }
@@ -125,12 +131,23 @@ async function run(ring: ClusterProcesses, clients: readonly Asker[], ms: number
   };
 }
 
+async function warmUp(ring: ClusterProcesses, work: Work): Promise<void> {
+  const clients = await clientsOf(ring, work, WARMING.pipeline);
+  const pipelines = (WARMING.commands * ring.ids.length) / WARMING.pipeline / clients.length;
+  const askAll = async (client: Asker): Promise<void> => {
+    for (let done = 0; done < pipelines; done += 1) await client.ask();
+    client.end();
+  };
+  await Promise.all(clients.map(askAll));
+}
+
 /** Returns a result for each ring. */
 async function measure(work: Work, rings: ReadonlyMap<string, ClusterProcesses>): Promise<Result[]> {
   const trials = [];
   for (const [build, ring] of rings) {
     const [slaves, clients] = [ring.ids.length, await clientsOf(ring, work)];
-    await run(ring, clients, WARMING_MS * (work.bytesOf === set ? slaves : 2));
+    if (work.isUpkeep !== true) await warmUp(ring, work);
+    await run(ring, clients, WARMING.ms);
     const connections = await connectionsAmong(pidsOf(ring));
     trials.push({ ring, clients, result: { work: work.name, build, slaves, connections, rounds: [] } });
   }
