@@ -101,10 +101,12 @@ export class Cluster implements World {
    * outlives the loss of any directory. Fails with the last status after that time.
    */
   async isWhole(withinMs: number): Promise<void> {
+    const visitors = new Set(this.visitors.map(({ id }) => id));
     const holds = async (): Promise<boolean> => {
       for (const spec of this.gateways) {
         const { state, slaves, journal } = await this.#statusAt(spec);
-        const alive = slaves.filter((slave) => slave.state === 'alive' && this.slaves.has(slave.id));
+        // A machine of `piazza-server` is named after its address, so only the visitors are known by their ids.
+        const alive = slaves.filter((slave) => slave.state === 'alive' && !visitors.has(slave.id));
         if (state !== 'healthy' || alive.length !== this.slaves.size || !isSafe(journal)) return false;
       }
       return true;
