@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { OPTIMIZER_OPTIONS } from '../../src/common/io/optimizer.ts';
 import { COMPUTING_OPTIONS } from '../support/v8-options.ts';
 import { bundle, bundlePathOf } from './bundle.ts';
 import { type ChildOptions, type End, runChild } from './child.ts';
@@ -76,7 +77,7 @@ function mochaCommand({ files }: Job, folder: string, { grep }: Options): readon
   const kind = files.every(isUnit) ? 'unit' : 'system';
   return [
     process.execPath,
-    ...(kind === 'unit' ? COMPUTING_OPTIONS : []),
+    ...(kind === 'unit' ? COMPUTING_OPTIONS : OPTIMIZER_OPTIONS),
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
     '--forbid-only',
