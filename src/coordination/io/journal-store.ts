@@ -56,7 +56,7 @@ import {
   type UsersRecord,
 } from '../journal.ts';
 import { beyondAllVersions, beyondLostEpochs } from '../election/forced-journal.ts';
-import { withMembersMin } from '../membership/members-min.ts';
+import { withMembersMin } from '../membership/members-minimum.ts';
 import { slotRulesOfStart } from '../settings/slot-rules.ts';
 
 /** 32 hex digits: enough for two clusters never to have the same id. */

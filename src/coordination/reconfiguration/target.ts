@@ -23,7 +23,7 @@ import { singlePlacementOf } from '../placement/single-partition.ts';
 import { zoneNames } from '../placement/zoned-replicas.ts';
 import { configurationAt, isAlive, type RingLayout, settingsOf, type State } from '../state.ts';
 import { avoidedIn, soundFirst } from '../health/avoidance.ts';
-import { isAnyShort } from '../membership/members-min.ts';
+import { isAnyShort } from '../membership/members-minimum.ts';
 import { isAwaited } from './fencing.ts';
 import { sooner } from '../../common/time.ts';
 import { inOrderOfSuccession } from '../membership/succession.ts';

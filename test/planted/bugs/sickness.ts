@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 
 const VERDICTS = 'test/coordination/health/verdicts.test.ts';
-const MEMBERS = 'test/coordination/membership/members-min.test.ts';
+const MEMBERS = 'test/coordination/membership/members-minimum.test.ts';
 const PROBING = 'test/slave/health/probing.test.ts';
 const HOLDS = 'src/coordination/reconfiguration/fence-holds.ts';
 

@@ -1,7 +1,7 @@
 /** An OK outlives the loss of any one machine (F9, F10), and a copy of a directory is refused (I2). */
 import { expect } from 'chai';
 
-import { withMembersMin } from '../../../src/coordination/membership/members-min.ts';
+import { withMembersMin } from '../../../src/coordination/membership/members-minimum.ts';
 import { obey, start } from '../../support/fakes/coordinator-bench.ts';
 import { SickScene, THREE } from '../../support/fakes/sick-scene.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
