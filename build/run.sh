@@ -17,9 +17,12 @@ BENCHMARKS='applications archive busy churn copying costs elastic everyday failo
 DEMOS='counting damage machines move-by-scan move-in moving queue sentinel streams two-phase'
 TRIALS='archive archive-bases console damages memory scenarios sick'
 
+# Both versions of TypeScript bring a `tsc`, and npm links only one of them.
+TSC=node_modules/typescript/bin/tsc
+
 build_programs() {
   # Only the declarations are needed here. `npm run check` checks the types.
-  tsc -p tsconfig.build.json --noCheck
+  node $TSC -p tsconfig.build.json --noCheck
   cp dist/testing/io/start.d.ts dist/testing/io/start.d.cts
   node --import tsx build/bundles.ts
   chmod +x dist/*/main.js
@@ -94,10 +97,10 @@ case $task in
     run_tool node_modules/.bin/prettier "$@" .
     ;;
   check)
-    (run_tool node_modules/.bin/tsc -p tsconfig.json)
-    run_tool node_modules/.bin/tsc -p src/dashboard "$@"
+    node $TSC -p tsconfig.json
+    exec node $TSC -p src/dashboard "$@"
     ;;
-  lint) run_tool node_modules/.bin/eslint . "$@" ;;
+  lint) run_tool node_modules/.bin/oxlint --config oxlint.config.js "$@" ;;
   facts)
     case $name in
       '' | commands) run test/tools/redis-metadata.ts "$@" ;;

@@ -1,5 +1,5 @@
 /** Lists what programs can use of the package: its exports with their members, the options and commands of its programs, and the metrics. */
-import ts from 'typescript';
+import ts from 'typescript-6';
 
 import { runCommandLine } from '../../src/archive/io/command-line.ts';
 import { commandNames } from '../../src/cli/commands/index.ts';

@@ -1,5 +1,5 @@
 /** The page for people and the schema say the same. */
-// eslint-disable-next-line no-restricted-imports -- a page of the docs is what is tested
+// eslint-disable-next-line eslint-js/no-restricted-imports -- a page of the docs is what is tested
 import { readFileSync } from 'node:fs';
 
 import { expect } from 'chai';

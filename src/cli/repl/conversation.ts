@@ -150,8 +150,8 @@ export class ReadlineConversation implements Conversation {
     }
     // As in a shell: the old line stays readable above, and Ctrl-U clears the new one.
     this.#place.output.write('^C\n');
-    this.#interface.write(null, { ctrl: true, name: 'e' }); // eslint-disable-line no-restricted-syntax -- readline's own sign for "a key, no text".
-    this.#interface.write(null, { ctrl: true, name: 'u' }); // eslint-disable-line no-restricted-syntax -- as above.
+    this.#interface.write(null, { ctrl: true, name: 'e' }); // eslint-disable-line eslint-js/no-restricted-syntax -- readline's own sign for "a key, no text".
+    this.#interface.write(null, { ctrl: true, name: 'u' }); // eslint-disable-line eslint-js/no-restricted-syntax -- as above.
     this.#interface.prompt();
   }
 }

@@ -89,7 +89,7 @@ export class ClusterSecret {
     return {
       ...TLS,
       handshakeTimeout: HANDSHAKE_MS_MAX,
-      pskCallback: (_, identity) => pskOf(identity) ?? null, // eslint-disable-line no-restricted-syntax -- Node's own sign for "unknown".
+      pskCallback: (_, identity) => pskOf(identity) ?? null, // eslint-disable-line eslint-js/no-restricted-syntax -- Node's own sign for "unknown".
     };
   }
 }

@@ -34,7 +34,7 @@ const cachedLookup: LookupFunction = (name, _, done) =>
     process.nextTick(() => {
       if (found instanceof Error) return done(found, []);
       done(
-        // eslint-disable-next-line no-restricted-syntax -- Node.js wants null for no error.
+        // eslint-disable-next-line eslint-js/no-restricted-syntax -- Node.js wants null for no error.
         null,
         found.map((address) => ({ address, family: isIP(address) })),
       );

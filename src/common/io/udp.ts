@@ -8,5 +8,5 @@ export const openUdp = (family: number, ipv6Only = false): Socket =>
   createSocket({
     type: family === 6 ? 'udp6' : 'udp4',
     ipv6Only,
-    lookup: (address, _, done) => done(null, address, family), // eslint-disable-line no-restricted-syntax -- Node's own sign for "no error".
+    lookup: (address, _, done) => done(null, address, family), // eslint-disable-line eslint-js/no-restricted-syntax -- Node's own sign for "no error".
   });

@@ -29,7 +29,7 @@ export const STEP_BYTES = 256;
 /** The heap that a `Buffer` takes, apart from its bytes. */
 export const BUFFER_BYTES = 112;
 
-// eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- It is set once, before the first step.
 let root: MemoryRoot | undefined;
 
 /** The state of the running work. No result depends on it unless there is a root. */

@@ -19,9 +19,9 @@ const DIVISOR_MAX = 8;
 /** A suffix for error messages that name a limit. */
 export const OR_LESS = '(less on a server with under 2 GiB of memory)';
 
-// eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- It is set once, before the first step.
 let memoryBytes = Infinity;
-// eslint-disable-next-line no-restricted-syntax -- The same.
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- The same.
 let divisor = 1;
 
 /** Node.js gives its heap half of a small machine. So a small heap counts as a machine of twice its size. */

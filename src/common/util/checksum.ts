@@ -3,7 +3,7 @@
  *
  * This is the only file outside `io/` that imports a Node module. It may, because the function is pure.
  */
-// eslint-disable-next-line no-restricted-imports -- a pure function that happens to live in a Node library
+// eslint-disable-next-line eslint-js/no-restricted-imports -- a pure function that happens to live in a Node library
 import { crc32 } from 'node:zlib';
 
 import { SLICE_BYTES, slicesOf } from './slices.ts';

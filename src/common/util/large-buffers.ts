@@ -7,7 +7,7 @@
 
 const LARGE_BYTES = 24 << 20;
 
-// eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- It is set once, before the first step.
 let collect: ((bytes: number) => void) | undefined;
 
 export function beforeAllocating(bytes: number): void {

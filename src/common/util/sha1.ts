@@ -2,7 +2,7 @@
  * SHA-1, by which clients name scripts. It is not used for security. The dashboard's laboratory runs in a browser, and
  * uses `build/sha1.ts` instead.
  */
-// eslint-disable-next-line no-restricted-imports -- a pure function that happens to live in a Node library
+// eslint-disable-next-line eslint-js/no-restricted-imports -- a pure function that happens to live in a Node library
 import { createHash } from 'node:crypto';
 
 import { noteProgress } from '../progress.ts';

@@ -2,7 +2,7 @@
  * The XXH3 hash, which Redis uses to compare values and to recognize stream messages. It is not used for security. The
  * dashboard's in-browser simulation cannot load native code, and uses `build/xxh3.ts` instead.
  */
-// eslint-disable-next-line no-restricted-imports -- it loads pure functions
+// eslint-disable-next-line eslint-js/no-restricted-imports -- it loads pure functions
 import { createRequire } from 'node:module';
 
 interface Library {

@@ -49,7 +49,7 @@ export const NO_ROW = -1;
 /** Marks a value as lost, because a partial update (patch) was applied to a stored value that is damaged. */
 export const LOST = Buffer.alloc(0);
 
-// eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
+// eslint-disable-next-line eslint-js/no-restricted-syntax -- It is set once, before the first step.
 let seed = 0;
 
 /** Sets the secret hash seed, without which a client could choose colliding keys. Only the first call counts. */

@@ -103,8 +103,10 @@ const { createClient } = require(process.env.CLIENTS + '/redis');`;
 
 const TYPES = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
 
+/** TypeScript 7 writes the declarations, and users who have version 6 must be able to read them. */
 async function compile(cwd: string, ...args: readonly string[]): Promise<void> {
-  const tsc = [resolve('node_modules/.bin/tsc'), ...TYPES, '--typeRoots', resolve('node_modules/@types')];
+  const compiler = resolve('node_modules/typescript-6/bin/tsc');
+  const tsc = [compiler, ...TYPES, '--typeRoots', resolve('node_modules/@types')];
   await run(process.execPath, [...COMPUTING_OPTIONS, ...tsc, ...args], { cwd });
 }
 

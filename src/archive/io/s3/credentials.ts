@@ -107,6 +107,7 @@ export class Credentials {
     const debug = (line: unknown): void => void (processFault = processFaultIn(String(line)) ?? processFault);
     const provider = library.defaultProvider({
       ignoreCache: true,
+      // eslint-disable-next-line typescript/no-deprecated -- The library calls it "not truly deprecated".
       parentClientConfig: { region, requestHandler },
       logger: { debug, info: quiet, error: quiet, warn },
     });

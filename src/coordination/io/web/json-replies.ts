@@ -105,6 +105,6 @@ function scalarOf(reply: Reply): unknown {
   if (reply instanceof Failure) return { error: reply.text };
   if (reply instanceof Simple) return reply.text;
   if (reply instanceof Double) return reply.value;
-  // eslint-disable-next-line no-restricted-syntax -- JSON has no other word for it
+  // eslint-disable-next-line eslint-js/no-restricted-syntax -- JSON has no other word for it
   return reply ?? null;
 }

@@ -92,7 +92,7 @@ export class ProxiedPages {
     const page: OpenPage = { idle, destroy: () => [near, far].forEach((end) => end.destroy()) };
     this.#open.set(id, page);
     // Unlike with a socket, one end of the pair does not notice that the other has closed.
-    far.once('close', () => near.push(null)); // eslint-disable-line no-restricted-syntax -- Node's own sign for the end.
+    far.once('close', () => near.push(null)); // eslint-disable-line eslint-js/no-restricted-syntax -- Node's own sign for the end.
     this.#server.emit('connection', far);
     const asked = request({
       method,

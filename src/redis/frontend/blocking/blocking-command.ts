@@ -232,7 +232,7 @@ class BlockingCommand implements WaitingRequest {
       { spec: this.#spec, args: this.#args },
       { since: this.#since, blocked, outcome },
     );
-    // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- The outcome may come at once.
+    // eslint-disable-next-line typescript/no-unnecessary-condition -- The outcome may come at once.
     if (!isOver) this.#interrupt = interrupt;
   }
 

@@ -2,7 +2,7 @@
  * Loads the Snowball stemmers. The browser build (the laboratory page) cannot use Node modules, so it replaces this
  * file with `build/snowball.ts`.
  */
-// eslint-disable-next-line no-restricted-imports -- it loads pure functions
+// eslint-disable-next-line eslint-js/no-restricted-imports -- it loads pure functions
 import { createRequire } from 'node:module';
 
 export interface Snowball {

@@ -1,5 +1,5 @@
 /** Regular expressions that take linear time. The dashboard's in-browser simulation uses `build/re2.ts` instead. */
-// eslint-disable-next-line no-restricted-imports -- it loads pure functions
+// eslint-disable-next-line eslint-js/no-restricted-imports -- it loads pure functions
 import { createRequire } from 'node:module';
 
 import type * as Library from 're2js';

@@ -1,0 +1,76 @@
+/** A plugin for oxlint.config.js: imports between the folders of src go one way. */
+import { dirname, join, relative, resolve, sep } from 'node:path';
+
+/** The folders of src, from below, each with the others that it may import. */
+const USES = {
+  common: [],
+  storage: ['common'],
+  status: ['common'],
+  redis: ['common'],
+  gateway: ['common', 'redis'],
+  coordination: ['common', 'storage', 'status', 'redis', 'gateway'],
+  slave: ['common', 'storage', 'redis', 'gateway'],
+  dashboard: ['common', 'status', 'redis'],
+  testing: ['common', 'redis'],
+  client: ['common', 'redis'],
+  transfer: ['common', 'redis', 'client'],
+  cli: ['common', 'status', 'redis', 'client', 'transfer'],
+  // The archiver replays with the slave's code, and reaches the cluster as the command line does.
+  archive: ['common', 'storage', 'status', 'redis', 'slave', 'client', 'transfer', 'cli'],
+  server: [
+    'common',
+    'storage',
+    'status',
+    'redis',
+    'gateway',
+    'coordination',
+    'slave',
+    'client',
+    'transfer',
+    'testing',
+  ],
+};
+
+/** The folders of src/redis, from below. Each may import those before it. */
+const REDIS_ORDER = [
+  'resp',
+  'lua',
+  'keyspace',
+  'rdb',
+  'datatypes',
+  'search',
+  'dumps',
+  'commands',
+  'acl',
+  'settings',
+  'mesh',
+  'frontend',
+];
+
+const REDIS_USES = Object.fromEntries(REDIS_ORDER.map((name, index) => [name, REDIS_ORDER.slice(0, index)]));
+
+/**
+ * A rule that checks the imports between the folders of `root`, including those of types. It resolves each path, because
+ * folder names such as `commands` recur at several depths.
+ */
+const importOrder = (root, uses) => ({
+  create(context) {
+    const folderOf = (path) => relative(join(import.meta.dirname, root), path).split(sep)[0];
+    const from = folderOf(context.filename);
+    const report = (node, message) => context.report({ node, message: `${root}/${from} ${message}.` });
+    if (from === '..') return {};
+    if (!(from in uses)) return { Program: (node) => report(node, 'must be listed in oxlint.order.js') };
+    return {
+      'Literal.source[value=/^[.]/]'(node) {
+        const to = folderOf(resolve(dirname(context.filename), node.value));
+        if (to !== from && to !== '..' && !uses[from].includes(to))
+          report(node, `may import only: ${uses[from].join(', ') || 'itself'}`);
+      },
+    };
+  },
+});
+
+export default {
+  meta: { name: 'order' },
+  rules: { src: importOrder('src', USES), redis: importOrder('src/redis', REDIS_USES) },
+};
