@@ -260,6 +260,12 @@ describe('the house', () => {
       expect(odd).to.deep.equal([]);
     });
 
+    // oxlint takes such a file for a minified one, and skips it without a word.
+    it('have no name that ends in "min"', () => {
+      const linted = [...code, ...filesBelow('build', '.ts')];
+      expect(linted.filter((file) => /[-_.]min\.[^/]*$/.test(file))).to.deep.equal([]);
+    });
+
     // The test of a file is found without searching: the same path, the other root. Its laws may have a file of their own.
     it('have their tests at the same path', () => {
       const lost = tests
@@ -334,7 +340,7 @@ describe('the house', () => {
 
     // A rule that is switched off without a reason is a rule that is gone.
     it('say why a check is switched off', () => {
-      const switchedOff = /(eslint-disable|@ts-expect-error|c8 ignore|prettier-ignore)/;
+      const switchedOff = /((es|ox)lint-disable|@ts-expect-error|c8 ignore|prettier-ignore)/;
       const here = 'test/tidy.test.ts';
       const silent = (line: string): boolean =>
         /^\s*(\/\/|\/\*)/.test(line) && switchedOff.test(line) && !/ -- \S/.test(line);
