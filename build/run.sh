@@ -94,7 +94,7 @@ case $task in
     ;;
   format)
     [ "${1:-}" = --check ] || set -- --write "$@"
-    run_tool node_modules/.bin/prettier "$@" .
+    exec node_modules/.bin/oxfmt "$@" .
     ;;
   check)
     node $TSC -p tsconfig.json
