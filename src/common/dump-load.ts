@@ -43,7 +43,8 @@ export interface Age {
    * append-only files by timestamp.
    */
   readonly commands?:
-    { readonly print: number; readonly tail: readonly number[]; readonly isRepeated: boolean } | undefined;
+    | { readonly print: number; readonly tail: readonly number[]; readonly isRepeated: boolean }
+    | undefined;
   readonly covers?: readonly number[] | undefined;
 }
 

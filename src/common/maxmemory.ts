@@ -66,7 +66,8 @@ export interface SettledOptions {
 
 /** What CONFIG REWRITE tells the local coordination server before and after it replaces the config file. */
 export type RewriteStep =
-  { readonly kind: 'writing' | 'written'; readonly settled: SettledOptions } | { readonly kind: 'failed' };
+  | { readonly kind: 'writing' | 'written'; readonly settled: SettledOptions }
+  | { readonly kind: 'failed' };
 
 export const NO_MAXMEMORY: Maxmemory = { bytes: 0, policy: 'noeviction' };
 

@@ -11,7 +11,8 @@ export interface UsersNote extends WrittenUsers {
 export interface UsersNotes {
   /** The users that the server declared last, and the ids of its latest files, oldest first. */
   readonly last?:
-    { readonly users: DeclaredUsers | undefined; readonly revisions: readonly number[] } | undefined;
+    | { readonly users: DeclaredUsers | undefined; readonly revisions: readonly number[] }
+    | undefined;
   readonly written?: UsersNote | undefined;
   /**
    * Set while the file is being replaced. After a crash, the note counts if the file has its users at the next start.
@@ -19,7 +20,8 @@ export interface UsersNotes {
    * `adds` count as no edit.
    */
   readonly writing?:
-    { readonly note: UsersNote; readonly adds: readonly string[]; readonly isVoid?: true } | undefined;
+    | { readonly note: UsersNote; readonly adds: readonly string[]; readonly isVoid?: true }
+    | undefined;
 }
 
 export type UsersStep =

@@ -106,7 +106,8 @@ export interface Traffic extends Trend {
 
 /** A message of the recording. */
 export type PictureUpdate =
-  ({ readonly kind: 'picture' } & ClusterSnapshot) | ({ readonly kind: 'change' } & PictureChange);
+  | ({ readonly kind: 'picture' } & ClusterSnapshot)
+  | ({ readonly kind: 'change' } & PictureChange);
 
 /** The heartbeat count of a dead or removed slave, from which no heartbeats are expected. */
 export const NOT_EXPECTED = -1;

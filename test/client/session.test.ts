@@ -264,7 +264,14 @@ describe('a session', () => {
 });
 
 type Happening =
-  'sent' | 'broken' | 'wake' | 'pause' | 'TRYAGAIN x' | 'UNCERTAIN x' | 'MOVED 1 b:2' | 'ERR x';
+  | 'sent'
+  | 'broken'
+  | 'wake'
+  | 'pause'
+  | 'TRYAGAIN x'
+  | 'UNCERTAIN x'
+  | 'MOVED 1 b:2'
+  | 'ERR x';
 
 /** Plays chance against a session; answers with what reached the other side, and how it ended. */
 function play(retryMode: RetryMode, seed: number, happenings: readonly Happening[]): readonly string[] {

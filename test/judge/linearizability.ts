@@ -41,7 +41,9 @@ export interface Impossible {
 }
 
 export type Verdict =
-  { readonly verdict: 'possible' } | Impossible | { readonly verdict: 'undecided'; readonly why: string };
+  | { readonly verdict: 'possible' }
+  | Impossible
+  | { readonly verdict: 'undecided'; readonly why: string };
 
 const CONFIGURATIONS_MAX = 2_000_000;
 /** More states than a reader compares tell nothing. */

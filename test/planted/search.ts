@@ -88,8 +88,7 @@ export function failureIn(files: readonly string[], { signal }: Bounds): Promise
   const options = { signal, timeout: TRY_MS_MAX, killSignal: 'SIGKILL', maxBuffer: 1 << 28 } as const;
   return new Promise((resolve, reject) => {
     execFile(process.execPath, words, options, (error, report, errors) => {
-      if (report.startsWith('{'))
-        resolve(failureOf(JSON.parse(report) as Report)); // By mocha.
+      if (report.startsWith('{')) resolve(failureOf(JSON.parse(report) as Report)); // By mocha.
       else if (error?.killed === true) reject(new Undecided('the tests did not end in time'));
       else reject(new Error(`the tests came to no verdict ${errors}`));
     });

@@ -133,7 +133,12 @@ export const isListSetting = (setting: Setting): setting is ListSetting =>
   ['addresses', 'hosts', 'names', 'words'].includes(setting.kind);
 
 export type Setting =
-  IntegerSetting | IntegerOrAllSetting | TextSetting | ChoiceSetting | FlagSetting | ListSetting;
+  | IntegerSetting
+  | IntegerOrAllSetting
+  | TextSetting
+  | ChoiceSetting
+  | FlagSetting
+  | ListSetting;
 
 export type Value = number | string | boolean | readonly (Address | string)[];
 

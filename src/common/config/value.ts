@@ -20,7 +20,8 @@ import {
 } from './setting.ts';
 
 export type Parsed =
-  { readonly kind: 'value'; readonly value: Value } | { readonly kind: 'complaint'; readonly text: string };
+  | { readonly kind: 'value'; readonly value: Value }
+  | { readonly kind: 'complaint'; readonly text: string };
 
 export function parseValue(setting: Setting, raw: unknown): Parsed {
   if (isListSetting(setting)) return parseList(setting, raw);

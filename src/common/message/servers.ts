@@ -77,7 +77,8 @@ export interface DeclaredLines {
  * set the passwords of `default`.
  */
 export type DeclaredUsers =
-  DeclaredLines | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
+  | DeclaredLines
+  | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
 
 /** The last write of users into a server's file by Piazza itself, as by CONFIG REWRITE or ACL SAVE. */
 export interface WrittenUsers {

@@ -139,7 +139,8 @@ const constant = <T>(value: T): Layout<T> => ({ sizeOf: () => 0, write: () => un
 /** Each kind has its fields, or a layout of its own. */
 type Kinds<T extends { readonly kind: string }> = {
   readonly [Kind in T['kind']]:
-    Fields<Omit<Extract<T, { readonly kind: Kind }>, 'kind'>> | Layout<Extract<T, { readonly kind: Kind }>>;
+    | Fields<Omit<Extract<T, { readonly kind: Kind }>, 'kind'>>
+    | Layout<Extract<T, { readonly kind: Kind }>>;
 };
 
 export function oneOf<T extends { readonly kind: string }>(described: Kinds<T>): Layout<T> {

@@ -16,7 +16,14 @@ export type Stage = ListedStage | 'gone';
  * dead. `returned`: it has registered again. `forgotten`: an operator has removed it.
  */
 export type StageChange =
-  'settled' | 'silent' | 'heard' | 'asked' | 'emptied' | 'died' | 'returned' | 'forgotten';
+  | 'settled'
+  | 'silent'
+  | 'heard'
+  | 'asked'
+  | 'emptied'
+  | 'died'
+  | 'returned'
+  | 'forgotten';
 
 /**
  * The transitions. Two are missing on purpose. A joining or draining slave never becomes `suspect`, since that would

@@ -48,7 +48,8 @@ export interface GatewayHost {
   address(): Omit<Answerer & { readonly kind: 'gateway' }, 'kind'>;
   /** Answers CLUSTER … and KEYRANGE, if the gateway is part of a slave and appears to clients as that slave. */
   readonly clusterReply:
-    ((spec: CommandSpec, args: readonly Buffer[], database: number) => Reply) | undefined;
+    | ((spec: CommandSpec, args: readonly Buffer[], database: number) => Reply)
+    | undefined;
   /** Called whenever a client gets an UNCERTAIN error, which says that the outcome of its write is unknown. */
   readonly uncertain?: ((what: Uncertainty) => void) | undefined;
   /** Undefined if users cannot be changed here. */

@@ -48,7 +48,8 @@ interface Locks {
 
 /** An attempt ends with the client's reply, or with the results of the steps that failed. The next one inherits `kept`. */
 type AttemptEnd =
-  { readonly reply: Buffer | Failure } | { readonly setbacks: readonly StepResult[]; readonly kept?: Locks };
+  | { readonly reply: Buffer | Failure }
+  | { readonly setbacks: readonly StepResult[]; readonly kept?: Locks };
 
 export const hasLeft = definiteError('the client has left');
 const undecided = uncertain(

@@ -18,7 +18,14 @@ import type { BlockingRule } from './blocking-rule.ts';
  * partitions, `transaction` groups other commands, and `pubsub` is for messages to clients.
  */
 export type CommandKind =
-  'read' | 'write' | 'connection' | 'cluster' | 'server' | 'ring' | 'transaction' | 'pubsub';
+  | 'read'
+  | 'write'
+  | 'connection'
+  | 'cluster'
+  | 'server'
+  | 'ring'
+  | 'transaction'
+  | 'pubsub';
 
 interface Remarks {
   /** How the command differs from Redis, or what else users should know. It appears in `docs/commands.md`. */

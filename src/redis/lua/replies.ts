@@ -58,7 +58,16 @@ export function valueOf(run: Run, reply: Reply): Value {
 }
 
 type Rare =
-  bigint | Double | Encoded | PerProtocol | Pairs | Members | Rows | Push | Listing | readonly Reply[];
+  | bigint
+  | Double
+  | Encoded
+  | PerProtocol
+  | Pairs
+  | Members
+  | Rows
+  | Push
+  | Listing
+  | readonly Reply[];
 
 function valueOfRare(run: Run, reply: Rare): Value {
   if (typeof reply === 'bigint') return Number(reply);

@@ -70,7 +70,8 @@ export class Settings {
   });
   /** Asks the leader to change `maxmemory`; `then` gets the refusal, if any. Undefined where no leader can be asked. */
   changeMaxmemory:
-    ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
+    | ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void)
+    | undefined;
   /** What FT.CONFIG SET has stored, as far as this server has a replica of it. */
   storedSearch: () => Partial<SearchSettings> = () => ({});
   /** This server's defaults, which apply unless a value is given or set. */

@@ -162,7 +162,8 @@ export const LOST = uncertain('answer-lost');
 
 /** How to treat a numbered write: run it (`new`), refuse it, or repeat its earlier `reply` (`done`). */
 export type DedupDecision =
-  { readonly kind: 'new' | 'refused' } | { readonly kind: 'done'; readonly reply: Reply };
+  | { readonly kind: 'new' | 'refused' }
+  | { readonly kind: 'done'; readonly reply: Reply };
 
 export const NEW: DedupDecision = { kind: 'new' };
 const REFUSED: DedupDecision = { kind: 'refused' };

@@ -12,7 +12,8 @@ import { roomFor } from '../../common/util/short-copy.ts';
 import type { Effect } from '../../redis/keyspace/write-set.ts';
 
 export type LoggedEffect =
-  Effect | { readonly kind: 'patch'; readonly key: Key; readonly value: Buffer; readonly expiresAt: number };
+  | Effect
+  | { readonly kind: 'patch'; readonly key: Key; readonly value: Buffer; readonly expiresAt: number };
 
 /** The value sizes that are patched. Shorter values are not worth comparing, and longer ones overflow 16 bits. */
 const VALUE_BYTES = { min: 512, max: 0xffff };

@@ -89,8 +89,7 @@ export class MixedWriters {
     for (const [name, ...args] of commands) batch.call(name, ...args);
     const results = await batch.exec().catch((error: Error) => [[error, undefined] as const]);
     for (const [index, [error]] of (results ?? []).entries()) {
-      if (error === null)
-        this.#note(commands[index] as Command); // There is a result for each.
+      if (error === null) this.#note(commands[index] as Command); // There is a result for each.
       else if (!/NOREPLICAS|READONLY|EXECABORT/.test(error.message)) this.errors.push(error.message);
     }
   }

@@ -128,8 +128,7 @@ function split(program: Program, argv: readonly string[], wording = WORDING): Pa
   const options: Record<string, string | readonly string[]> = {};
   const extra: string[] = [];
   for (const [name, value] of Object.entries(parsed as Readonly<Record<string, unknown>>)) {
-    if (name === '_' || name === '--')
-      addAll(extra, (value as readonly unknown[]).map(String)); // the lists of arguments that are not options
+    if (name === '_' || name === '--') addAll(extra, (value as readonly unknown[]).map(String)); // the lists of arguments that are not options
     else if (name !== '$0' && value !== undefined) options[name] = textsOf(value);
   }
   if (extra.length > 0)

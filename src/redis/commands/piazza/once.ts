@@ -43,7 +43,8 @@ export const isNotNumbered = (error: string): boolean =>
 
 /** Parses the arguments after `PIAZZA ONCE`. */
 export function numberedWriteIn([writer, number, until, ...args]: readonly Buffer[]):
-  NumberedWrite | Failure {
+  | NumberedWrite
+  | Failure {
   if (args.length === 0) return wrongArity('piazza|once');
   const id = textOf(writer);
   const numbers = [number, until].map(textOf);

@@ -10,7 +10,10 @@ import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { type Comparison, nextComparison } from './comparison.ts';
 
 export type Expiry =
-  'keepttl' | 'persist' | { readonly form: TimeForm; readonly argument: Buffer } | undefined;
+  | 'keepttl'
+  | 'persist'
+  | { readonly form: TimeForm; readonly argument: Buffer }
+  | undefined;
 
 export interface Options {
   readonly condition: 'nx' | 'xx' | Comparison | undefined;

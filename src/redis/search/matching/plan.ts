@@ -43,7 +43,11 @@ export interface Intersection {
  * first is scored.
  */
 export type Operator =
-  Word | Tag | Filter | Intersection | { readonly kind: 'all' | 'union' | 'expansion' | 'not' | 'optional' };
+  | Word
+  | Tag
+  | Filter
+  | Intersection
+  | { readonly kind: 'all' | 'union' | 'expansion' | 'not' | 'optional' };
 
 export interface Plan {
   readonly operator: Operator;

@@ -376,10 +376,8 @@ const putsTimes = (effect: Effect): boolean => effect.kind === 'put' && isTimed(
  * A key's current value. May be undefined for a value without pages or expiring fields, which spares most writes a
  * store read.
  */
-const entryBefore = (
-  { readView, replica: { prepared, table } }: PendingEntry,
-  key: Key,
-): Entry | undefined => (prepared.has(key) || table.paged.mayHave(key) ? readView.find(key) : undefined);
+const entryBefore = ({ readView, replica: { prepared, table } }: PendingEntry, key: Key): Entry | undefined =>
+  prepared.has(key) || table.paged.mayHave(key) ? readView.find(key) : undefined;
 
 function changesOfRemoval(pendingEntry: PendingEntry, removal: Effect): readonly KeyChange[] {
   if (isHidden(removal.key)) return [];

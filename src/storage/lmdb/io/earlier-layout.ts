@@ -140,7 +140,8 @@ export class EarlierLayout implements EarlierRecords {
 
   /** Reads the *mark*: the record that says which journal commits are already applied to the LMDB tree. */
   #mark():
-    { readonly generation: Buffer; readonly applied: number; readonly isFlushed: boolean } | undefined {
+    | { readonly generation: Buffer; readonly applied: number; readonly isFlushed: boolean }
+    | undefined {
     const bytes = this.#lmdb.earlier.meta.get(MARK_KEY);
     if (bytes === undefined) return undefined;
     if (bytes.length !== MARK_BYTES || checksum(bytes.subarray(4)) !== bytes.readUInt32BE(0))
