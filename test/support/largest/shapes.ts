@@ -62,7 +62,8 @@ function filled(command: string, filling: Filling): Buffer[] {
   for (const part of partsOf(command)) {
     const columns = repeatedIn(part).map((word, place) => argsOf(word, place, filling));
     if (columns.length === 0) args.push(Buffer.from(templateOf(part, filling)(0)));
-    else for (let at = 0; at < filling.times; at += 1) for (const column of columns) args.push(column[at]);
+    for (let at = 0; at < filling.times * columns.length; at += 1)
+      args.push(columns[at % columns.length][Math.floor(at / columns.length)]);
   }
   return args;
 }
