@@ -2,7 +2,6 @@
 import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { loadConfig } from '../common/config/io/command-line.ts';
 import { tuneCollector } from '../common/io/garbage.ts';
-import { tuneOptimizer } from '../common/io/optimizer.ts';
 import { createLog } from '../common/io/log.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
 import { startCoordinationServer } from './io/coordination-server.ts';
@@ -13,7 +12,6 @@ hideSecretArguments();
 const log = createLog({ format: config.logFormat, level: config.logLevel });
 openMemoryAccount(config.memoryLimitBytes);
 tuneCollector();
-tuneOptimizer();
 
 runProgram({
   name,

@@ -17,7 +17,6 @@ import { scriptMeterOf } from '../../src/redis/lua/limits.ts';
 import { WriteSet, type Entry } from '../../src/redis/keyspace/write-set.ts';
 import { nowhere } from '../../src/redis/commands/empty-view.ts';
 import { tuneCollector } from '../../src/common/io/garbage.ts';
-import { tuneOptimizer } from '../../src/common/io/optimizer.ts';
 import { stamp } from '../../src/common/time.ts';
 import { EMPTY } from '../../src/common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../src/common/reply.ts';
@@ -187,7 +186,6 @@ function rowOf({ name, aim, rounds }: Work): readonly string[] {
 }
 
 tuneCollector();
-tuneOptimizer();
 const facts = machineFacts();
 const works: Work[] = [];
 for (const [name, measure] of Object.entries({ engine: besideRedis, gateway: throughGateway }))

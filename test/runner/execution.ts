@@ -3,8 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { OPTIMIZER_OPTIONS } from '../../src/common/io/optimizer.ts';
-import { COMPUTING_OPTIONS } from '../support/v8-options.ts';
+import { COMPUTING_OPTIONS, SERVING_ENV, SERVING_OPTIONS } from '../support/v8-options.ts';
 import { bundle, bundlePathOf } from './bundle.ts';
 import { type ChildOptions, type End, runChild } from './child.ts';
 import { type Counts, countsIn, failureOf, noCounts, sumOf } from './counts.ts';
@@ -60,7 +59,7 @@ async function runBundles(job: Job, folder: string, options: Options): Promise<R
   const path = join(folder, 'report.json');
   // The machine's certificates slow down each start of Node.
   const certificates = job.files.some(usesRegistry) ? {} : { NODE_EXTRA_CA_CERTS: undefined };
-  const env = { TEST_REPORT: path, ...certificates, ...(job.files.every(isUnit) && HUGE_PAGES) };
+  const env = { TEST_REPORT: path, ...certificates, ...(job.files.every(isUnit) ? HUGE_PAGES : SERVING_ENV) };
   const end = await runChild(mochaCommand(job, folder, options), { ...options, env });
   if (!existsSync(path)) return { counts: judge(job, end, undefined), output: end.output };
   const report = JSON.parse(readFileSync(path, 'utf8')) as Report; // Written by our own reporter.
@@ -77,7 +76,7 @@ function mochaCommand({ files }: Job, folder: string, { grep }: Options): readon
   const kind = files.every(isUnit) ? 'unit' : 'system';
   return [
     process.execPath,
-    ...(kind === 'unit' ? COMPUTING_OPTIONS : OPTIMIZER_OPTIONS),
+    ...(kind === 'unit' ? COMPUTING_OPTIONS : SERVING_OPTIONS),
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
     '--forbid-only',

@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 
 import { secretIn } from '../../common/io/cluster-secret.ts';
 import { tuneCollector } from '../../common/io/garbage.ts';
-import { tuneOptimizer } from '../../common/io/optimizer.ts';
 import { restoreNames } from '../../common/io/dns-cache-file.ts';
 import { mapBytesMax } from '../../common/io/resources.ts';
 import { bytesText } from '../../common/text/amounts.ts';
@@ -39,7 +38,6 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
   });
   await heartbeatSender.started();
   tuneCollector();
-  tuneOptimizer();
   const events: Opening['events'] = {
     onFailure: (error) => {
       if (started.slave === undefined) ending.fail(failureLine(options, error));
