@@ -32,6 +32,7 @@ import { twoPhase } from './bugs/two-phase.ts';
 import { waits } from './bugs/waits.ts';
 import { work } from './bugs/work.ts';
 import { writes } from './bugs/writes.ts';
+import { translation } from './bugs/translation.ts';
 import { users } from './bugs/users.ts';
 import { zones } from './bugs/zones.ts';
 import { sickness } from './bugs/sickness.ts';
@@ -72,6 +73,7 @@ export const bugs: readonly Bug[] = [
   ...raft,
   ...journal,
   ...users,
+  ...translation,
   ...zones,
   ...sickness,
 ];

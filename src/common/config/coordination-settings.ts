@@ -14,6 +14,7 @@ import { secretSettings } from './secret-settings.ts';
 import { sentinelSettings } from './sentinel-settings.ts';
 import { usersSettings } from './users-settings.ts';
 import { pipelineSettings } from './pipeline-settings.ts';
+import { translationSettings } from './translation-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
@@ -218,6 +219,7 @@ export const coordinationSettings = {
   ...journalSettings,
   ...childrenSettings,
   ...pipelineSettings,
+  ...translationSettings,
   ...socketsSettings,
   ...memorySettings,
   ...logSettings,

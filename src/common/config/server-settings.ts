@@ -14,6 +14,7 @@ import { sentinelPortSetting, sentinelSettings } from './sentinel-settings.ts';
 import type { Settings } from './setting.ts';
 import { slaveSettings } from './slave-settings.ts';
 import { pipelineSettings } from './pipeline-settings.ts';
+import { translationSettings } from './translation-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import { tlsSettings } from './tls-settings.ts';
 import { usersSettings } from './users-settings.ts';
@@ -142,6 +143,7 @@ export const serverSettings = {
   backlogSizeBytes,
   indexMemoryBytes,
   ...pipelineSettings,
+  ...translationSettings,
   ...socketsSettings,
   ...memorySettings,
   ...logSettings,

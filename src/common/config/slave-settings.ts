@@ -5,6 +5,7 @@ import { logSettings } from './log-settings.ts';
 import { secretSettings } from './secret-settings.ts';
 import { sentinelSettings } from './sentinel-settings.ts';
 import { pipelineSettings } from './pipeline-settings.ts';
+import { translationSettings } from './translation-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
@@ -205,6 +206,7 @@ export const slaveSettings = {
     why: 'The backlog is trimmed when disk space is low.',
   },
   ...pipelineSettings,
+  ...translationSettings,
   ...socketsSettings,
   ...memorySettings,
   ...logSettings,

@@ -136,7 +136,7 @@ function loaded(run: Run, text: string, name: string): Result {
   run.meter.spend(text.length * COMPILED_STEPS_A_BYTE);
   const chunk = chunkOf(name);
   try {
-    return withinStack(run, () => programOf(text, chunk, globals))(run);
+    return withinStack(run, () => programOf(text, chunk, globals)).main(run);
   } catch (error) {
     if (error instanceof SyntaxFaultError) return [undefined, error.message];
     throw error;

@@ -18,6 +18,7 @@ import { CoroutineLost } from './libraries/coroutines.ts';
 import { failureOf } from './replies.ts';
 import { type Ending, endingOf, listOfTexts, messageOf, runOf, type Task } from './task.ts';
 import { SyntaxFaultError } from './syntax/tokens.ts';
+import { Heat } from './translator/translate.ts';
 import { type Chunk, type Host, LuaError, type Registered } from './values.ts';
 
 const CHUNK: Chunk = { name: 'user_function', source: '@user_function' };
@@ -39,6 +40,7 @@ const NOBODY: Host = {
 /** What the functions of one library share. */
 interface Loaded {
   readonly program: Program;
+  readonly heat: Heat;
   registered: ReadonlyMap<string, Registered>;
 }
 
@@ -60,6 +62,7 @@ export class LibraryFunction {
     const library = this.#library;
     const callback = library.registered.get(this.name)?.callback;
     invariant(callback !== undefined, 'a library registers the same functions each time');
+    library.heat.noteRun(task.hotRun);
     const run = runOf(task, CHUNK);
     try {
       return endingOf(run, this.name, () =>
@@ -76,7 +79,7 @@ function registeredBy(program: Program): ReadonlyMap<string, Registered> {
   const run = runOf({ ...NOBODY, meter: scriptMeterOf(LIMITS), seed: 0 }, CHUNK);
   const registered = new Map<string, Registered>();
   run.registered = registered;
-  invoke(run, program(run));
+  invoke(run, program.main(run));
   return registered;
 }
 
@@ -84,7 +87,8 @@ function registeredBy(program: Program): ReadonlyMap<string, Registered> {
 export function functionsIn(text: string): readonly LibraryFunction[] | Failure {
   try {
     const program = programOf(text, CHUNK, libraryGlobals);
-    const library: Loaded = { program, registered: registeredBy(program) };
+    const heat = new Heat(program, CHUNK, libraryGlobals);
+    const library: Loaded = { program, heat, registered: registeredBy(program) };
     return Array.from(library.registered.values(), (one) => new LibraryFunction(one, library));
   } catch (error) {
     if (error instanceof SyntaxFaultError) return failureOf(`ERR Error compiling function: ${error.message}`);

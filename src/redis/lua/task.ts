@@ -23,6 +23,8 @@ export interface Task extends Host {
   readonly meter: Meter;
   /** The seed of `math.random`. */
   readonly seed: number;
+  /** The number of the run at which a script is translated (`translator/translate.ts`). By default it never is. */
+  readonly hotRun?: number | undefined;
 }
 
 export interface Ending {

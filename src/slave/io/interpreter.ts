@@ -7,12 +7,13 @@ import { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
 const LEVELS = ['debug', 'debug', 'info', 'warn'] as const;
 const VERBOSE_LEVELS = ['debug', 'info', 'info', 'warn'] as const;
 
-export function interpreterFor(log: Log): Interpreter {
+export function interpreterFor(log: Log, translates: boolean): Interpreter {
   const own = log.child('script');
   return new Interpreter({
     clock: now,
     processorMs: threadClock(),
     steps: Infinity,
+    translates,
     log: (level, text) => {
       const levels = own.threshold?.isVerbose === true ? VERBOSE_LEVELS : LEVELS;
       own[levels[level] ?? 'info'](text);

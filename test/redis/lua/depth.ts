@@ -40,4 +40,7 @@ export const deep: readonly string[] = [
   'local p = ("a?"):rep(99999) return string.find(("a"):rep(99999), p)',
   'local p = ("(a"):rep(30) .. ("b*"):rep(150) local function f() string.find("aaa", p) return f() end f()',
   'local t = {} for i = 1, 99999 do t = {t} end return t',
+  `local function f() ${`do local ${'a, '.repeat(190)}a end `.repeat(20)} f() end f()`,
+  `local function g() return ${nested('(1 and ', ')', 27)} end local function f(n) if n == 0 then g() end f(n - 1) end f(95)`,
+  `local function f() ${nested('for k in next, {1} do ', ' end', 13, 'f()')} end f()`,
 ];

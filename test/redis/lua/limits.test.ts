@@ -94,11 +94,11 @@ describe('the stack of the process', () => {
   // If it ran out in the middle of a command, that could leave something half done.
   for (const [index, text] of deep.entries()) {
     it(`is enough for deep script ${index + 1}, with something left for commands`, () => {
-      const meter = meterOf({ steps: 200_000 });
-      expect(
-        sunk(1_500, () => wireOf(text, { meter })),
-        text,
-      ).to.match(
+      const [reply, ifTranslated] = [undefined, 1].map((hotRun) =>
+        sunk(1_500, () => wireOf(text, { meter: meterOf({ steps: 200_000 }), hotRun })),
+      );
+      expect(ifTranslated, text).to.equal(reply);
+      expect(reply, text).to.match(
         /^-ERR (Error compiling .*)?(user_script:1: )*(stack overflow|pattern too complex|the script takes too much time|chunk has too many syntax levels)/,
       );
     });

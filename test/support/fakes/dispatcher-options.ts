@@ -19,7 +19,7 @@ export function openAccounts(): Accounts {
 
 /** Unless it gets a clock, time stands still while its scripts run. So their steps are limited. */
 export const interpreter = (clock = (): number => 0): Interpreter =>
-  new Interpreter({ clock, log: () => undefined, steps: 1_000_000 });
+  new Interpreter({ clock, log: () => undefined, steps: 1_000_000, translates: true });
 
 export const dispatcherOptionsOf = (clock: Clock): DispatcherOptions => ({
   version: '0.1.0',

@@ -3,7 +3,8 @@
  *
  * The slaves inherit neither this server's environment settings nor its config file (see `supervisor.ts`), so shared
  * settings are passed explicitly: the bind address, the zone, the secret, the TLS certificate, the log format, the kind
- * of sockets, the memory limit, the Sentinel names, the order of pipelines, and whether `FLUSHALL` is allowed.
+ * of sockets, the memory limit, the Sentinel names, the order of pipelines, whether scripts are translated, and whether
+ * `FLUSHALL` is allowed.
  */
 import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
@@ -17,6 +18,7 @@ export function childArguments({
   logLevel,
   allowFlush,
   pipelineOrder,
+  translateScripts,
   sockets,
   memoryLimitBytes,
   secretFile,
@@ -37,6 +39,7 @@ export function childArguments({
     ...fileArguments('--tls-key', tlsKey),
     ...fileArguments('--tls-client-ca', tlsClientCa),
     ...(pipelineOrder === 'connection' ? ['--pipeline-order', pipelineOrder] : []),
+    ...(translateScripts === 'no' ? ['--translate-scripts', translateScripts] : []),
     '--tls-only',
     tlsOnly,
     '--protected-mode',

@@ -57,6 +57,8 @@ export interface InterpreterOptions extends Clocks {
   readonly log: (level: number, text: string) => void;
   /** The step limit, which ends a script even where the clock does not advance. */
   readonly steps?: number;
+  /** Whether scripts that run often are translated to JavaScript. By default they are not. */
+  readonly translates?: boolean;
 }
 
 interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'refusalToGrow'>> {
@@ -103,6 +105,9 @@ const BEGIN_MS = 20;
 
 /** The default step limit, which takes some seconds to reach. */
 const STEPS_MAX = 100_000_000;
+
+/** A script is translated at this run. By then it has taken about as long as translating it does. */
+const HOT_RUN = 100;
 
 const BYTES_MAX = 256 << 20;
 const STRING_BYTES_MAX = withSpare(VALUE_BYTES_MAX);
@@ -335,6 +340,7 @@ export class Interpreter {
       meter,
       // A run that may be repeated has a generator that repeats too (Y16).
       seed: repetition === undefined ? this.#runs : below(random, 2 ** 31),
+      hotRun: this.#options.translates === true ? HOT_RUN : undefined,
       hasEarlierServers: calls.hasEarlierServers,
       call: (command, protocol) => {
         const reply = calls.call(command, protocol);

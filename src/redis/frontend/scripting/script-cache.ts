@@ -41,7 +41,8 @@ const BYTES_A_BYTE = 60;
 const TEXT_BYTES = 256;
 
 const textBytesOf = ({ text }: Known): number => TEXT_BYTES + text.length;
-const compiledBytesOf = ({ text }: Known): number => BYTES_A_BYTE * text.length;
+const compiledBytesOf = ({ text, script }: Known): number =>
+  Math.max(BYTES_A_BYTE * text.length, script?.translatedBytes ?? 0);
 
 export class ScriptCache {
   /** Called for each text that is new or loaded again, unless it comes from another server. */
@@ -208,8 +209,8 @@ export class ScriptCache {
 
   #dropCompiled(known: Known): void {
     if (!this.#compiled.delete(known)) return;
-    known.script = undefined;
     this.#compiledBytes -= compiledBytesOf(known);
+    known.script = undefined;
   }
 }
 

@@ -25,7 +25,7 @@ export interface Calling {
   readonly what: string | undefined;
 }
 
-function begun(run: Run, callee: Value, { site, what }: Calling): LuaFunction {
+export function begun(run: Run, callee: Value, { site, what }: Calling): LuaFunction {
   run.meter.spend(1);
   if (typeof callee === 'function') return callee;
   run.site = site;
@@ -88,7 +88,12 @@ export function methodCode(object: Code, name: string, args: ListCode, { site, w
  * Makes a tail call. A built-in function is called directly. For a Lua function, returns `CALL`, so that the call is
  * made after the current function has left the stack.
  */
-function tailCall(run: Run, callee: Value, given: readonly Value[], calling: Calling): ReturnType<Step> {
+export function tailCall(
+  run: Run,
+  callee: Value,
+  given: readonly Value[],
+  calling: Calling,
+): ReturnType<Step> {
   const handler = metaOf(callee, '__call');
   if (typeof handler === 'function') return tailCall(run, handler, [callee, ...given], calling);
   const called: Callee = begun(run, callee, calling);
@@ -132,10 +137,18 @@ const DIRECT_LEVELS_MAX = 1_000;
 const NOTHING_SAVED: Result[] = [];
 
 export function functionCode(body: Body, captures: readonly Capture[]): Code {
-  return (frame) => {
-    frame.run.meter.take(FUNCTION_BYTES);
-    return functionOf({ body, outer: captures.map((capture) => boxOf(frame, capture)) });
-  };
+  return (frame) =>
+    closureFor(
+      frame.run,
+      body,
+      captures.map((capture) => boxOf(frame, capture)),
+    );
+}
+
+/** Evaluates a function definition. `outer` are the variables that it captures. */
+export function closureFor(run: Run, body: Body, outer: readonly Box[]): LuaFunction {
+  run.meter.take(FUNCTION_BYTES);
+  return functionOf({ body, outer });
 }
 
 function functionOf(closure: Closure): Callee {

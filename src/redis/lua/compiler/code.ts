@@ -1,8 +1,8 @@
 /**
- * The compiled form of a script: each node of the syntax tree becomes a closure that evaluates it. No part of a
- * script's text is ever run as JavaScript.
+ * The compiled form of a script: each node of the syntax tree becomes a closure that evaluates it. In a script that runs
+ * often, JavaScript replaces the closures of each function's body (`../translator`).
  *
- * Compiled code is immutable, so any number of runs may use it. All mutable state is in frames, one for each call.
+ * Any number of runs may use the same code. All their state is in frames, one for each call.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { type LuaFunction, NONE, type Result, type Run, type Value } from '../values.ts';
@@ -74,12 +74,14 @@ export interface Source {
    * function is flattened into instructions.
    */
   readonly functions: Map<number, Code>;
+  readonly bodies: Body[];
   readonly flatBodyOf: (run: Run, index: number) => FlatBody;
 }
 
 /** A compiled function, without its captured variables. */
 export interface Body {
-  readonly run: Step;
+  /** Replaced when the script is translated. */
+  run: Step;
   /** The depth of the function's syntax tree, which determines how much stack it needs. */
   readonly levels: number;
   readonly steps: number;

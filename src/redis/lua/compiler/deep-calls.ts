@@ -73,7 +73,12 @@ export const YIELD: Closure = {
     varargsAt: undefined,
     sharedSlots: [],
     index: 0,
-    source: { text: '', functions: new Map(), flatBodyOf: () => ({ instructions: [REFUSAL], levels: 1 }) },
+    source: {
+      text: '',
+      functions: new Map(),
+      bodies: [],
+      flatBodyOf: () => ({ instructions: [REFUSAL], levels: 1 }),
+    },
   },
   outer: [],
 };

@@ -38,13 +38,12 @@ export function repeatCode(test: Code, { run, steps }: Iteration): Step {
 const bound = (run: Run, value: Value, what: string): number =>
   numberOf(value) ?? fail(run, `'for' ${what} must be a number`);
 
-function rangeOf(
-  frame: Frame,
-  [from, to, by]: readonly Code[],
-  site: Site,
-): readonly [number, number, number] {
-  const values = [from?.(frame), to?.(frame), by === undefined ? 1 : by(frame)];
-  const { run } = frame;
+type Range = readonly [start: number, limit: number, step: number];
+
+const rangeOf = (frame: Frame, [from, to, by]: readonly Code[], site: Site): Range =>
+  rangeIn(frame.run, [from?.(frame), to?.(frame), by === undefined ? 1 : by(frame)], site);
+
+export function rangeIn(run: Run, values: readonly Value[], site: Site): Range {
   run.site = site;
   return [
     bound(run, values[0], 'initial value'),

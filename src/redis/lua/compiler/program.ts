@@ -12,8 +12,13 @@ import { parse } from '../syntax/parser.ts';
 import type { FunctionNode } from '../syntax/tree.ts';
 import { type Chunk, fail, NONE, type Run, type Value } from '../values.ts';
 
-/** Creates the script's main function, whose body is the whole text. */
-export type Program = (run: Run) => Value;
+export interface Program {
+  /** Creates the script's main function, whose body is the whole text. */
+  readonly main: (run: Run) => Value;
+  readonly source: Source;
+  /** The number of nodes in the syntax tree. */
+  readonly nodes: number;
+}
 
 /** Throws a `SyntaxFaultError` if the text is not valid Lua. */
 export function programOf(text: string, chunk: Chunk, globals: Globals): Program {
@@ -30,10 +35,16 @@ export function programOf(text: string, chunk: Chunk, globals: Globals): Program
   const source: Source = {
     text,
     functions: new Map(),
+    bodies: [],
     flatBodyOf: (run, index) => known.get(index) ?? withinStack(run, () => flattened(index)),
   };
-  const code = new Compiler(chunk, globals, source).expressions.function(parse(text, chunk.name).main);
-  return (run) => code({ run, locals: [], boxes: [], outer: [], varargs: NONE, saved: [] });
+  const compiler = new Compiler(chunk, globals, source).expressions;
+  const code = compiler.function(parse(text, chunk.name).main);
+  return {
+    main: (run) => code({ run, locals: [], boxes: [], outer: [], varargs: NONE, saved: [] }),
+    source,
+    nodes: compiler.nodes,
+  };
 }
 
 /**

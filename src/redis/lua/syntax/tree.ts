@@ -147,5 +147,9 @@ export const isLoop = (node: Statement): node is Loop =>
 export const isCall = (node: Expression): node is Call | MethodCall =>
   node.kind === 'call' || node.kind === 'method';
 
+/** Whether the expression gives any number of values, if it is the last of a list. */
+export const isMany = (node: Expression): boolean =>
+  isCall(node) || node.kind === 'varargs' || (node.kind === 'saved' && isCall(node.of));
+
 export const isPlace = (node: Expression): node is AssignmentTarget =>
   ['local', 'outer', 'global', 'index'].includes(node.kind);

@@ -50,7 +50,7 @@ export async function readStore(
         onIndexLoadChange: indexChangesTo(log),
         copyRate,
         scrubIntervalMs,
-        scripts: interpreterFor(log),
+        scripts: interpreterFor(log, config.translateScripts === 'yes'),
         onBug: bugsTo(log),
       },
       store.tables,

@@ -20,7 +20,7 @@ function compiled(text: string) {
     },
   });
   const run = runOf(taskOf(), CHUNK);
-  const value = first(invoke(run, program(run)));
+  const value = first(invoke(run, program.main(run)));
   return { value, times };
 }
 

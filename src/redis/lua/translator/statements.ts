@@ -1,0 +1,172 @@
+/** Translates the statements of one function. They behave exactly as those of `../compiler/compiler.ts`. */
+import { invariant, unreachable } from '../../../common/invariant.ts';
+import {
+  type Assignment,
+  type AssignmentTarget,
+  type Branches,
+  type Counting,
+  type Expression,
+  type FunctionNode,
+  isCall,
+  isLoop,
+  type Iterating,
+  type Loop,
+  type Statement,
+  type Variable,
+} from '../syntax/tree.ts';
+import { called, type Context, ExpressionTranslator } from './expressions.ts';
+import type { Variables } from './names.ts';
+
+export class StatementTranslator {
+  readonly #context: Context;
+  readonly #variables: Variables;
+  readonly #expressions: ExpressionTranslator;
+  /** The number of loops and branches around the present statement. */
+  #depth = 0;
+
+  constructor(context: Context, variables: Variables) {
+    this.#context = context;
+    this.#variables = variables;
+    this.#expressions = new ExpressionTranslator(context, variables);
+  }
+
+  /** The text of a `Step` that runs the function's body. */
+  function({ parameters, body }: FunctionNode): string {
+    const taken = parameters.map(
+      ({ slot, isShared }) =>
+        `${this.#variables.holderOf({ slot })}=${isShared ? 'frame.boxes' : 'locals'}[${slot}];`,
+    );
+    const block = this.#block(body);
+    return `frame=>{var {run,locals,outer}=frame;${this.#variables.declaration}${taken.join('')}${block}}`;
+  }
+
+  #block(nodes: readonly Statement[]): string {
+    return nodes.map((node) => this.#statement(node)).join('');
+  }
+
+  #inner(nodes: readonly Statement[]): string {
+    this.#depth += 1;
+    const text = this.#block(nodes);
+    this.#depth -= 1;
+    return text;
+  }
+
+  #statement(node: Statement): string {
+    if (isLoop(node)) return this.#loop(node);
+    switch (node.kind) {
+      case 'run':
+        return `${this.#expressions.call(node.call)};`;
+      case 'assign':
+        return this.#assignment(node);
+      case 'local':
+        return this.#locals(node.variables, node.values);
+      case 'local-function': {
+        const declared = this.#variables.initialized(node.variable, 'void 0');
+        return `${declared}${this.#variables.valueOf(node.variable)}=${this.#expressions.function(node.value)};`;
+      }
+      case 'if':
+        return this.#branches(node);
+      case 'block':
+        return this.#block(node.body);
+      case 'return':
+        return `return ${this.#returned(node.values)};`;
+      case 'break':
+        return 'break;';
+      default:
+        return unreachable(node);
+    }
+  }
+
+  #returned(values: readonly Expression[]): string {
+    const [only] = values;
+    if (only === undefined || values.length > 1) return this.#expressions.list(values);
+    return isCall(only) ? this.#expressions.tailCall(only) : `(${this.#expressions.many(only)})??NIL`;
+  }
+
+  /** V8 would parse a chain of `else if` recursively, so each arm leaves a labelled block instead. */
+  #branches({ arms, otherwise }: Branches): string {
+    const label = `l${this.#depth}`;
+    const texts = arms.map(
+      ([test, body]) => `if(${this.#expressions.test(test)}){${this.#inner(body)}break ${label}}`,
+    );
+    return `${label}:{${texts.join('')}${this.#inner(otherwise)}}`;
+  }
+
+  #locals(variables: readonly Variable[], values: readonly Expression[]): string {
+    const [variable] = variables;
+    const [value] = values;
+    if (variable !== undefined && value !== undefined && variables.length + values.length === 2)
+      return this.#variables.initialized(variable, this.#expressions.one(value));
+    return `t=${this.#expressions.list(values)};${this.#spread(variables)}`;
+  }
+
+  /** Initializes the variables from the array in `t`. */
+  #spread(variables: readonly Variable[]): string {
+    return variables.map((variable, at) => this.#variables.initialized(variable, `t[${at}]`)).join('');
+  }
+
+  #assignment({ places, values, line }: Assignment): string {
+    const operands = places.map((place) =>
+      place.kind === 'index' ? [place.object, place.key].map((node) => this.#expressions.one(node)) : [],
+    );
+    const [place] = places;
+    const [value] = values;
+    if (place !== undefined && value !== undefined && places.length + values.length === 2)
+      return this.#stored(place, [...operands.flat(), this.#expressions.one(value)].join(), line);
+    // As in Lua, first the targets' tables and keys are evaluated, then all values, and then these are assigned from
+    // right to left.
+    const evaluated = [...operands.map((pair) => `[${pair.join()}]`), this.#expressions.list(values)];
+    const stores = places.map((each, at) => {
+      const given = `t[${places.length}][${at}]`;
+      return this.#stored(each, each.kind === 'index' ? `t[${at}][0],t[${at}][1],${given}` : given, line);
+    });
+    return `t=[${evaluated.join()}];${stores.toReversed().join('')}`;
+  }
+
+  /** `operands`: the value; for a field, its table and key come first. */
+  #stored(place: AssignmentTarget, operands: string, line: number): string {
+    const expressions = this.#expressions;
+    if (place.kind === 'global') return `${called('refuseGlobal', operands, expressions.site(line))};`;
+    if (place.kind !== 'index') return `${expressions.one(place)}=${operands};`;
+    return `${called('store', `[${operands}]`, expressions.described(line, place.object))};`;
+  }
+
+  #loop(node: Loop): string {
+    const steps = this.#context.compiler.turnSteps?.get(node.body);
+    invariant(steps !== undefined, 'the compiler has seen each loop');
+    const charge = `run.meter.spend(${steps});`;
+    switch (node.kind) {
+      case 'while':
+        return `while(${this.#expressions.test(node.test)}){${charge}${this.#inner(node.body)}}`;
+      case 'repeat':
+        return `do{${charge}${this.#inner(node.body)}}while(!(${this.#expressions.test(node.test)}));`;
+      case 'count':
+        return this.#counting(node, charge);
+      case 'each':
+        return this.#iterating(node, charge);
+      default:
+        return unreachable(node);
+    }
+  }
+
+  #counting({ variable, range, body, line }: Counting, charge: string): string {
+    const [at, limit, step] = this.#variables.ofLoop(this.#depth);
+    const [from, to, by = '1'] = range.map((bound) => this.#expressions.one(bound));
+    return [
+      `t=${called('rangeIn', `[${[from, to, by].join()}]`, this.#expressions.site(line))};`,
+      `for(${at}=t[0],${limit}=t[1],${step}=t[2];${step}>0?${at}<=${limit}:${at}>=${limit};${at}+=${step})`,
+      `{${charge}${this.#variables.initialized(variable, at)}${this.#inner(body)}}`,
+    ].join('');
+  }
+
+  #iterating({ variables, values, body, line }: Iterating, charge: string): string {
+    const [next, state, control] = this.#variables.ofLoop(this.#depth);
+    const run = called('at', this.#expressions.site(line, '(for generator)'));
+    return [
+      `t=${this.#expressions.list(values)};`,
+      `for(${state}=t[1],${control}=t[2],${next}=callableOf(${run},t[0]);;){${charge}`,
+      `t=listOf(${next}(${run},${state},${control}));`,
+      `if((${control}=t[0])===void 0)break;${this.#spread(variables)}${this.#inner(body)}}`,
+    ].join('');
+  }
+}
