@@ -15,4 +15,10 @@ describe('the options of slaves that a coordination server starts', () => {
     );
     expect(given).to.include('--tls-only no').and.not.include('--tls-client-ca');
   });
+
+  it('turn off the translation of scripts, if its own do', () => {
+    const found = resolve('coordination-server', { commandLine: { 'translate-scripts': 'no' }, env: {} });
+    const given = found.kind === 'config' ? childArguments(found.config).join(' ') : '';
+    expect(given).to.include('--translate-scripts no');
+  });
 });
