@@ -29,6 +29,7 @@ export function* aggregate(
   const matches = yield* match(request.query, request.matchOptions, snapshot);
   const output = new AggregateResults(request, pipeline.properties.names, schema, resources);
   output.warnings = matches.warnings;
+  if (request.countsAll) pipeline.onFiltered = () => void (output.total -= 1);
   const resultAt = yield* matchReader(request, matches, pipeline, snapshot);
   const source: ResultSource = {
     length: matches.docIds.length,

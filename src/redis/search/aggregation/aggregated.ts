@@ -4,7 +4,7 @@
  *
  * The `total` in a reply is not the number of results. RediSearch counts the documents that it reads for the reply, or
  * the groups that it makes. In RESP2 it sends that count as soon as it has the first result, and in RESP3 after the
- * last.
+ * last. Only with WITHCOUNT is it the number of results that there would be without any LIMIT.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';
@@ -33,21 +33,21 @@ export class AggregateResults {
   /** The property names, indexed by slot; undefined for a hidden property. */
   readonly #names: readonly (Buffer | undefined)[];
   readonly #heads = new Map<HeadName, (result: Result) => Reply>();
-  readonly #request: Pick<AggregateRequest, 'flags' | 'isExpanded'>;
+  readonly #request: Pick<AggregateRequest, 'flags' | 'isExpanded' | 'countsAll'>;
   /** With WITHOUTCOUNT, the reported total is clipped to this offset and count. */
   readonly #counted: Limit = { offset: 0, count: Infinity };
   readonly #schema: IndexSchema;
   readonly #resources: Resources;
 
   constructor(
-    { flags, isExpanded, isCounted, steps }: AggregateRequest,
+    { flags, isExpanded, isCounted, countsAll, steps }: AggregateRequest,
     names: readonly string[],
     schema: IndexSchema,
     resources: Resources,
   ) {
     resources.memory.take(weightOf(names));
     this.#names = names.map((name) => (isHidden(schema, name) ? undefined : bytesOfText(name)));
-    this.#request = { flags, isExpanded };
+    this.#request = { flags, isExpanded, countsAll };
     this.#schema = schema;
     this.#resources = resources;
     const last = lastArrangementOf(steps);
@@ -99,7 +99,8 @@ export class AggregateResults {
     const { offset, count } = this.#counted;
     const total = Math.min(count, Math.max(0, atFirst - (this.#totals[from - 1] ?? 0) - offset));
     const warnings = isLast && this.failure !== undefined ? [this.failure] : this.warnings;
-    const { isExpanded } = this.#request;
+    const { isExpanded, countsAll } = this.#request;
+    if (countsAll) return list.reply({ total: this.total, warnings, isExpanded });
     return new PerProtocol(
       list.reply({ total, warnings, isExpanded }).resp2,
       list.reply({ total: total + atLast - atFirst, warnings, isExpanded }).resp3,

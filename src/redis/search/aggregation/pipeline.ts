@@ -31,13 +31,17 @@ export class Pipeline {
   readonly firstProperties: Properties;
   properties: Properties;
   needsTerms = false;
+  /** Called for each result that a FILTER drops. */
+  onFiltered: () => void = () => undefined;
+  readonly #countsAll: boolean;
   readonly #resources: Resources;
   /** The loader of document fields. Undefined after a GROUPBY, because groups have no documents. */
   #documents: Documents | undefined;
 
   constructor(request: AggregateRequest, snapshot: Snapshot, resources: Resources) {
+    this.#countsAll = request.countsAll;
     this.#resources = resources;
-    this.lastStage = new Stage(resources.pacer);
+    this.lastStage = new Stage(resources.pacer, request.countsAll);
     this.#documents = new Documents(snapshot, request.isMultiValued, resources.pacer, (operation) =>
       this.#append(operation),
     );
@@ -55,7 +59,11 @@ export class Pipeline {
         return this.#apply(step.expression, step.name);
       case 'filter': {
         const evaluate = this.#evaluatorOf(step.expression);
-        return this.#append((result) => isTrue(evaluate(result)));
+        return this.#append((result) => {
+          const isKept = isTrue(evaluate(result));
+          if (!isKept) this.onFiltered();
+          return isKept;
+        });
       }
       case 'group':
         return this.#group(step);
@@ -142,7 +150,7 @@ export class Pipeline {
 
   #endStage(sink: Grouping | Sorter): void {
     this.stages.push({ stage: this.lastStage, sink });
-    this.lastStage = new Stage(this.#resources.pacer);
+    this.lastStage = new Stage(this.#resources.pacer, this.#countsAll);
   }
 }
 

@@ -58,7 +58,11 @@ interface Plan {
   cursor: { readonly count: number; readonly maxIdleMs: number } | undefined;
 }
 
-export type AggregateRequest = QueryRequest & Readonly<Plan>;
+export type AggregateRequest = QueryRequest &
+  Readonly<Plan> & {
+    /** Set by WITHCOUNT. The total then counts all results, whatever the limits are. */
+    readonly countsAll: boolean;
+  };
 
 export const SORTED_COUNT_PRESET = 10;
 const CURSOR_COUNT_PRESET = 1000;
@@ -85,10 +89,11 @@ export function parseAggregate(
   if (['RETURN', 'HIGHLIGHT', 'SUMMARIZE'].includes(args.keyword))
     throw searchError(`${args.keyword} is not supported on FT.AGGREGATE`);
   if (options.flags.has('WITHPAYLOADS')) throw unsupported('WITHPAYLOADS of FT.AGGREGATE');
+  const countsAll = options.isCounted === true;
   // DIALECT 4 implies WITHOUTCOUNT only if it comes before the pipeline steps.
   options.isCounted ??= (options.dialect ?? settings.defaultDialect) < 4;
   readSteps(args, plan, options, settings);
-  return Object.assign(plan, queryRequestOf(options, schema, settings));
+  return Object.assign(plan, { countsAll }, queryRequestOf(options, schema, settings));
 }
 
 function readSteps(args: Arguments, plan: Plan, options: QueryOptions, settings: SearchSettings): void {

@@ -59,10 +59,13 @@ export interface Sink {
 export class Stage {
   readonly operations: Operation[] = [];
   readonly #pacer: Pacer;
+  readonly #readsAll: boolean;
   #place = 0;
   #isFull = false;
 
-  constructor(pacer: Pacer) {
+  /** `readsAll`: the source is read to its end, whatever the limits are. */
+  constructor(pacer: Pacer, readsAll: boolean) {
+    this.#readsAll = readsAll;
     this.#pacer = pacer;
   }
 
@@ -71,7 +74,7 @@ export class Stage {
     let seen = 0;
     this.operations.push(() => {
       seen += 1;
-      if (seen >= offset + count) this.#isFull = true;
+      if (seen >= offset + count) this.#isFull = !this.#readsAll;
       return seen > offset && seen <= offset + count;
     });
   }

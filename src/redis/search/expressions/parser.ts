@@ -6,16 +6,18 @@ import { isFunction } from './functions/table.ts';
 import { numberIn, stringIn, type Token, tokensOf } from './lexer.ts';
 import { NULL, type Value } from './value.ts';
 
-/**
- * The operators, from lowest to highest precedence. RediSearch 2.10 gives `&&` no precedence over `||`, nor `^` over
- * `*`.
- */
+/** The operators, from lowest to highest precedence. Only `^` groups from the right. */
 const LEVELS = [
-  ['&&', '||'],
+  ['||'],
+  ['&&'],
   ['==', '!=', '<', '<=', '>', '>='],
   ['+', '-'],
-  ['*', '/', '%', '^'],
+  ['*', '/', '%'],
+  ['^'],
 ] as const;
+
+/** `!` negates a whole comparison. */
+const NEGATED_LEVEL = 2;
 
 export type Operator = (typeof LEVELS)[number][number];
 
@@ -79,7 +81,7 @@ class SearchExpressionParser {
       const operator = operators.find((sign) => this.#takes(sign));
       if (operator === undefined)
         return operations.length === 0 ? first : { kind: 'chain', first, operations };
-      operations.push({ operator, operand: this.#chain(level + 1) });
+      operations.push({ operator, operand: operator === '^' ? this.#nested(level) : this.#chain(level + 1) });
     }
   }
 
@@ -97,7 +99,7 @@ class SearchExpressionParser {
     if (kind === 'property') return { kind, name: this.#next().text };
     if (kind === 'string') return { kind: 'literal', value: stringIn(this.#next()) };
     if (kind === 'name') return this.#named(this.#next().text);
-    if (this.#takes('!')) return { kind: 'not', operand: this.#nested(1) };
+    if (this.#takes('!')) return { kind: 'not', operand: this.#nested(NEGATED_LEVEL) };
     if (this.#takes('(')) return this.#closed(this.#nested(0));
     const sign = this.#takes('-') ? -1 : 1;
     if (this.#token.kind !== 'number') throw this.#syntaxError();

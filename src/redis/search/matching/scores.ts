@@ -17,7 +17,10 @@ import { Traversal } from './traversal.ts';
 
 const K1 = Math.fround(1.2);
 const K1_PLUS_ONE = Math.fround(K1 + 1);
+
+/** How much a document's length counts. */
 const B = 0.5;
+const STANDARD_B = 0.75;
 
 export function* scoresOf(
   plan: Plan,
@@ -106,7 +109,7 @@ class Relevance {
     const { weight, idf } = leaf.plan;
     const frequency = this.#frequencyOf(leaf);
     if (this.#scorer === 'BM25STD') {
-      const damping = K1 * (1 - B + (B * this.#text.lengthOf(docId)) / this.#averageLength);
+      const damping = K1 * (1 - STANDARD_B + (STANDARD_B * this.#text.lengthOf(docId)) / this.#averageLength);
       leaf.score = (weight * idf * frequency * K1_PLUS_ONE) / (frequency + damping);
     } else if (this.#scorer === 'BM25') {
       leaf.score = (weight * idf * frequency) / (frequency + K1 * (1 - B + B * this.#averageLength));

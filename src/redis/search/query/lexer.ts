@@ -9,7 +9,6 @@ export type TokenKind =
   | 'stopword'
   | 'number'
   | 'quoted'
-  | 'single-quoted'
   | 'prefix'
   | 'suffix'
   | 'infix'
@@ -42,6 +41,8 @@ const BEGINS_NUMBER = tableOf(/[\d+\-iI]/);
 const BEGINS_TOKEN = tableOf(/[\w\x80-\xff"|(){}[\]:;\-~*%\\@$'+=]/);
 const SIGN_KINDS: ReadonlyMap<string, TokenKind> = new Map(SIGNS.map((sign) => [sign, sign]));
 
+const isQuote = (letter: string | undefined): boolean => letter === '"' || letter === "'";
+
 export const unescaped = (text: string): string => (text.includes('\\') ? text.replace(ESCAPE, '$1') : text);
 
 export class Lexer {
@@ -70,8 +71,7 @@ export class Lexer {
     // The token's text is the two characters after the `=`, because RediSearch's syntax errors quote them.
     if (first === '=' && this.#text[at + 1] === '>')
       return tokenOf('=>', this.#text.slice(at + 1, at + 3), at, at + 2);
-    const token =
-      first === '*' ? this.#suffixAt(at) : (this.#singleQuotedAt(at) ?? this.#prefixOrValueAt(at));
+    const token = first === '*' ? this.#suffixAt(at) : (this.#wildcardAt(at) ?? this.#prefixOrValueAt(at));
     const sign = SIGN_KINDS.get(first);
     return token ?? (sign && tokenOf(sign, '', at, at + 1));
   }
@@ -98,7 +98,7 @@ export class Lexer {
   #valueAt(at: number): Token | undefined {
     const first = this.#text[at];
     if (first === '$') return this.#nameAt('parameter', at);
-    if (first === '"') return this.#quotedAt('quoted', at);
+    if (isQuote(first)) return this.#quotedAt('quoted', at);
     const numberEnd = this.#endOfNumber(at);
     const end = Math.max(numberEnd, this.#endOfWord(at));
     if (end === at) return undefined;
@@ -110,8 +110,7 @@ export class Lexer {
     return end === at + 1 ? undefined : tokenOf(kind, this.#text.slice(at + 1, end), at, end);
   }
 
-  #singleQuotedAt(at: number): Token | undefined {
-    if (this.#text[at] === "'") return this.#quotedAt('single-quoted', at);
+  #wildcardAt(at: number): Token | undefined {
     if (this.#text[at] !== 'w' || this.#text[at + 1] !== "'") return undefined;
     const quoted = this.#quotedAt('wildcard', at + 1);
     if (quoted?.kind !== 'wildcard') return undefined;

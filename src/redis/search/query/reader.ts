@@ -17,7 +17,10 @@ export interface QueryContext {
 export const TOKENS_MAX = 250_000;
 export const QUERY_BYTES_MAX = 4 * 1024 * 1024;
 
-const OPERATOR = /[\t-\r ]*([!=<>]=|[<>])[\t-\r ]*(?=[+-]?(?:[\d$]|inf))/iy;
+const OPERATOR = /[\t-\r ]*([!=<>]=|[<>])[\t-\r ]*(?=[+-]?(?:\.?\d|\$|inf))/iy;
+
+/** The two characters before a number, and its first one. */
+const LEADING_POINT = /^[^.]\.\d$/;
 
 export class QueryReader {
   /** True for dialect 1, whose grammar differs from that of all later dialects. */
@@ -129,6 +132,17 @@ export class QueryReader {
   /** The token's text, or the value of its parameter. */
   textOf(token: Token): string {
     return token.isParameter ? this.parameterOf(token).toString('latin1') : token.text;
+  }
+
+  /**
+   * Like `textOf`, where a number is expected. That may begin with a point, as `.7` does. Among words, the point only
+   * separates.
+   */
+  valueOf(token: Token): string {
+    const hasPoint =
+      token.kind === 'number' &&
+      LEADING_POINT.test(this.#text.slice(Math.max(0, token.at - 2), token.at + 1));
+    return hasPoint ? `.${token.text}` : this.textOf(token);
   }
 
   syntaxError(): CommandError {

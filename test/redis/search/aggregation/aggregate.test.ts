@@ -175,3 +175,19 @@ describe('FT.AGGREGATE', () => {
     expect([shown(page(2, 4)), memory.bytes]).to.deep.equal(['[1 [n 2] [n 3]]', bytes]);
   });
 });
+
+describe('as in Redis 8, an aggregation', () => {
+  it('binds && more tightly than ||, and ^ than *, and reads fractions and exponents', () => {
+    expectAggregations(`
+      i * FILTER @price==3||@price>4&&@price<6 → [1 [price 3] [price 5]]
+      i * LIMIT 0 1 APPLY 2*3^2 AS a APPLY 2^3^2 AS b APPLY .5+1e+2 AS c → [1 [a 18 b 512 c 100.5]]`);
+  });
+
+  it('counts all results that pass its filters, if it has WITHCOUNT', () => {
+    expectAggregations(`
+      i * WITHCOUNT LOAD 1 @price LIMIT 0 1 → [3 [price 3]]
+      i * WITHCOUNT FILTER @price>3 LIMIT 0 1 → [2 [price 8]]
+      i * WITHCOUNT FILTER @price>3 LIMIT 0 0 DIALECT 4 → [2]
+      i * WITHCOUNT GROUPBY 1 @price FILTER @price<8 SORTBY 1 @price LIMIT 0 1 → [2 [price 3]]`);
+  });
+});

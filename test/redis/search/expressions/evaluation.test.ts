@@ -25,7 +25,7 @@ describe('expressions', () => {
   it('compute with numbers, and with strings that spell one', () => {
     expectValues(`
       1 + 2 * "3" → "7"
-      2 * 3 ^ 2 → "36"
+      2 * 3 ^ 2 → "18"
       2 / 3 → "0.666666666667"
       2 ^ 62 → "4611686018427387904"
       2 ^ 64 → "1.84467440737e+19"
@@ -42,7 +42,7 @@ describe('expressions', () => {
       "10" < 9 → "0"
       "ten" != 10 → "1"
       NULL < -inf → "1"
-      1 || 1 && 0 → "0"
+      1 || 1 && 0 → "1"
       !exists(@absent) || @absent > 1 → "1"
       case("", @absent, "else") → "else"
     `);

@@ -22,7 +22,7 @@ describe('the filter of an index', () => {
 
   it('lets a missing field decide only its own term', () => {
     const passing = ['@a==1||@b==1', '@a!="gone"', '!(@a==1)', '@b==1&&(@a>0||@a!=2)', '!exists(@a)'];
-    const failing = ['@a==1', '@a<1', '@a==1&&@b==1', '@a==1||@b==2', '!(@a!=1)', '@b==1||@a==1&&@b==2'];
+    const failing = ['@a==1', '@a<1', '@a==1&&@b==1', '@a==1||@b==2', '!(@a!=1)', '(@b==1||@a==1)&&@b==2'];
     expect([...passing, ...failing].filter((filter) => passes('k', { b: '1' }, filter))).to.deep.equal(
       passing,
     );

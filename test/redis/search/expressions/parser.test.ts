@@ -8,7 +8,7 @@ import {
   parseExpression,
 } from '../../../../src/redis/search/expressions/parser.ts';
 
-const LEVELS = ['&& ||', '== != < <= > >=', '+ -', '* / % ^'].map((level) => level.split(' '));
+const LEVELS = ['||', '&&', '== != < <= > >=', '+ -', '* / %', '^'].map((level) => level.split(' '));
 
 const { tree } = fc.letrec((tie) => ({
   tree: fc.oneof(
@@ -33,7 +33,7 @@ const { tree } = fc.letrec((tie) => ({
         first: tie('tree'),
         operations: fc.array(fc.record({ operator: fc.constantFrom(...level), operand: tie('tree') }), {
           minLength: 1,
-          maxLength: 2,
+          maxLength: level.includes('^') ? 1 : 2,
         }),
       }),
     ),
@@ -47,7 +47,7 @@ function printed(expression: Expression, outer = -1): string {
   if (expression.kind === 'call')
     return `${expression.name}(${expression.args.map((arg) => printed(arg)).join()})`;
   if (expression.kind === 'not')
-    return outer > 0 ? `(${printed(expression)})` : `!${printed(expression.operand, 0)}`;
+    return outer > 1 ? `(${printed(expression)})` : `!${printed(expression.operand, 1)}`;
   const { first, operations } = expression;
   const level = LEVELS.findIndex((operators) => operators.includes(operations[0]?.operator ?? ''));
   const text =
@@ -97,6 +97,7 @@ describe('the parser of expressions', () => {
       nested(EXPRESSION_DEPTH_MAX + 1),
       '!'.repeat(100_000),
       '('.repeat(100_000),
+      '1^'.repeat(100_000),
       ' '.repeat(1 << 20),
     ])
       expect(() => parseExpression(source)).to.throw(CommandError, /^LIMIT/);

@@ -16,22 +16,22 @@ const corpus = new Corpus('SCORE_FIELD rank SCHEMA title TEXT WEIGHT 3 body TEXT
   { title: 'water', tag: 'cold', size: '3' },
 ]);
 
-/** The scores of RediSearch 2.10. */
+/** The scores of RediSearch 2.10. Those of BM25STD are calculated by the formula of 8.4. */
 const SCORES: readonly (readonly [Scorer, string, readonly number[]])[] = [
   ['TFIDF', 'green tea', [1.75, 0.066666666667]],
   ['TFIDF.DOCNORM', 'green tea', [0.7, 0.022222222222]],
   ['BM25', 'green tea', [0.81944442532, 0.03333333223]],
-  ['BM25STD', 'green tea', [1.465465847405, 0.442571524372]],
+  ['BM25STD', 'green tea', [1.433481324662, 0.430022237084]],
   ['DISMAX', 'green tea', [7, 2]],
   ['DOCSCORE', 'green tea', [1, 0.5]],
   ['TFIDF', '*', [0.25, 0.166666666667, 0.333333333333]],
   ['TFIDF', '@tag:{hot|sweet}', [0.75, 0.166666666667]],
   ['TFIDF', '@size:[2 3]', [0.166666666667, 0.333333333333]],
   ['TFIDF', 'brew ~pot', [0.75, 0.166666666667]],
-  ['BM25STD', '*', [0.909774434608, 0.470817120126, 1.192118230738]],
-  ['BM25STD', '@tag:{hot|sweet}', [1.319930624496, 0.221285762186]],
+  ['BM25STD', '*', [0.870503595086, 0.457466918012, 1.318801097512]],
+  ['BM25STD', '@tag:{hot|sweet}', [1.26295520096, 0.215011118542]],
   ['BM25STD', '@size:[2 3]', [0, 0]],
-  ['BM25STD', 'brew ~pot', [1.319930624496, 0.221285762186]],
+  ['BM25STD', 'brew ~pot', [1.26295520096, 0.215011118542]],
   ['DISMAX', 'green|tea', [4, 1]],
   ['TFIDF', '(green tea)=>{$weight:2}', [3.5, 0.133333333333]],
   ['TFIDF', 'tea green brewed', [0.625, 0.1]],

@@ -44,6 +44,9 @@ const IN_BOTH = [
   ['*xy | *xy* | %%X%%', 'union(suffix(xy),infix(xy),fuzzy(x))'],
   ['@g:{New York | Xy*}', 'tags(New York,prefix(Xy))'],
   ['@n:[(-1e2 +inf]', 'numeric(>-100,Infinity)'],
+  ['@n:[-.5 (.7e1]', 'numeric(-0.5,<7)'],
+  ['@n:[1..5]', 'numeric(1,5)'],
+  ['v1.2', 'intersection(v1,2)'],
   ['@other:{x}', 'none()'],
   ['@other:x', ':x'],
   [' * ', 'all()'],
@@ -55,6 +58,8 @@ const FROM_DIALECT_2 = [
   ['(@n != $k)', 'not(numeric(3,3))'],
   ['@n<-$k | @n>=2 | @n:[7]', 'union(numeric(-Infinity,<-3),numeric(2,Infinity),numeric(7,7))'],
   ["w'X?\\*'", 'wildcard(x?\\*)'],
+  ['@n>.5', 'numeric(>0.5,Infinity)'],
+  ["@t:'x y' | @g:{'x-y' | 'a b'*}", 'union(t:phrase(x,y),tags(x-y,prefix(a b)))'],
   ['-ismissing(@g)', 'not(missing())'],
   ['@u:""', 'u:'],
 ];
@@ -63,6 +68,7 @@ const REFUSED = [
   ['x (yz', 'Syntax error at offset 3 near yz'],
   ['@t:(@u:x)', 'Syntax error at offset 4 near u'],
   ['x y=>[KNN 1 @v $b]', 'Syntax error at offset 5 near >['],
+  ['@n:[.5.5 1]', 'Syntax error at offset 5 near .5.5'],
   ['$other', 'No such parameter `other`'],
   ['@n:[$p 1]', 'Bad lower range'],
   ['@l:[0 91 1 km]', 'Invalid GeoFilter lat/lon'],
@@ -157,5 +163,12 @@ describe('the parser of queries', () => {
         expect(contentOf(parse(`@g:{${tag.replace(/[\W_]/g, '\\$&')}}`, dialect))).to.equal(tag);
       }),
     );
+  });
+});
+
+describe('a number that begins with a point', () => {
+  it('is a fraction in attributes and vector clauses, too', () => {
+    expect(parse('x=>{$weight: .5}').weight).to.equal(0.5);
+    expect(parse('@v:[VECTOR_RANGE .2 $b]')).to.deep.equal(parse('@v:[VECTOR_RANGE 0.2 $b]'));
   });
 });
