@@ -87,7 +87,7 @@ function registeredBy(program: Program): ReadonlyMap<string, Registered> {
 export function functionsIn(text: string): readonly LibraryFunction[] | Failure {
   try {
     const program = programOf(text, CHUNK, libraryGlobals);
-    const heat = new Heat(program, CHUNK, libraryGlobals);
+    const heat = new Heat(program.source, CHUNK, libraryGlobals);
     const library: Loaded = { program, heat, registered: registeredBy(program) };
     return Array.from(library.registered.values(), (one) => new LibraryFunction(one, library));
   } catch (error) {

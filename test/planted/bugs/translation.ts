@@ -27,7 +27,7 @@ export const translation: readonly Bug[] = [
     edits: [
       {
         file: `${TRANSLATOR}/statements.ts`,
-        find: '    const steps = this.#context.compiler.turnSteps?.get(node.body);\n',
+        find: '    const steps = this.#loopSteps.next().value;\n',
         replace: '    const steps = 1;\n',
       },
     ],

@@ -4,7 +4,7 @@ import type { Meter } from '../../../src/common/memory/meter.ts';
 import { Exhausted, scriptMeterOf } from '../../../src/redis/lua/limits.ts';
 import { deep } from './depth.ts';
 import { endless } from './endless.ts';
-import { limits, wireOf } from './scene.ts';
+import { limits, roomy, wireOf } from './scene.ts';
 
 const meterOf = (change: Partial<typeof limits>): Meter => scriptMeterOf({ ...limits, ...change });
 
@@ -95,7 +95,7 @@ describe('the stack of the process', () => {
   for (const [index, text] of deep.entries()) {
     it(`is enough for deep script ${index + 1}, with something left for commands`, () => {
       const [reply, ifTranslated] = [undefined, 1].map((hotRun) =>
-        sunk(1_500, () => wireOf(text, { meter: meterOf({ steps: 200_000 }), hotRun })),
+        sunk(1_500, () => wireOf(roomy(text), { meter: meterOf({ steps: 200_000 }), hotRun })),
       );
       expect(ifTranslated, text).to.equal(reply);
       expect(reply, text).to.match(

@@ -61,5 +61,9 @@ export const wireOf = (text: string, change?: Partial<Task>): string =>
 export const sunk = (text: string): string =>
   `local function sink(n, f) if n == 0 then return f() end return (sink(n - 1, f)) end return sink(300, function(...) ${text}\nend)`;
 
+/** The same script with a long comment. A script is translated only if its text is long enough for its JavaScript. */
+export const roomy = (text: string): string =>
+  `${text}\n--${'-'.repeat(Math.min(70_000, 500 + 5 * text.length))}`;
+
 /** A reply without the name of its script. */
 export const nameless = (wire: string): string => wire.replace(/script: [0-9a-f]{40}/, 'script');

@@ -106,7 +106,7 @@ const BEGIN_MS = 20;
 /** The default step limit, which takes some seconds to reach. */
 const STEPS_MAX = 100_000_000;
 
-/** A script is translated at this run. By then it has taken about as long as translating it does. */
+/** A script is translated at this run. Translating it takes about as long as running all of it so many times. */
 const HOT_RUN = 100;
 
 const BYTES_MAX = 256 << 20;

@@ -7,6 +7,7 @@
  */
 import { scaledToAmpleMemory, scaledToMemory } from '../../../common/memory/limits.ts';
 import { Failure } from '../../../common/reply.ts';
+import { BYTES_A_BYTE } from '../../lua/compiler/program.ts';
 import { compile, type Script } from '../../lua/script.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 
@@ -34,15 +35,11 @@ const BYTES_MAX = 64 << 20;
 
 const LOADED_BYTES_MAX = 512 << 20;
 
-/** An upper bound for a compiled script's memory per byte of source. */
-const BYTES_A_BYTE = 60;
-
 /** The fixed overhead of storing or sending a script's source. */
 const TEXT_BYTES = 256;
 
 const textBytesOf = ({ text }: Known): number => TEXT_BYTES + text.length;
-const compiledBytesOf = ({ text, script }: Known): number =>
-  Math.max(BYTES_A_BYTE * text.length, script?.translatedBytes ?? 0);
+const compiledBytesOf = ({ text }: Known): number => BYTES_A_BYTE * text.length;
 
 export class ScriptCache {
   /** Called for each text that is new or loaded again, unless it comes from another server. */
@@ -209,8 +206,8 @@ export class ScriptCache {
 
   #dropCompiled(known: Known): void {
     if (!this.#compiled.delete(known)) return;
-    this.#compiledBytes -= compiledBytesOf(known);
     known.script = undefined;
+    this.#compiledBytes -= compiledBytesOf(known);
   }
 }
 

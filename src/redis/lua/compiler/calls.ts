@@ -16,16 +16,12 @@ import {
   takeCall,
 } from './code.ts';
 import { callDeeply } from './deep-calls.ts';
+import { type Described, methodAt } from './sites.ts';
 import { applied, callableOf, index, metaOf } from '../operators.ts';
 import type { Capture } from '../syntax/tree.ts';
-import { type LuaFunction, NONE, NOWHERE, type Result, type Run, type Site, type Value } from '../values.ts';
+import { type LuaFunction, NONE, NOWHERE, type Result, type Run, type Value } from '../values.ts';
 
-export interface Calling {
-  readonly site: Site;
-  readonly what: string | undefined;
-}
-
-export function begun(run: Run, callee: Value, { site, what }: Calling): LuaFunction {
+export function begun(run: Run, callee: Value, { site, what }: Described): LuaFunction {
   run.meter.spend(1);
   if (typeof callee === 'function') return callee;
   run.site = site;
@@ -33,7 +29,7 @@ export function begun(run: Run, callee: Value, { site, what }: Calling): LuaFunc
 }
 
 /** A call with up to two arguments, the common case, which needs no argument array. Returns undefined for more. */
-export function callCode(callee: Code, args: readonly Code[], calling: Calling): ManyCode | undefined {
+export function callCode(callee: Code, args: readonly Code[], calling: Described): ManyCode | undefined {
   const { site } = calling;
   const [a, b] = args;
   if (a === undefined) {
@@ -61,7 +57,7 @@ export function callCode(callee: Code, args: readonly Code[], calling: Calling):
   };
 }
 
-export function longCallCode(callee: Code, args: ListCode, calling: Calling): ManyCode {
+export function longCallCode(callee: Code, args: ListCode, calling: Described): ManyCode {
   const { site } = calling;
   return (frame) => {
     const called = begun(frame.run, callee(frame), calling);
@@ -72,8 +68,8 @@ export function longCallCode(callee: Code, args: ListCode, calling: Calling): Ma
 }
 
 /** The code for `object:name(…)`. `what` describes the object in error messages. */
-export function methodCode(object: Code, name: string, args: ListCode, { site, what }: Calling): ManyCode {
-  const calling = { site, what: `method '${name}'` };
+export function methodCode(object: Code, name: string, args: ListCode, { site, what }: Described): ManyCode {
+  const calling = methodAt(site);
   return (frame) => {
     const self = object(frame);
     frame.run.site = site;
@@ -92,7 +88,7 @@ export function tailCall(
   run: Run,
   callee: Value,
   given: readonly Value[],
-  calling: Calling,
+  calling: Described,
 ): ReturnType<Step> {
   const handler = metaOf(callee, '__call');
   if (typeof handler === 'function') return tailCall(run, handler, [callee, ...given], calling);
@@ -105,14 +101,19 @@ export function tailCall(
 }
 
 export const tailCallCode =
-  (callee: Code, args: ListCode, calling: Calling): Step =>
+  (callee: Code, args: ListCode, calling: Described): Step =>
   (frame) =>
     tailCall(frame.run, callee(frame), args(frame), calling);
 
 /** Like `tailCallCode`, for `object:name(…)`. `found` gives the method if it has already been looked up. */
-export function tailCallMethodCode(object: Code, found: Code | undefined, args: ListCode, of: Calling): Step {
+export function tailCallMethodCode(
+  object: Code,
+  found: Code | undefined,
+  args: ListCode,
+  of: Described,
+): Step {
   const { site, what } = of;
-  const calling = { site, what: `method '${site.name}'` };
+  const calling = methodAt(site);
   return (frame) => {
     const self = object(frame);
     frame.run.site = site;

@@ -85,6 +85,8 @@ export interface Body {
   /** The depth of the function's syntax tree, which determines how much stack it needs. */
   readonly levels: number;
   readonly steps: number;
+  /** The cost of one turn of each loop, in the order of the loops' ends. */
+  readonly loopSteps: readonly number[];
   /** The number of parameters before `...`, or undefined if the function has no `...`. */
   readonly varargsAt: number | undefined;
   /** The parameters that inner functions use. */

@@ -2,7 +2,8 @@
 import { unreachable } from '../../../common/invariant.ts';
 import { ending } from './calls.ts';
 import { BREAK, type Frame, type ManyCode, type Source, type Step } from './code.ts';
-import { ExpressionCompiler, type Globals, LARGE, whatOf } from './expression-compiler.ts';
+import { ExpressionCompiler, type Globals, LARGE } from './expression-compiler.ts';
+import { whatOf } from './sites.ts';
 import { countCode, eachCode, type Put, repeatCode, whileCode } from './loops.ts';
 import { isTrue, setIndex } from '../operators.ts';
 import {

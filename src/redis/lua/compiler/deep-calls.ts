@@ -70,6 +70,7 @@ export const YIELD: Closure = {
     run: REFUSAL.run,
     levels: 1,
     steps: 1,
+    loopSteps: [],
     varargsAt: undefined,
     sharedSlots: [],
     index: 0,

@@ -12,12 +12,13 @@ import { parse } from '../syntax/parser.ts';
 import type { FunctionNode } from '../syntax/tree.ts';
 import { type Chunk, fail, NONE, type Run, type Value } from '../values.ts';
 
+/** The memory that is reckoned for a compiled script, per byte of its text. */
+export const BYTES_A_BYTE = 60;
+
 export interface Program {
   /** Creates the script's main function, whose body is the whole text. */
   readonly main: (run: Run) => Value;
   readonly source: Source;
-  /** The number of nodes in the syntax tree. */
-  readonly nodes: number;
 }
 
 /** Throws a `SyntaxFaultError` if the text is not valid Lua. */
@@ -43,7 +44,6 @@ export function programOf(text: string, chunk: Chunk, globals: Globals): Program
   return {
     main: (run) => code({ run, locals: [], boxes: [], outer: [], varargs: NONE, saved: [] }),
     source,
-    nodes: compiler.nodes,
   };
 }
 

@@ -4,10 +4,11 @@
  * Operands are evaluated, sites are set and the meter is charged exactly as in `../compiler/expression-compiler.ts`.
  */
 import { unreachable } from '../../../common/invariant.ts';
-import { noteWork } from '../../../common/memory/drawing.ts';
+import type { Meter } from '../../../common/memory/meter.ts';
 import type { Body } from '../compiler/code.ts';
 import { shapeOf } from '../compiler/constructors.ts';
-import { type ExpressionCompiler, type Globals, isShort, whatOf } from '../compiler/expression-compiler.ts';
+import { type Globals, isShort } from '../compiler/expression-compiler.ts';
+import { methodAt, type Sites, whatOf } from '../compiler/sites.ts';
 import {
   type AssignmentTarget,
   type Binary,
@@ -27,8 +28,8 @@ import type { KeyedShape, Operation, RuntimeName } from './runtime.ts';
 
 /** What the translations of all functions of a script share. */
 export interface Context {
-  /** It has compiled the same syntax tree, and so knows what each loop costs. */
-  readonly compiler: ExpressionCompiler;
+  readonly meter: Meter;
+  readonly sites: Sites;
   readonly globals: Globals;
   readonly bodies: readonly Body[];
   readonly constants: Constants;
@@ -68,12 +69,12 @@ export class ExpressionTranslator {
   }
 
   site(line: number, name?: string): string {
-    return this.constant(this.#context.compiler.site(line, name));
+    return this.constant(this.#context.sites.at(line, name));
   }
 
   /** The site of an operation on `operand`, with that operand's description for errors. */
   described(line: number, operand?: Expression): string {
-    return this.constant({ site: this.#context.compiler.site(line), what: operand && whatOf(operand) });
+    return this.constant({ site: this.#context.sites.at(line), what: operand && whatOf(operand) });
   }
 
   /** Whether the value counts as true. The value itself is left in `t`. */
@@ -82,7 +83,6 @@ export class ExpressionTranslator {
   }
 
   one(node: Expression): string {
-    noteWork();
     if (isPlace(node)) return this.#place(node);
     if (isCall(node)) return `first(${this.call(node)})`;
     switch (node.kind) {
@@ -149,7 +149,7 @@ export class ExpressionTranslator {
 
   /** The `callee` of a method leaves the object in `t`, from where `args` takes it. */
   #partsOf(node: Call | MethodCall): { callee: string; args: () => string; calling: string } {
-    const calling = this.#context.compiler.callingOf(node);
+    const calling = this.#context.sites.ofCall(node);
     if (node.kind === 'call')
       return {
         callee: this.one(node.callee),
@@ -160,7 +160,7 @@ export class ExpressionTranslator {
     return {
       callee: called('element', `t=${this.one(object)}`, this.constant(name), this.constant(calling)),
       args: () => this.#withSelf(args),
-      calling: this.constant({ site: calling.site, what: `method '${name}'` }),
+      calling: this.constant(methodAt(calling.site)),
     };
   }
 
@@ -205,12 +205,12 @@ export class ExpressionTranslator {
   #binary({ operator, left, right, line }: Binary): string {
     if (operator === 'and') return `(${this.test(left)}?${this.one(right)}:t)`;
     if (operator === 'or') return `(${this.test(left)}?t:${this.one(right)})`;
-    const of: Operation = { site: this.#context.compiler.site(line), whats: [whatOf(left), whatOf(right)] };
+    const of: Operation = { site: this.#context.sites.at(line), whats: [whatOf(left), whatOf(right)] };
     return called(OPERATORS[operator], this.one(left), this.one(right), this.constant(of));
   }
 
   #table(node: TableNode): string {
-    const shape = shapeOf(node, this.#context.compiler.site(node.line));
+    const shape = shapeOf(node, this.#context.sites.at(node.line));
     const values = node.entries.map(({ value }) => value);
     if (shape.hashSize === 0) {
       const items = shape.isOpen ? `[...${this.list(values)}]` : this.#array(values);

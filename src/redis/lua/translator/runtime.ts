@@ -2,11 +2,12 @@
  * All that translated code can call. Each function does what the closure for the same operation does (`../compiler`),
  * with operands that are already evaluated.
  */
-import { begun, type Calling, closureFor, tailCall } from '../compiler/calls.ts';
+import { begun, closureFor, tailCall } from '../compiler/calls.ts';
 import { NIL } from '../compiler/code.ts';
 import { type Shape, tableOfFields, tableOfItems } from '../compiler/constructors.ts';
 import { argCode, joined } from '../compiler/expression-compiler.ts';
 import { rangeIn } from '../compiler/loops.ts';
+import type { Described } from '../compiler/sites.ts';
 import {
   applied,
   type Arithmetic,
@@ -81,7 +82,7 @@ const operators = {
   atLeast: (run, a, b, { site }) => isAtMost(at(run, site), b, a),
 } satisfies Record<string, Binary>;
 
-const element = (run: Run, object: Value, key: Value, { site, what }: Calling): Value =>
+const element = (run: Run, object: Value, key: Value, { site, what }: Described): Value =>
   index(at(run, site), object, key, what);
 
 function keyedTable(run: Run, values: readonly Value[], rest: Result, shape: KeyedShape): Table {
@@ -109,13 +110,13 @@ export const runtime = {
   rangeIn,
   tableOfItems,
   tailCall,
-  apply: (run: Run, called: LuaFunction, args: readonly Value[], { site }: Calling): Result =>
+  apply: (run: Run, called: LuaFunction, args: readonly Value[], { site }: Described): Result =>
     applied(at(run, site), called, args),
-  field: (run: Run, object: Value, key: Value, of: Calling): Value =>
+  field: (run: Run, object: Value, key: Value, of: Described): Value =>
     object instanceof Table && object.meta === undefined ? object.get(key) : element(run, object, key, of),
-  length: (run: Run, value: Value, { site, what }: Calling): Value => lengthOf(at(run, site), value, what),
-  negate: (run: Run, value: Value, { site, what }: Calling): Value => negated(at(run, site), value, what),
-  store: (run: Run, [object, key, value]: readonly Value[], { site, what }: Calling): void =>
+  length: (run: Run, value: Value, { site, what }: Described): Value => lengthOf(at(run, site), value, what),
+  negate: (run: Run, value: Value, { site, what }: Described): Value => negated(at(run, site), value, what),
+  store: (run: Run, [object, key, value]: readonly Value[], { site, what }: Described): void =>
     setIndex(at(run, site), { object, key, what }, value),
   refuseGlobal: (run: Run, _value: Value, site: Site): never => fail(at(run, site), READ_ONLY),
 };

@@ -1,5 +1,6 @@
 /** Translates the statements of one function. They behave exactly as those of `../compiler/compiler.ts`. */
 import { invariant, unreachable } from '../../../common/invariant.ts';
+import type { Body } from '../compiler/code.ts';
 import {
   type Assignment,
   type AssignmentTarget,
@@ -17,14 +18,19 @@ import {
 import { called, type Context, ExpressionTranslator } from './expressions.ts';
 import type { Variables } from './names.ts';
 
+/** The memory for the JavaScript of a statement, apart from its names. */
+const STATEMENT_BYTES = 50;
+
 export class StatementTranslator {
   readonly #context: Context;
+  readonly #loopSteps: Iterator<number, undefined>;
   readonly #variables: Variables;
   readonly #expressions: ExpressionTranslator;
   /** The number of loops and branches around the present statement. */
   #depth = 0;
 
-  constructor(context: Context, variables: Variables) {
+  constructor(context: Context, variables: Variables, { loopSteps }: Body) {
+    this.#loopSteps = loopSteps.values();
     this.#context = context;
     this.#variables = variables;
     this.#expressions = new ExpressionTranslator(context, variables);
@@ -52,6 +58,7 @@ export class StatementTranslator {
   }
 
   #statement(node: Statement): string {
+    this.#context.meter.take(STATEMENT_BYTES);
     if (isLoop(node)) return this.#loop(node);
     switch (node.kind) {
       case 'run':
@@ -106,19 +113,22 @@ export class StatementTranslator {
   }
 
   #assignment({ places, values, line }: Assignment): string {
-    const operands = places.map((place) =>
+    const operands = places.flatMap((place) =>
       place.kind === 'index' ? [place.object, place.key].map((node) => this.#expressions.one(node)) : [],
     );
     const [place] = places;
     const [value] = values;
     if (place !== undefined && value !== undefined && places.length + values.length === 2)
-      return this.#stored(place, [...operands.flat(), this.#expressions.one(value)].join(), line);
+      return this.#stored(place, [...operands, this.#expressions.one(value)].join(), line);
     // As in Lua, first the targets' tables and keys are evaluated, then all values, and then these are assigned from
     // right to left.
-    const evaluated = [...operands.map((pair) => `[${pair.join()}]`), this.#expressions.list(values)];
+    const evaluated = [...operands, this.#expressions.list(values)];
+    let taken = 0;
     const stores = places.map((each, at) => {
-      const given = `t[${places.length}][${at}]`;
-      return this.#stored(each, each.kind === 'index' ? `t[${at}][0],t[${at}][1],${given}` : given, line);
+      const given = `t[${operands.length}][${at}]`;
+      if (each.kind !== 'index') return this.#stored(each, given, line);
+      taken += 2;
+      return this.#stored(each, `t[${taken - 2}],t[${taken - 1}],${given}`, line);
     });
     return `t=[${evaluated.join()}];${stores.toReversed().join('')}`;
   }
@@ -131,42 +141,47 @@ export class StatementTranslator {
     return `${called('store', `[${operands}]`, expressions.described(line, place.object))};`;
   }
 
-  #loop(node: Loop): string {
-    const steps = this.#context.compiler.turnSteps?.get(node.body);
+  /** `head` runs in each turn, between the charge to the meter and the body. */
+  #turn(body: readonly Statement[], head = ''): string {
+    const text = this.#inner(body);
+    const steps = this.#loopSteps.next().value;
     invariant(steps !== undefined, 'the compiler has seen each loop');
-    const charge = `run.meter.spend(${steps});`;
+    return `{run.meter.spend(${steps});${head}${text}}`;
+  }
+
+  #loop(node: Loop): string {
     switch (node.kind) {
       case 'while':
-        return `while(${this.#expressions.test(node.test)}){${charge}${this.#inner(node.body)}}`;
+        return `while(${this.#expressions.test(node.test)})${this.#turn(node.body)}`;
       case 'repeat':
-        return `do{${charge}${this.#inner(node.body)}}while(!(${this.#expressions.test(node.test)}));`;
+        return `do${this.#turn(node.body)}while(!(${this.#expressions.test(node.test)}));`;
       case 'count':
-        return this.#counting(node, charge);
+        return this.#counting(node);
       case 'each':
-        return this.#iterating(node, charge);
+        return this.#iterating(node);
       default:
         return unreachable(node);
     }
   }
 
-  #counting({ variable, range, body, line }: Counting, charge: string): string {
+  #counting({ variable, range, body, line }: Counting): string {
     const [at, limit, step] = this.#variables.ofLoop(this.#depth);
     const [from, to, by = '1'] = range.map((bound) => this.#expressions.one(bound));
     return [
       `t=${called('rangeIn', `[${[from, to, by].join()}]`, this.#expressions.site(line))};`,
       `for(${at}=t[0],${limit}=t[1],${step}=t[2];${step}>0?${at}<=${limit}:${at}>=${limit};${at}+=${step})`,
-      `{${charge}${this.#variables.initialized(variable, at)}${this.#inner(body)}}`,
+      this.#turn(body, this.#variables.initialized(variable, at)),
     ].join('');
   }
 
-  #iterating({ variables, values, body, line }: Iterating, charge: string): string {
+  #iterating({ variables, values, body, line }: Iterating): string {
     const [next, state, control] = this.#variables.ofLoop(this.#depth);
     const run = called('at', this.#expressions.site(line, '(for generator)'));
+    const advance = `t=listOf(${next}(${run},${state},${control}));if((${control}=t[0])===void 0)break;`;
     return [
       `t=${this.#expressions.list(values)};`,
-      `for(${state}=t[1],${control}=t[2],${next}=callableOf(${run},t[0]);;){${charge}`,
-      `t=listOf(${next}(${run},${state},${control}));`,
-      `if((${control}=t[0])===void 0)break;${this.#spread(variables)}${this.#inner(body)}}`,
+      `for(${state}=t[1],${control}=t[2],${next}=callableOf(${run},t[0]);;)`,
+      this.#turn(body, advance + this.#spread(variables)),
     ].join('');
   }
 }

@@ -10,12 +10,14 @@
  *   1. The JavaScript has no character of the script: only the translator's own words, and numbers (`names.ts`).
  *   2. A translated body gives the same results and errors as its closures, and charges the meter the same.
  *   3. A translated body needs no more stack than `Body.levels` allows.
+ *   4. A script whose translation does not fit keeps its closures, and its command does not notice.
  */
-import { orMemoryFailure } from '../../../common/memory/drawing.ts';
+import { apart, draw, OutOfMemory } from '../../../common/memory/drawing.ts';
+import { Meter } from '../../../common/memory/meter.ts';
 import type { Body, Source, Step } from '../compiler/code.ts';
-import { Compiler } from '../compiler/compiler.ts';
 import type { Globals } from '../compiler/expression-compiler.ts';
-import type { Program } from '../compiler/program.ts';
+import { BYTES_A_BYTE } from '../compiler/program.ts';
+import { Sites } from '../compiler/sites.ts';
 import { parse } from '../syntax/parser.ts';
 import type { Chunk } from '../values.ts';
 import { Constants, Variables } from './names.ts';
@@ -32,14 +34,18 @@ const LEVELS_MAX = 60;
 const VARIABLES_A_LEVEL = 8;
 
 /**
- * A larger script keeps its closures. Translating a node takes up to 20 µs, during which the server does nothing else.
- * BullMQ's largest script has about a third of either.
+ * A translation may take as much memory as is reckoned for the closures that it replaces, and at most this. That also
+ * bounds the time during which the server does nothing else. BullMQ's largest script takes a quarter.
  */
-const NODES_MAX = 10_000;
+const BYTES_MAX = 4 << 20;
+
+/** The memory for the JavaScript of a function, apart from its statements. */
+const FUNCTION_BYTES = 1_300;
+
+/** A longer script is not even parsed again. */
 const TEXT_BYTES_MAX = 128 << 10;
 
-/** The most memory that the JavaScript of a node takes, with V8's code for it. */
-const BYTES_A_NODE = 400;
+const TOO_LARGE = new OutOfMemory('the translation is larger than its script allows');
 
 /** The JavaScript, which returns a `Step` for each of the `bodies`. */
 export interface Translation {
@@ -48,73 +54,61 @@ export interface Translation {
   readonly bodies: readonly Body[];
 }
 
+/** @throws OutOfMemory */
 export function translationOf(source: Source, chunk: Chunk, globals: Globals): Translation {
-  const { main, functions } = parse(source.text, chunk.name);
-  // Compiling once more gives the cost of each loop. Its code is dropped.
-  const compiler = new Compiler(chunk, globals, { ...source, functions: new Map(), bodies: [] }).expressions;
-  compiler.turnSteps = new Map();
-  compiler.function(main);
-  const constants = new Constants();
-  const context = { compiler, globals, bodies: source.bodies, constants };
+  const meter = new Meter({
+    bytes: Math.min(BYTES_MAX, BYTES_A_BYTE * source.text.length),
+    errorOf: () => TOO_LARGE,
+  });
+  const constants = new Constants(meter);
+  const context = { meter, sites: new Sites(chunk), globals, bodies: source.bodies, constants };
   const bodies: Body[] = [];
   const steps: string[] = [];
-  for (const node of functions) {
+  for (const node of parse(source.text, chunk.name).functions) {
     const body = source.bodies[node.index];
     if (body === undefined || body.levels > LEVELS_MAX) continue;
+    meter.take(FUNCTION_BYTES);
+    const variables = new Variables(VARIABLES_A_LEVEL * body.levels, meter);
     bodies.push(body);
-    steps.push(
-      new StatementTranslator(context, new Variables(VARIABLES_A_LEVEL * body.levels)).function(node),
-    );
+    steps.push(new StatementTranslator(context, variables, body).function(node));
   }
-  // A declaration needs at least one name.
-  constants.nameOf(undefined);
+  // V8 takes most of the memory later, when it compiles the functions.
+  draw(0, meter.bytes);
   const head = `'use strict';var {${Object.keys(runtime).join()}}=runtime;${constants.declaration}`;
   return { text: `${head}return [${steps.join()}]`, constants: constants.values, bodies };
 }
 
 type Maker = (given: typeof runtime, constants: readonly unknown[]) => readonly Step[];
 
-/** Changes nothing where code may not be made from text, as under `--disallow-code-generation-from-strings`. */
+/** @throws EvalError where code may not be made from text, as under `--disallow-code-generation-from-strings`. */
 function install({ text, constants, bodies }: Translation): void {
-  let make: Maker;
-  try {
-    // eslint-disable-next-line no-new-func, typescript/no-implied-eval -- the text has nothing of the script
-    make = new Function('runtime', 'constants', text) as Maker; // `translationOf` has written this function.
-  } catch (error) {
-    if (error instanceof EvalError) return;
-    throw error;
-  }
+  // eslint-disable-next-line no-new-func, typescript/no-implied-eval -- the text has nothing of the script
+  const make = new Function('runtime', 'constants', text) as Maker; // `translationOf` has written this function.
   const steps = make(runtime, constants);
   for (const [at, body] of bodies.entries()) body.run = steps[at] ?? body.run;
 }
 
-/** Counts the runs of a script, or of a library's functions, and translates it once. */
+/** Counts the runs of a script, or of a library's functions, and tries once to translate it. */
 export class Heat {
-  readonly #program: Program;
+  readonly #source: Source;
   readonly #chunk: Chunk;
   readonly #globals: Globals;
   #runs = 0;
 
-  constructor(program: Program, chunk: Chunk, globals: Globals) {
-    this.#program = program;
+  constructor(source: Source, chunk: Chunk, globals: Globals) {
+    this.#source = source;
     this.#chunk = chunk;
     this.#globals = globals;
   }
 
-  get #isTranslatable(): boolean {
-    const { nodes, source } = this.#program;
-    return nodes <= NODES_MAX && source.text.length <= TEXT_BYTES_MAX;
-  }
-
-  /** The memory that the script may take once it is translated, instead of that of its closures. */
-  get translatedBytes(): number {
-    return this.#isTranslatable ? BYTES_A_NODE * this.#program.nodes : 0;
-  }
-
-  /** Call this before each run. The script is translated for run number `hotRun`, unless memory is lacking then. */
+  /** Call this before each run. The script is translated for run number `hotRun`. */
   noteRun(hotRun: number | undefined): void {
     this.#runs += 1;
-    if (this.#runs === hotRun && this.#isTranslatable)
-      orMemoryFailure(() => install(translationOf(this.#program.source, this.#chunk, this.#globals)));
+    if (this.#runs !== hotRun || this.#source.text.length > TEXT_BYTES_MAX) return;
+    try {
+      apart(true, () => install(translationOf(this.#source, this.#chunk, this.#globals)));
+    } catch (error) {
+      if (!(error instanceof OutOfMemory || error instanceof EvalError)) throw error;
+    }
   }
 }

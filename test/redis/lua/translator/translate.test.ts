@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { apart, drawOn, isLargeWork } from '../../../../src/common/memory/drawing.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { prng } from '../../../../src/common/util/prng.ts';
 import { programOf } from '../../../../src/redis/lua/compiler/program.ts';
@@ -12,7 +13,7 @@ import replies from '../answers.json' with { type: 'json' };
 import { endless } from '../endless.ts';
 import { RandomPrograms } from '../random-programs.ts';
 import { RandomScripts } from '../random-scripts.ts';
-import { limits, taskOf, wireOf } from '../scene.ts';
+import { limits, nameless, roomy, taskOf, wireOf } from '../scene.ts';
 
 const CHUNK = { name: 'test', source: '@test' };
 
@@ -29,7 +30,7 @@ function courseOf(text: string, hotRun: number | undefined, steps = 20_000) {
     charges = (charges * 31 + Math.round(spent * 1_000)) % 1_000_000_007;
     spend(spent);
   };
-  return { reply: wireOf(text, { meter, hotRun }), charges, bytes: meter.bytes };
+  return { reply: wireOf(roomy(text), { meter, hotRun }), charges, bytes: meter.bytes };
 }
 
 function expectSame(text: string, steps?: number): string {
@@ -38,21 +39,21 @@ function expectSame(text: string, steps?: number): string {
   return course.reply;
 }
 
-const translated = (text: string) => translationOf(programOf(text, CHUNK, globals).source, CHUNK, globals);
+const translated = (text: string) =>
+  translationOf(programOf(roomy(text), CHUNK, globals).source, CHUNK, globals);
 
 /** Whether each function of the text has other code after so many runs. */
 function replacedAfter(runs: number, text: string): readonly boolean[] {
-  const program = programOf(text, CHUNK, globals);
-  const { source } = program;
+  const { source } = programOf(text, CHUNK, globals);
   const before = source.bodies.map(({ run }) => run);
-  const heat = new Heat(program, CHUNK, globals);
+  const heat = new Heat(source, CHUNK, globals);
   for (let run = 0; run < runs; run += 1) heat.noteRun(3);
   return source.bodies.map(({ run }, at) => run !== before[at]);
 }
 
 describe('a script is translated', () => {
   it('at its hot run, with all its functions', () => {
-    const text = 'local function f() return 1 end return f()';
+    const text = roomy('local function f() return 1 end return f()');
     expect([2, 3].map((runs) => replacedAfter(runs, text))).to.deep.equal([
       [false, false],
       [true, true],
@@ -60,12 +61,40 @@ describe('a script is translated', () => {
   });
 
   it('but for functions that are nested too deeply, and not at all if it is too long', () => {
-    expect(replacedAfter(3, `local function f() return ${'1 + '.repeat(70)}1 end`)).to.deep.equal([
+    expect(replacedAfter(3, roomy(`local function f() return ${'1 + '.repeat(70)}1 end`))).to.deep.equal([
       false,
       true,
     ]);
     expect(replacedAfter(3, `return 1 --${'-'.repeat(128 << 10)}`)).to.deep.equal([false]);
-    expect(replacedAfter(3, `return {${'1,'.repeat(10_000)}}`)).to.deep.equal([false]);
+  });
+
+  it('only if the JavaScript is not out of proportion to its text, and not very large', () => {
+    const names = Array.from({ length: 100 }, (_, at) => `a${at}`).join();
+    for (const text of [
+      `local a ${'a,'.repeat(9_000)}a = 1`,
+      `local ${'a,'.repeat(9_000)}a`,
+      `local ${names} ${'local function f() '.repeat(50)}${names} = 1${' end'.repeat(50)}`,
+      `return {${'function() end,'.repeat(2_000)}}`,
+      `return {${'1,    '.repeat(20_000)}}`,
+    ])
+      expect(replacedAfter(3, text), text.slice(0, 30)).not.to.include(true);
+  });
+
+  it('only if the server has room, and otherwise its command goes on as a small one', () => {
+    const text = `local a ${'a = a + 1               '.repeat(2_000)}`;
+    expect(replacedAfter(3, text)).to.deep.equal([true]);
+    const { source } = programOf(text, CHUNK, globals);
+    const [{ run }] = source.bodies;
+    drawOn({ fits: () => false });
+    try {
+      apart(true, () => {
+        new Heat(source, CHUNK, globals).noteRun(1);
+        expect(isLargeWork()).to.equal(false);
+      });
+    } finally {
+      drawOn(undefined);
+    }
+    expect(source.bodies[0].run).to.equal(run);
   });
 
   it('also if it has hundreds of branches, variables or items', () => {
@@ -74,7 +103,7 @@ describe('a script is translated', () => {
       `local n = 0 ${'do local a = n + 1 n = (function() return a end)() end '.repeat(500)} return n`,
       `return #{${'1,'.repeat(9_000)}}`,
     ]) {
-      expect(replacedAfter(3, text)).not.to.include(false);
+      expect(replacedAfter(3, roomy(text))).not.to.include(false);
       expect(expectSame(text, 1e6)).to.match(/^:\d+00\r\n/);
     }
   });
@@ -82,8 +111,13 @@ describe('a script is translated', () => {
 
 describe('a translated script', () => {
   it('answers as a real Valkey does', () => {
-    const mine = Object.keys(replies).map((text) => [text, wireOf(text, { hotRun: 1 })]);
-    expect(Object.fromEntries(mine)).to.deep.equal(replies);
+    // A comment at the end would change the error for these.
+    const isOpen = (text: string): boolean =>
+      !replies[text].includes('script: ') && replies[text].startsWith('-');
+    const mine = Object.keys(replies).map((text) =>
+      nameless(wireOf(isOpen(text) ? text : roomy(text), { hotRun: 1 })),
+    );
+    expect(mine).to.deep.equal(Object.values(replies).map(nameless));
   });
 
   it('answers and is charged as its closures are, if it is a random program', function () {
@@ -105,14 +139,16 @@ describe('a translated script', () => {
   });
 
   it('keeps the variables and coroutines of its library', () => {
-    const functions = functionsIn(`
+    const functions = functionsIn(
+      roomy(`
       local count = 0
       local ticks
       redis.register_function('f', function()
         ticks = ticks or coroutine.wrap(function() for i = 1, 9 do coroutine.yield(i) end end)
         count = count + 1
         return count .. ' ' .. ticks()
-      end)`);
+      end)`),
+    );
     if (functions instanceof Failure) throw new Error(functions.text);
     const answers = [1, 2, 3].map(() => String(functions[0].run(taskOf({ hotRun: 2 })).reply));
     expect(answers).to.deep.equal(['1 1', '2 2', '3 3']);
