@@ -8,7 +8,7 @@ import { bundle, bundlePathOf } from './bundle.ts';
 import { type ChildOptions, type End, runChild } from './child.ts';
 import { type Counts, countsIn, failureOf, noCounts, sumOf } from './counts.ts';
 import { record } from './durations.ts';
-import { isUnit, usesRegistry } from './files.ts';
+import { countsCosts, isUnit, usesRegistry } from './files.ts';
 import type { Job } from './jobs.ts';
 import type { Report } from './reporter.ts';
 
@@ -59,7 +59,7 @@ async function runBundles(job: Job, folder: string, options: Options): Promise<R
   const path = join(folder, 'report.json');
   // The machine's certificates slow down each start of Node.
   const certificates = job.files.some(usesRegistry) ? {} : { NODE_EXTRA_CA_CERTS: undefined };
-  const env = { TEST_REPORT: path, ...certificates, ...(job.files.every(isUnit) ? HUGE_PAGES : SERVING_ENV) };
+  const env = { TEST_REPORT: path, ...certificates, ...tuningOf(job).env };
   const end = await runChild(mochaCommand(job, folder, options), { ...options, env });
   if (!existsSync(path)) return { counts: judge(job, end, undefined), output: end.output };
   const report = JSON.parse(readFileSync(path, 'utf8')) as Report; // Written by our own reporter.
@@ -72,11 +72,18 @@ async function runBundles(job: Job, folder: string, options: Options): Promise<R
   return { counts, output: end.output };
 }
 
-function mochaCommand({ files }: Job, folder: string, { grep }: Options): readonly string[] {
+/** The options of V8 and the environment that save a job processor time. */
+function tuningOf({ files }: Job): { readonly options: readonly string[]; readonly env: NodeJS.ProcessEnv } {
+  if (files.every(isUnit)) return { options: COMPUTING_OPTIONS, env: HUGE_PAGES };
+  return files.some(countsCosts) ? { options: [], env: {} } : { options: SERVING_OPTIONS, env: SERVING_ENV };
+}
+
+function mochaCommand(job: Job, folder: string, { grep }: Options): readonly string[] {
+  const { files } = job;
   const kind = files.every(isUnit) ? 'unit' : 'system';
   return [
     process.execPath,
-    ...(kind === 'unit' ? COMPUTING_OPTIONS : SERVING_OPTIONS),
+    ...tuningOf(job).options,
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
     '--forbid-only',

@@ -18,6 +18,9 @@ export const runsAlone = (file: string): boolean =>
 /** Only these files reach another machine: npm's registry. */
 export const usesRegistry = (file: string): boolean => textOf(file).includes("run('npm'");
 
+/** Counted costs have bounds that hold for V8's own options. */
+export const countsCosts = (file: string): boolean => textOf(file).includes('/support/costs/');
+
 export const sharesCluster = (file: string): boolean =>
   !isUnit(file) && textOf(file).includes('/shared-cluster.ts') && textOf(file).includes('sharedCluster()');
 
