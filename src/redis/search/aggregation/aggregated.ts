@@ -4,7 +4,7 @@
  *
  * The `total` in a reply is not the number of results. RediSearch counts the documents that it reads for the reply, or
  * the groups that it makes. In RESP2 it sends that count as soon as it has the first result, and in RESP3 after the
- * last. Only with WITHCOUNT is it the number of results that there would be without any LIMIT.
+ * last. With WITHCOUNT it reads them all, whatever the limits are, and subtracts those that a FILTER drops.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';

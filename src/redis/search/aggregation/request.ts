@@ -60,7 +60,7 @@ interface Plan {
 
 export type AggregateRequest = QueryRequest &
   Readonly<Plan> & {
-    /** Set by WITHCOUNT. The total then counts all results, whatever the limits are. */
+    /** Set by WITHCOUNT. All documents are then read for the total, whatever the limits are. */
     readonly countsAll: boolean;
   };
 

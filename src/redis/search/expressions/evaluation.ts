@@ -42,7 +42,11 @@ export function evaluatorOf<Result>(expression: Expression, scope: Scope<Result>
     case 'call':
       return callOf(expression.name, expression.args, scope);
     case 'chain':
-      return chainOf(expression.first, expression.operations, scope);
+      return (expression.operations[0]?.operator === '^' ? powerOf : chainOf)(
+        expression.first,
+        expression.operations,
+        scope,
+      );
     default:
       return unreachable(expression);
   }
@@ -93,6 +97,18 @@ function chainOf<Result>(
     }
     return value;
   };
+}
+
+function powerOf<Result>(
+  first: Expression,
+  operations: readonly Operation[],
+  scope: Scope<Result>,
+): Evaluator<Result> {
+  const operands = [first, ...operations.map(({ operand }) => operand)].map((each) => operandOf(each, scope));
+  return (result) =>
+    operands
+      .map((operand) => operand(result))
+      .reduceRight((exponent, base) => OPERATORS['^'](base, exponent));
 }
 
 function callOf<Result>(name: string, args: readonly Expression[], scope: Scope<Result>): Evaluator<Result> {

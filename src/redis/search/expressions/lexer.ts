@@ -11,7 +11,7 @@ export interface Token {
 }
 
 const PATTERN =
-  /(-?(?:\d+(?:\.\d+)?|\.\d+)(?:[eE][-+]?\d+)?|[-+]inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
+  /((?:-?\d+(?:\.\d+)?|\.\d+)(?:[eE][-+]?\d+)?|[-+]inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
 
 /** The token kind for each capture group of `PATTERN`. */
 const KINDS = ['number', 'property', 'name', 'string', 'sign', 'invalid'] as const;

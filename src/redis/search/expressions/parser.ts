@@ -6,7 +6,7 @@ import { isFunction } from './functions/table.ts';
 import { numberIn, stringIn, type Token, tokensOf } from './lexer.ts';
 import { NULL, type Value } from './value.ts';
 
-/** The operators, from lowest to highest precedence. Only `^` groups from the right. */
+/** The operators, from lowest to highest precedence. */
 const LEVELS = [
   ['||'],
   ['&&'],
@@ -33,8 +33,8 @@ export type Expression =
   /** The name is in lower case. */
   | { readonly kind: 'call'; readonly name: string; readonly args: readonly Expression[] }
   /**
-   * Operations of equal precedence, applied left to right. A flat list avoids deep recursion for thousands of `||`
-   * operands.
+   * Operations of equal precedence, applied left to right, or for `^` right to left. A flat list avoids deep recursion
+   * for thousands of `||` operands.
    */
   | { readonly kind: 'chain'; readonly first: Expression; readonly operations: readonly Operation[] };
 
@@ -81,7 +81,7 @@ class SearchExpressionParser {
       const operator = operators.find((sign) => this.#takes(sign));
       if (operator === undefined)
         return operations.length === 0 ? first : { kind: 'chain', first, operations };
-      operations.push({ operator, operand: operator === '^' ? this.#nested(level) : this.#chain(level + 1) });
+      operations.push({ operator, operand: this.#chain(level + 1) });
     }
   }
 

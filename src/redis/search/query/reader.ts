@@ -145,6 +145,10 @@ export class QueryReader {
     return hasPoint ? `.${token.text}` : this.textOf(token);
   }
 
+  isSingleQuoted({ at }: Token): boolean {
+    return this.#text[at] === "'";
+  }
+
   syntaxError(): CommandError {
     return searchError(`Syntax error at offset ${this.#token.at} near ${this.#lastText}`);
   }

@@ -19,5 +19,7 @@ export function readTags(reader: QueryReader, field: Field | undefined): Query {
 
 function readTag(reader: QueryReader): Pattern {
   const terms = reader.isAt('stopword') ? [reader.next()] : readTermList(reader);
+  // Two apostrophes, as in `O'Brien | D'Arcy`, must not silently join two tags.
+  if (terms.length > 1 && terms.some((term) => reader.isSingleQuoted(term))) throw reader.syntaxError();
   return { kind: 'term', text: terms.map((term) => unescaped(reader.textOf(term))).join(' ') };
 }

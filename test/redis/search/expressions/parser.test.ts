@@ -33,7 +33,7 @@ const { tree } = fc.letrec((tie) => ({
         first: tie('tree'),
         operations: fc.array(fc.record({ operator: fc.constantFrom(...level), operand: tie('tree') }), {
           minLength: 1,
-          maxLength: level.includes('^') ? 1 : 2,
+          maxLength: 2,
         }),
       }),
     ),
@@ -97,7 +97,6 @@ describe('the parser of expressions', () => {
       nested(EXPRESSION_DEPTH_MAX + 1),
       '!'.repeat(100_000),
       '('.repeat(100_000),
-      '1^'.repeat(100_000),
       ' '.repeat(1 << 20),
     ])
       expect(() => parseExpression(source)).to.throw(CommandError, /^LIMIT/);

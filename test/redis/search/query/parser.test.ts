@@ -69,6 +69,7 @@ const REFUSED = [
   ['@t:(@u:x)', 'Syntax error at offset 4 near u'],
   ['x y=>[KNN 1 @v $b]', 'Syntax error at offset 5 near >['],
   ['@n:[.5.5 1]', 'Syntax error at offset 5 near .5.5'],
+  ["@g:{O'Brien | D'Arcy}", 'Syntax error'],
   ['$other', 'No such parameter `other`'],
   ['@n:[$p 1]', 'Bad lower range'],
   ['@l:[0 91 1 km]', 'Invalid GeoFilter lat/lon'],
