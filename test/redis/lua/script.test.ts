@@ -79,6 +79,13 @@ describe('a script', () => {
     }
   });
 
+  // A search through all variables for each name would take a quarter of an hour.
+  it('is compiled in linear time, however many variables it has', () => {
+    expect(
+      wireOf(`local b ${'local a,a,a,a,a,a,a,a '.repeat(20_000)} return #{${'b,'.repeat(200_000)}}`),
+    ).to.equal(':0\r\n');
+  });
+
   it('is not compiled if it is too long', () => {
     expect(wireOf('-'.repeat((1 << 20) + 1))).to.equal('-ERR a script has at most 1048576 bytes\r\n');
   });

@@ -7,7 +7,7 @@
  */
 import { scaledToAmpleMemory, scaledToMemory } from '../../../common/memory/limits.ts';
 import { Failure } from '../../../common/reply.ts';
-import { BYTES_A_BYTE } from '../../lua/compiler/program.ts';
+import { codeBytesOf } from '../../lua/compiler/program.ts';
 import { compile, type Script } from '../../lua/script.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 
@@ -39,7 +39,7 @@ const LOADED_BYTES_MAX = 512 << 20;
 const TEXT_BYTES = 256;
 
 const textBytesOf = ({ text }: Known): number => TEXT_BYTES + text.length;
-const compiledBytesOf = ({ text }: Known): number => BYTES_A_BYTE * text.length;
+const compiledBytesOf = ({ text }: Known): number => codeBytesOf(text);
 
 export class ScriptCache {
   /** Called for each text that is new or loaded again, unless it comes from another server. */

@@ -1,4 +1,6 @@
 /** Resolves names to local variables, upvalues or globals during parsing. */
+import { noteWork } from '../../../common/memory/drawing.ts';
+import { addTo } from '../../../common/util/add-to.ts';
 import type { Capture, AssignmentTarget, Variable } from './tree.ts';
 
 export class FunctionScope {
@@ -14,6 +16,9 @@ export class FunctionScope {
   loops = 0;
   #size = 0;
   readonly #active: Variable[] = [];
+  /** By name: the active variables, of which the last hides the others, and the index in `captures`. */
+  readonly #named = new Map<string, Variable[]>();
+  readonly #captureSlots = new Map<string, number>();
 
   constructor(outer: FunctionScope | undefined) {
     this.outer = outer;
@@ -24,6 +29,7 @@ export class FunctionScope {
     const variable = { name, slot: this.#size, isShared: false };
     this.#size += 1;
     this.#active.push(variable);
+    addTo(this.#named, name, variable);
     return variable;
   }
 
@@ -33,7 +39,7 @@ export class FunctionScope {
 
   /** Forgets the variables of a block. */
   leave(count: number): void {
-    this.#active.length = count;
+    for (const { name } of this.#active.splice(count)) this.#named.get(name)?.pop();
   }
 
   placeOf(name: string, line: number): AssignmentTarget {
@@ -44,20 +50,29 @@ export class FunctionScope {
   }
 
   #local(name: string): Variable | undefined {
-    const found = this.#active.findLast((variable) => variable.name === name);
+    const found = this.#named.get(name)?.at(-1);
     if (found !== undefined && found === this.arg) this.usesArg = true;
     return found;
   }
 
   #captured(name: string): number {
-    const known = this.captures.findIndex((capture) => capture.name === name);
-    if (known !== -1 || this.outer === undefined) return known;
-    const variable = this.outer.#local(name);
+    const known = this.#captureSlots.get(name);
+    if (known !== undefined || this.outer === undefined) return known ?? -1;
+    const capture = this.outer.#captureOf(name);
+    if (capture === undefined) return -1;
+    noteWork();
+    this.#captureSlots.set(name, this.captures.length);
+    return this.captures.push(capture) - 1;
+  }
+
+  /** How an inner function reaches this name. Undefined for a global. */
+  #captureOf(name: string): Capture | undefined {
+    const variable = this.#local(name);
     if (variable) {
       variable.isShared = true;
-      return this.captures.push({ name, from: 'local', slot: variable.slot }) - 1;
+      return { name, from: 'local', slot: variable.slot };
     }
-    const slot = this.outer.#captured(name);
-    return slot === -1 ? -1 : this.captures.push({ name, from: 'outer', slot }) - 1;
+    const slot = this.#captured(name);
+    return slot === -1 ? undefined : { name, from: 'outer', slot };
   }
 }

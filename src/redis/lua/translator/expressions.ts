@@ -51,6 +51,9 @@ const OPERATORS: Readonly<Record<Exclude<Operator, 'and' | 'or'>, RuntimeName>> 
   '>=': 'atLeast',
 };
 
+/** The memory for the JavaScript of an expression, apart from its names. */
+const NODE_BYTES = 150;
+
 /** A call of the runtime. */
 export const called = (name: RuntimeName, ...args: readonly string[]): string =>
   `${name}(run,${args.join()})`;
@@ -83,6 +86,7 @@ export class ExpressionTranslator {
   }
 
   one(node: Expression): string {
+    this.#context.meter.take(NODE_BYTES);
     if (isPlace(node)) return this.#place(node);
     if (isCall(node)) return `first(${this.call(node)})`;
     switch (node.kind) {

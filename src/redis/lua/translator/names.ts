@@ -6,7 +6,7 @@ import type { Meter } from '../../../common/memory/meter.ts';
 import type { Capture, Variable } from '../syntax/tree.ts';
 
 /** The memory for one use of a name: its text, and V8's code and feedback for the operation around it. */
-const NAME_BYTES = 250;
+const NAME_BYTES = 180;
 
 export class Constants {
   readonly values: unknown[] = [];

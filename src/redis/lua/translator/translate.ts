@@ -16,7 +16,7 @@ import { apart, draw, OutOfMemory } from '../../../common/memory/drawing.ts';
 import { Meter } from '../../../common/memory/meter.ts';
 import type { Body, Source, Step } from '../compiler/code.ts';
 import type { Globals } from '../compiler/expression-compiler.ts';
-import { BYTES_A_BYTE } from '../compiler/program.ts';
+import { codeBytesOf } from '../compiler/program.ts';
 import { Sites } from '../compiler/sites.ts';
 import { parse } from '../syntax/parser.ts';
 import type { Chunk } from '../values.ts';
@@ -57,7 +57,7 @@ export interface Translation {
 /** @throws OutOfMemory */
 export function translationOf(source: Source, chunk: Chunk, globals: Globals): Translation {
   const meter = new Meter({
-    bytes: Math.min(BYTES_MAX, BYTES_A_BYTE * source.text.length),
+    bytes: Math.min(BYTES_MAX, codeBytesOf(source.text)),
     errorOf: () => TOO_LARGE,
   });
   const constants = new Constants(meter);

@@ -53,7 +53,7 @@ function replacedAfter(runs: number, text: string): readonly boolean[] {
 
 describe('a script is translated', () => {
   it('at its hot run, with all its functions', () => {
-    const text = roomy('local function f() return 1 end return f()');
+    const text = `local function f() return redis.call('get', KEYS[1]) end if f() == ARGV[1] then return 1 end`;
     expect([2, 3].map((runs) => replacedAfter(runs, text))).to.deep.equal([
       [false, false],
       [true, true],
@@ -74,6 +74,7 @@ describe('a script is translated', () => {
       `local a ${'a,'.repeat(9_000)}a = 1`,
       `local ${'a,'.repeat(9_000)}a`,
       `local ${names} ${'local function f() '.repeat(50)}${names} = 1${' end'.repeat(50)}`,
+      `return {${'not not not ...,'.repeat(7_000)}}`,
       `return {${'function() end,'.repeat(2_000)}}`,
       `return {${'1,    '.repeat(20_000)}}`,
     ])
