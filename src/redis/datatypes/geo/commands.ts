@@ -45,26 +45,31 @@ function placesIn(parser: ArgumentParser): readonly Scored[] | Failure {
   return parser.finish(places);
 }
 
-function pointsOf(members: readonly Buffer[], set: SortedSet): readonly (Point | undefined)[] {
+/** What `use` makes of each member's position, which is undefined for a missing member. */
+function pointsOf<Made>(
+  members: readonly Buffer[],
+  set: SortedSet,
+  use: (point: Point | undefined) => Made,
+): readonly Made[] {
   return members.map((member) => {
     noteWork();
     const score = set.scoreOf(member);
-    return score === undefined ? undefined : pointOf(score);
+    return use(score === undefined ? undefined : pointOf(score));
   });
 }
 
 const geopos: Read = (args, data) =>
-  pointsOf(args.slice(2), setOf(args, data)).map((point) => (point ? pointReply(point) : NO_LIST));
+  pointsOf(args.slice(2), setOf(args, data), (point) => (point ? pointReply(point) : NO_LIST));
 
 const geohash: Read = (args, data) =>
-  pointsOf(args.slice(2), setOf(args, data)).map((point) => point && Buffer.from(geohashText(point)));
+  pointsOf(args.slice(2), setOf(args, data), (point) => point && Buffer.from(geohashText(point)));
 
 /** `GEODIST key member member [unit]` */
 const geodist: Read = (args, data) => {
   const parser = new ArgumentParser(args, 4);
   const unit = parser.finish(parser.remaining === 1 ? nextUnit(parser) : 1);
   if (unit instanceof Failure) return unit;
-  const [from, to] = pointsOf(args.slice(2, 4), setOf(args, data));
+  const [from, to] = pointsOf(args.slice(2, 4), setOf(args, data), (point) => point);
   return from && to && distanceReply(distanceOf(from, to) / unit);
 };
 
