@@ -36,6 +36,9 @@ export const HANDSHAKE_MS_MAX = 5_000;
 /** Only a peer that knows the secret can use this cipher. */
 export const SECRET_CIPHER = 'ECDHE-PSK-CHACHA20-POLY1305';
 
+/** If P-384 is offered too, a listening Node.js chooses it, and a handshake takes six times as long. */
+const CURVES = 'X25519:P-256';
+
 const TLS = {
   ciphers: SECRET_CIPHER,
   minVersion: 'TLSv1.2',
@@ -79,7 +82,7 @@ export class ClusterSecret {
   get dialling(): ConnectionOptions {
     const { own } = this.#keys;
     // There are no certificates: whoever completes the handshake knows the secret.
-    return { ...TLS, pskCallback: () => own, checkServerIdentity: () => undefined };
+    return { ...TLS, ecdhCurve: CURVES, pskCallback: () => own, checkServerIdentity: () => undefined };
   }
 
   /** The TLS options for links that others open. */
