@@ -14,8 +14,6 @@ export interface Shape {
 }
 
 interface Filling {
-  /** Fillings of one name differ only in `times`. */
-  readonly name?: string;
   readonly times: number;
   /** What stands for `@`. */
   readonly textOf: (index: number) => string;
@@ -42,28 +40,14 @@ function templateOf(word: string, { times, textOf, numberOf }: Filling): (index:
   return (index) => before + textOf(index) + after;
 }
 
-/** So many arguments of each kind are kept. To make them anew for each form takes longer than to run the commands. */
-const KEPT_MAX = ARGS_MAX / 64;
-const kept = new Map<string, Buffer[]>();
-
-/** The arguments that a word stands for, one for each repetition. */
-function argsOf(word: string, place: number, filling: Filling): readonly Buffer[] {
-  const textAt = templateOf(word, filling);
-  const isKept = filling.name !== undefined && filling.times <= KEPT_MAX && /^[@#1]$/.test(word);
-  const name = `${filling.name} ${place} ${word}`;
-  const args = (isKept ? kept.get(name) : undefined) ?? [];
-  if (isKept) kept.set(name, args);
-  while (args.length < filling.times) args.push(Buffer.from(textAt(args.length)));
-  return args;
-}
-
 function filled(command: string, filling: Filling): Buffer[] {
   const args: Buffer[] = [];
   for (const part of partsOf(command)) {
-    const columns = repeatedIn(part).map((word, place) => argsOf(word, place, filling));
-    if (columns.length === 0) args.push(Buffer.from(templateOf(part, filling)(0)));
-    for (let at = 0; at < filling.times * columns.length; at += 1)
-      args.push(columns[at % columns.length][Math.floor(at / columns.length)]);
+    const repeated = repeatedIn(part);
+    const [words, times] = repeated.length === 0 ? [[part], 1] : [repeated, filling.times];
+    const templates = words.map((word) => templateOf(word, filling));
+    for (let index = 0; index < times; index += 1)
+      for (const textAt of templates) args.push(Buffer.from(textAt(index)));
   }
   return args;
 }
@@ -76,7 +60,7 @@ function repeating(commands: readonly string[]): readonly Shape[] {
     isRepeating: true,
     commandsAt: (share) =>
       commands.map((command) =>
-        filled(command, { ...filling, name, times: Math.floor((share * argsMax) / width) }),
+        filled(command, { times: Math.floor((share * argsMax) / width), ...filling }),
       ),
   });
   const numberOf = (index: number): number => index + 1;
