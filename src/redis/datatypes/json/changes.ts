@@ -40,7 +40,10 @@ export function changeEach<Result>(
   changer: Changer<Result>,
 ): readonly (Result | undefined)[] {
   const { document, matches, meter } = target;
-  const taken = matches.filter((match) => changer.takes?.(match) !== false);
+  const taken = matches.filter((match) => {
+    noteWork();
+    return changer.takes?.(match) !== false;
+  });
   if (outermost(taken).length === taken.length) return changeTogether(target, writeSet, changer);
   const results = new Array<Result | undefined>(matches.length).fill(undefined);
   const locations = locationsOf(matches, meter);
@@ -97,8 +100,10 @@ export const byOffset = (one: Splice, other: Splice): number => difference(one.f
 export function outermost(matches: readonly Node[]): readonly Node[] {
   if (matches.length < 2) return matches;
   const kept: Node[] = [];
-  for (const match of matches.toSorted((one, other) => difference(one.at, other.at)))
+  for (const match of matches.toSorted((one, other) => difference(one.at, other.at))) {
+    noteWork();
     if (match.at >= (kept.at(-1)?.end ?? 0)) kept.push(match);
+  }
   return kept;
 }
 
