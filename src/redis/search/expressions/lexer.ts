@@ -1,6 +1,8 @@
 /**
  * Tokenizes an expression. As in RediSearch, unknown punctuation is skipped, and a minus before a digit is part of the
  * number.
+ *
+ * Replicas of other versions parse the stored FILTER of an index, so all versions must accept the same expressions.
  */
 
 export interface Token {
@@ -11,7 +13,7 @@ export interface Token {
 }
 
 const PATTERN =
-  /((?:-?\d+(?:\.\d+)?|\.\d+)(?:[eE][-+]?\d+)?|[-+]inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
+  /((?:-?\d+(?:\.\d+)?|\.\d+)(?:[eE]-?\d+)?|[-+]inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
 
 /** The token kind for each capture group of `PATTERN`. */
 const KINDS = ['number', 'property', 'name', 'string', 'sign', 'invalid'] as const;

@@ -180,7 +180,7 @@ describe('as in Redis 8, an aggregation', () => {
   it('binds && more tightly than ||, and ^ than *, and reads fractions and exponents', () => {
     expectAggregations(`
       i * FILTER @price==3||@price>4&&@price<6 → [1 [price 3] [price 5]]
-      i * LIMIT 0 1 APPLY 2*3^2 AS a APPLY 2^3^2 AS b APPLY .5+1e+2 AS c → [1 [a 18 b 512 c 100.5]]`);
+      i * LIMIT 0 1 APPLY 2*3^2 AS a APPLY 2^3^2 AS b APPLY .5+1e2 AS c → [1 [a 18 b 512 c 100.5]]`);
   });
 
   it('counts all results that pass its filters, if it has WITHCOUNT', () => {
