@@ -11,6 +11,7 @@
  *   1. Only one writer at a time holds the pool. Only this writer has an *open piece*: a slice of the current
  *      segment to which it is still appending, and which ends at the pool's write position.
  *   2. Texts cannot break the framing, since line breaks in them become blanks.
+ *   3. No line exceeds LINE_BYTES_MAX, since a gateway would close the link that all its clients share.
  */
 import { flat } from '../../common/util/add-to.ts';
 import { allocate } from '../../common/util/large-buffers.ts';
@@ -37,6 +38,7 @@ import {
   type Reply,
 } from '../../common/reply.ts';
 import { doubleText } from '../../common/libc/numbers.ts';
+import { LINE_BYTES_MAX } from './sign.ts';
 
 export type Protocol = 2 | 3;
 
@@ -57,6 +59,12 @@ const DOUBLE_BYTES = 32;
 
 /** The space that `room` guarantees, which exceeds the longest fast-path reply. */
 const ROOM_BYTES = 2 * COPIED_BYTES_MAX;
+
+/** UTF-8 needs at most this many bytes for each UTF-16 unit of a string. */
+const UTF8_BYTES_A_UNIT_MAX = 3;
+
+const fitsLine = (text: string): boolean =>
+  text.length * UTF8_BYTES_A_UNIT_MAX < LINE_BYTES_MAX || Buffer.byteLength(text) < LINE_BYTES_MAX;
 
 const CR = 0x0d;
 const LF = 0x0a;
@@ -195,11 +203,15 @@ export class RespWriter implements ListingWriter {
     pool.at = lineEnd(buffer, pool.copier.put(buffer, at, { bytes, from, to }));
   }
 
+  /** An error that is too long for a line is cut. A status may be a user's data, so it becomes a bulk string. */
   #line(sign: '+' | '-' | ':', text: string): void {
-    const clean = text.includes('\r') || text.includes('\n') ? text.replaceAll(/[\r\n]/g, ' ') : text;
-    // UTF-8 needs at most three bytes for each UTF-16 unit of a string.
-    const buffer = this.#reserve(clean.length * 3 + 3);
-    this.#pool.at += buffer.write(`${sign}${clean}\r\n`, this.#pool.at, 'utf8');
+    if (sign === '+' && !fitsLine(text)) return this.#bulk(Buffer.from(text, 'utf8'));
+    const head = text.slice(0, LINE_BYTES_MAX);
+    const clean = head.includes('\r') || head.includes('\n') ? head.replaceAll(/[\r\n]/g, ' ') : head;
+    const bytesMax = Math.min(1 + clean.length * UTF8_BYTES_A_UNIT_MAX, LINE_BYTES_MAX);
+    const buffer = this.#reserve(bytesMax + 2);
+    const { at } = this.#pool;
+    this.#pool.at = lineEnd(buffer, at + buffer.write(sign + clean, at, bytesMax, 'utf8'));
   }
 
   #double(text: string, protocol: Protocol): void {
@@ -347,10 +359,12 @@ export function weightOf(reply: Reply): number {
   if (reply === OK) return encodedOk.length;
   if (reply === undefined || isShort) return FRAME_BYTES;
   if (reply instanceof Double) return DOUBLE_BYTES + (reply.text?.length ?? 0);
-  if (reply instanceof Simple || reply instanceof Failure) return Buffer.byteLength(reply.text) + 3;
+  if (reply instanceof Simple || reply instanceof Failure) return weightOfLine(reply.text);
   if (reply instanceof Encoded) return reply.bytes.length + FRAME_BYTES;
   return weightOfList(reply);
 }
+
+const weightOfLine = (text: string): number => Buffer.byteLength(text) + (fitsLine(text) ? 3 : FRAME_BYTES);
 
 function weightOfList(reply: Listed | Pairs | PerProtocol): number {
   if (reply instanceof PerProtocol) return Math.max(weightOf(reply.resp2), weightOf(reply.resp3));

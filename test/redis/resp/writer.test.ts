@@ -19,6 +19,7 @@ import {
   SegmentPool,
   weightOf,
 } from '../../../src/redis/resp/writer.ts';
+import { scannedFrom } from '../../support/resp-bytes.ts';
 
 interface Row {
   readonly title: string;
@@ -90,8 +91,8 @@ describe('reply writer', () => {
     expect(writer.take()).to.deep.equal([]);
   });
 
-  it('makes room for a text of any length and letters', () => {
-    const text = `ERR ${'λ'.repeat(40_000)}`;
+  it('makes room for the longest text, of any letters', () => {
+    const text = `ERR ${'λ'.repeat(32_765)}`;
     expect(encodeReply(new Failure(text), 2).toString('utf8')).to.equal(`-${text}\r\n`);
   });
 
@@ -173,5 +174,27 @@ describe('a reply with a form of its own', () => {
   it('is the same after it was read, also if a name in a map is no text', () => {
     const all = encodeReply([new Pairs([[Buffer.from([0xff]), new Members([1])]]), scored], 3);
     expect(encodeReply(decodeReply(all), 3).equals(all)).to.equal(true);
+  });
+});
+
+describe('a reply that is too long for a line', () => {
+  const texts = ['x'.repeat(65_535), 'x'.repeat(65_536), 'λ'.repeat(40_000), '😀'.repeat(100_000)];
+
+  it('passes a gateway, and weighs no more than estimated', () => {
+    for (const reply of texts.flatMap((text) => [new Failure(text), new Simple(text)])) {
+      const bytes = encodeReply(reply, 2);
+      expect(scannedFrom([bytes])).to.deep.equal([bytes.toString('latin1')]);
+      expect(bytes.length).to.be.at.most(weightOf(reply));
+    }
+  });
+
+  it('is cut between characters if it is an error', () => {
+    const bytes = encodeReply(new Failure(`NOGROUP ${'λ'.repeat(40_000)}`), 2);
+    expect(bytes.toString()).to.equal(`-NOGROUP ${'λ'.repeat(32_763)}\r\n`);
+  });
+
+  it('stays whole as a bulk string if it is a status', () => {
+    const text = 'x'.repeat(65_536);
+    expect(encodeReply(new Simple(text), 2).toString()).to.equal(`$65536\r\n${text}\r\n`);
   });
 });
