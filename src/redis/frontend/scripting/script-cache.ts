@@ -56,6 +56,8 @@ export class ScriptCache {
   readonly #loaded = new Set<Known>();
   readonly #evaluated = new Set<Known>();
   readonly #compiled = new Set<Known>();
+  /** A script that is known to be last in its lists. One call looks its script up several times. */
+  #newest: Known | undefined;
   #textBytes = 0;
   /** The part of `#textBytes` that came from `SCRIPT LOAD`. */
   #loadedBytes = 0;
@@ -135,11 +137,13 @@ export class ScriptCache {
 
   clear(): void {
     for (const all of [this.#bySha, this.#byText, this.#loaded, this.#evaluated, this.#compiled]) all.clear();
+    this.#newest = undefined;
     this.#textBytes = this.#loadedBytes = this.#compiledBytes = 0;
   }
 
   #used(known: Known | undefined): Known | undefined {
-    if (known === undefined) return undefined;
+    if (known === undefined || known === this.#newest) return known;
+    this.#newest = known;
     moveToEnd(known.isLoaded ? this.#loaded : this.#evaluated, known);
     if (known.script !== undefined) moveToEnd(this.#compiled, known);
     return known;
@@ -156,6 +160,7 @@ export class ScriptCache {
     if (isLoaded) this.#evaluated.delete(known);
     if (isLoaded && !known.isLoaded) this.#loadedBytes += textBytesOf(known);
     known.isLoaded ||= isLoaded;
+    this.#newest = undefined;
     this.#used(known);
     this.#makeRoomFor(known);
     return known;
