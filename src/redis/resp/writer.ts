@@ -343,6 +343,13 @@ export function putArgPart(command: Buffer, at: number, part: Part): number {
   return lineEnd(command, putPart(command, from, part));
 }
 
+/** Like `putArg`, for a latin1 text. */
+export function putArgText(command: Buffer, at: number, text: string): number {
+  command[at] = 0x24;
+  const from = lineEnd(command, writeDecimal(command, at + 1, text.length));
+  return lineEnd(command, putText(command, from, text));
+}
+
 function lineEnd(buffer: Buffer, at: number): number {
   buffer[at] = CR;
   buffer[at + 1] = LF;

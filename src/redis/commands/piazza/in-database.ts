@@ -9,8 +9,10 @@
 import { invariant } from '../../../common/invariant.ts';
 import { type Mark, markIn } from '../../../common/mark.ts';
 import { Failure } from '../../../common/reply.ts';
+import { putBytes, putPart, roomFor } from '../../../common/util/short-copy.ts';
 import type { Request } from '../../resp/request.ts';
-import { encodeCommand } from '../../resp/writer.ts';
+import { lengthAt } from '../../resp/sign.ts';
+import { bulkBytes, encodeCommand, headerBytes, putArgText, putCount } from '../../resp/writer.ts';
 import { databaseFrom } from '../../keyspace/database.ts';
 import { wrongArity } from '../../resp/errors.ts';
 import { commandOf, type CommandSpec } from '../registry.ts';
@@ -72,7 +74,11 @@ export function selectionOf({ database }: Carried): {
   return { spec: select, args: [SELECT, Buffer.from(`${database}`)] };
 }
 
-const LF = 0x0a;
+/** The encoded arguments `PIAZZA IN`. With the database behind them, a wrapped command has three more arguments. */
+export const WRAPPER = Buffer.from('$6\r\nPIAZZA\r\n$2\r\nIN\r\n');
+export const WRAPPER_ARGS = 3;
+
+const CR = 0x0d;
 
 /** Wraps a RESP-encoded command in `PIAZZA IN`, if its database or extras require that. */
 export function carrying(
@@ -81,11 +87,17 @@ export function carrying(
   { isNoTouch = false, mark }: Extras = {},
 ): Buffer {
   if (database === 0 && !isNoTouch && mark === undefined) return command;
-  const start = command.indexOf(LF) + 1;
-  const argCount = Number(command.toString('latin1', 1, start - 2)) + 3;
+  let countEnd = 1;
+  while (countEnd < command.length && command[countEnd] !== CR) countEnd += 1;
+  const count = lengthAt(command, 1, countEnd);
+  invariant(count !== undefined, 'a command begins with the number of its arguments');
   const number = `${database}${isNoTouch ? NO_TOUCH : ''}${mark === undefined ? '' : MARKED + mark}`;
-  const head = `*${argCount}\r\n$6\r\nPIAZZA\r\n$2\r\nIN\r\n$${number.length}\r\n${number}\r\n`;
-  return Buffer.concat([Buffer.from(head), command.subarray(start)]);
+  const args = { bytes: command, from: countEnd + 2, to: command.length };
+  const headBytes = headerBytes(count + WRAPPER_ARGS) + WRAPPER.length + bulkBytes(number.length);
+  const wrapped = roomFor(headBytes + args.to - args.from);
+  const numberAt = putBytes(wrapped, putCount(wrapped, 0, count + WRAPPER_ARGS), WRAPPER);
+  putPart(wrapped, putArgText(wrapped, numberAt, number), args);
+  return wrapped;
 }
 
 /** Unknown commands pass here, because a later check refuses them. */

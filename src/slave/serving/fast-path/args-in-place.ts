@@ -8,6 +8,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Input } from '../../../common/wire/in-place.ts';
+import { WRAPPER, WRAPPER_ARGS } from '../../../redis/commands/piazza/in-database.ts';
 
 const STAR = 0x2a;
 const DOLLAR = 0x24;
@@ -15,7 +16,7 @@ const CR = 0x0d;
 const LF = 0x0a;
 const ZERO = 0x30;
 
-/** Longer numbers are left to the parser. */
+/** Longer numbers are left to the parser. Every number of this length is a valid database (`DATABASES_MAX`). */
 const DIGITS_MAX = 4;
 
 export class ArgsInPlace {
@@ -23,11 +24,16 @@ export class ArgsInPlace {
   /** Where the argument that was read last begins and ends, without its line end. */
   from = 0;
   to = 0;
+  /** The database that a gateway has named for the current command, with `PIAZZA IN`. */
+  database: number | undefined;
+  #isFromServer = false;
   #end = 0;
   /** The number that was read last. */
   #number = 0;
 
-  open({ bytes, end }: Input): void {
+  /** Only a server's `PIAZZA IN` is unwrapped, since a client's needs the checks of a SELECT. */
+  open({ bytes, end }: Input, isFromServer: boolean): void {
+    this.#isFromServer = isFromServer;
     this.bytes = bytes;
     this.#end = end;
   }
@@ -37,7 +43,27 @@ export class ArgsInPlace {
    */
   count(at: number): number {
     this.from = this.#header(at, STAR);
-    return this.from === 0 ? 0 : this.#number;
+    this.database = undefined;
+    if (this.from === 0) return 0;
+    const count = this.#number;
+    if (!this.#isFromServer || count <= WRAPPER_ARGS || !this.#isWrapped()) return count;
+    return this.#readDatabase(this.from + WRAPPER.length) ? count - WRAPPER_ARGS : 0;
+  }
+
+  #isWrapped(): boolean {
+    const { bytes, from } = this;
+    for (let index = 0; index < WRAPPER.length; index += 1)
+      if (bytes[from + index] !== WRAPPER[index]) return false;
+    return true;
+  }
+
+  /** Reads the database of `PIAZZA IN`, and moves `from` behind it. Returns false unless it is a plain number. */
+  #readDatabase(at: number): boolean {
+    const next = this.arg(at);
+    if (next === 0 || this.#digits(this.from) !== next) return false;
+    this.database = this.#number;
+    this.from = next;
+    return true;
   }
 
   /** Reads the argument at `at`, and returns the offset after it, or 0 for unusual or incomplete input. */
@@ -60,16 +86,17 @@ export class ArgsInPlace {
     return true;
   }
 
-  /**
-   * Reads a type byte, a number from 1 to 9,999 and a line end. Returns the offset after them, or 0 for any other
-   * input.
-   */
   #header(at: number, sign: number): number {
+    return this.bytes[at] === sign ? this.#digits(at + 1) : 0;
+  }
+
+  /** Reads a number from 1 to 9,999 and a line end. Returns the offset after them, or 0 for any other input. */
+  #digits(at: number): number {
     const { bytes } = this;
-    if (bytes[at] !== sign || bytes[at + 1] === ZERO) return 0;
-    let next = at + 1;
+    if (bytes[at] === ZERO) return 0;
+    let next = at;
     let value = 0;
-    for (let digit = digitAt(bytes, next); digit >= 0 && digit <= 9 && next - at <= DIGITS_MAX;) {
+    for (let digit = digitAt(bytes, next); digit >= 0 && digit <= 9 && next - at < DIGITS_MAX;) {
       value = value * 10 + digit;
       next += 1;
       digit = digitAt(bytes, next);

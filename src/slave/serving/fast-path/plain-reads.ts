@@ -95,14 +95,13 @@ export class PlainReads {
   }
 
   /** Answers commands up to the first that the fast path cannot handle. Returns how many were answered. */
-  answer(input: Input, output: Output, session: PlainSession): number {
+  answer(input: Input, output: Output, session: PlainSession, isFromServer = false): number {
     const { view, host } = this.#state;
     // In protocols with strong reads at followers, a read may have to ask other members first.
     if (view === undefined || host.protocol.strongReads !== undefined) return 0;
     this.#sharding = view.settings;
-    this.#select(session.database);
     this.#nothing = session.protocol === 3 ? NULL3 : NULL2;
-    this.#args.open(input);
+    this.#args.open(input, isFromServer);
     this.#output = output.buffer;
     this.#at = output.at;
     this.#now = this.#host.now();
@@ -126,12 +125,11 @@ export class PlainReads {
   }
 
   /**
-   * A key's partition is known only from its cache entry, and finding that needs the stored database. So the first
-   * partition's map is assumed, and `#replicaFor` checks the assumption.
+   * A key's partition is known only from its cache entry, and finding that needs the stored database. So `#stored` is
+   * a guess, which `#find` corrects.
    */
   #select(database: number): void {
-    this.#selected = database;
-    this.#stored = this.#state.replicas[0]?.table.databaseMap?.stored(database) ?? database;
+    if (database !== this.#selected) this.#selected = this.#stored = database;
   }
 
   /** Answers the command at this offset. Returns the offset after it, or 0 if the fast path cannot answer it. */
@@ -144,6 +142,7 @@ export class PlainReads {
     const count = args.count(at);
     const keys = count === 0 ? 0 : args.arg(args.from);
     this.#slot = undefined;
+    this.#select(args.database ?? session.database);
     const name = keys === 0 ? undefined : this.#nameOf(count);
     const next = name !== undefined && this.#rights.mayRun(session, name) ? this.#run(name, count, keys) : 0;
     if (next > 0) stats.addCall((this.#last = this.#current));
@@ -220,19 +219,34 @@ export class PlainReads {
     if (to - from > SHORT_KEY_BYTES_MAX || !this.#rights.mayUse(this.#args)) return NONE;
     const { cache } = this.#state.host;
     const entry = cache.find(bytes, from, to, this.#stored);
-    if (entry === NONE) return this.#load(from, to);
-    const replica = this.#replicaFor(this.#slotOf(entry));
-    if (replica === undefined) return NONE;
-    if (!cache.isOf(entry, replica.table)) return this.#load(from, to);
-    return this.#checked(entry, replica);
+    const name = entry === NONE ? this.#name() : undefined;
+    const replica = this.#replicaFor(name === undefined ? this.#slotOf(entry) : this.#slotOfName(name));
+    const stored = replica?.table.databaseMap?.stored(this.#selected);
+    if (replica === undefined || stored === undefined) return NONE;
+    if (stored !== this.#stored) {
+      this.#stored = stored;
+      return this.#find();
+    }
+    const isCached = entry !== NONE && cache.isOf(entry, replica.table);
+    return isCached ? this.#checked(entry, replica) : this.#load(name ?? this.#name(), replica);
+  }
+
+  /** The key just parsed. */
+  #name(): Key {
+    const { bytes, from, to } = this.#args;
+    return bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
+  }
+
+  #slotOfName(name: Key): Slot {
+    return slotOfKey(name, this.#sharding, this.#selected);
   }
 
   /** The slot of the key just parsed. The slot in its cache entry ignores the slot rules. */
   #slotOf(entry: number): Slot {
-    const { bytes, from, to } = this.#args;
+    const { bytes, from } = this.#args;
     const { together } = this.#sharding;
     return together !== undefined && mayHaveRule(bytes, from, together, this.#selected)
-      ? slotOfKey(bytes.toString('latin1', from, to), this.#sharding, this.#selected)
+      ? this.#slotOfName(this.#name())
       : this.#state.host.cache.slotOf(entry);
   }
 
@@ -243,11 +257,8 @@ export class PlainReads {
     return isPast(expiresAt, time) ? NONE : entry;
   }
 
-  #load(from: number, to: number): number {
+  #load(name: Key, replica: Replica): number {
     const { cache, tables } = this.#state.host;
-    const name = this.#args.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
-    const replica = this.#replicaFor(slotOfKey(name, this.#sharding, this.#selected));
-    if (replica === undefined) return NONE;
     if (tables.isCold && prefetch(this.#state, keyIn(this.#selected, name)) !== undefined) return NONE;
     const key = keyIn(this.#stored, name);
     try {
@@ -266,9 +277,7 @@ export class PlainReads {
     this.#slot ??= slot;
     const replica = this.#state.replicas[partitionOf(slot, this.#sharding.partitions)];
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
-    if (replica.table.isDamaged || replica.table.databaseMap?.stored(this.#selected) !== this.#stored)
-      return undefined;
-    if (mayHaveLocks(replica)) return undefined;
+    if (replica.table.isDamaged || mayHaveLocks(replica)) return undefined;
     this.#uses = usesOf(this.#state, replica, this.#now);
     if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;
     return replica;

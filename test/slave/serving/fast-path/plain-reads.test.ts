@@ -258,3 +258,52 @@ describe('databases on the fast path', () => {
       }
   });
 });
+
+describe("a gateway's commands for other databases", () => {
+  const GREETING = ['PIAZZA GATEWAY 0123456789abcdef 1', 'PIAZZA RESUME 0 1'];
+  const bytesOf = (line: string): Buffer => encodeCommand(line.split(' '));
+  let scene: ServingScene;
+
+  beforeEach(() => {
+    scene = new ServingScene('a', ONE_REDIS);
+    scene.say(...GREETING);
+  });
+
+  it('take the fast path, with the replies of the dispatcher', () => {
+    const wrappers = ['', 'PIAZZA IN 1 ', 'PIAZZA IN 12 '];
+    const reads = ['GET f', 'MGET f {f}g', 'EXISTS f'].flatMap((read) => wrappers.map((head) => head + read));
+    const write = fc.oneof(
+      fc.nat(99).map((value) => `SET f ${value}`),
+      fc.constantFrom('DEL f', 'MOVE f 12', 'SWAPDB 0 1', 'SWAPDB 1 12'),
+    );
+    const other = new ServingScene('a', ONE_REDIS);
+    other.say(...GREETING);
+    for (const parts of fc.sample(fc.tuple(fc.constantFrom(...wrappers), write), { numRuns: 200, seed: 1 })) {
+      const line = parts.join('');
+      const isTaken = scene.takeInPlace(bytesOf(line)) > 0;
+      expect(isTaken, line).to.equal(line.includes('SET'));
+      expect(isTaken ? scene.say() : scene.say(line), line).to.deep.equal(other.say(line));
+      const { text } = scene.inPlace(Buffer.concat(reads.map(bytesOf)));
+      expect(asHeard(text), line).to.equal(other.say(...reads).join(' '));
+    }
+  });
+
+  it('are left to the dispatcher with a mark, NO-TOUCH or an unusual number', () => {
+    for (const database of ['1@s.1.1.R', '1T', '01', '-1', '20000', '1\r\n', '1 PIAZZA IN 2']) {
+      expect(scene.inPlace(bytesOf(`PIAZZA IN ${database} GET f`)).read, database).to.equal(0);
+      expect(scene.takeInPlace(bytesOf(`PIAZZA IN ${database} SET f x`)), database).to.equal(0);
+    }
+  });
+
+  it('are left to the dispatcher until they are complete', () => {
+    const bytes = bytesOf('PIAZZA IN 1 SET f x');
+    for (let end = 0; end < bytes.length; end += 1)
+      expect(scene.slave.takeInPlace(scene.client.connection, { bytes, at: 0, end })).to.equal(false);
+  });
+
+  it('are left to the dispatcher if a client sends them, who may lack the database', () => {
+    scene = new ServingScene('a', ONE_REDIS);
+    expect(scene.inPlace(bytesOf('PIAZZA IN 1 GET f')).read).to.equal(0);
+    expect(scene.takeInPlace(bytesOf('PIAZZA IN 1 SET f x'))).to.equal(0);
+  });
+});
