@@ -123,7 +123,12 @@ const RING_MARGINS: RingCosts = { ...MARGINS, forwarded: 1.02, frames: 1.02, com
  * A row has `allocated`, `logged`, `sent`, `forwarded`, `frames` and `commits`, in the order of `RING_MARGINS`. With more
  * partitions, fewer writes share a log entry. With more slaves, fewer entries share a frame.
  */
-const RINGS: readonly { slaves: number; partitions: number; rows: Record<string, readonly number[]> }[] = [
+const RINGS: readonly {
+  slaves: number;
+  partitions: number;
+  database?: number;
+  rows: Record<string, readonly number[]>;
+}[] = [
   {
     slaves: 3,
     partitions: 256,
@@ -145,6 +150,15 @@ const RINGS: readonly { slaves: number; partitions: number; rows: Record<string,
     },
   },
   {
+    slaves: 3,
+    partitions: 16,
+    database: 1,
+    rows: {
+      'SET key:# VALUE': [17_427, 229, 129, 134, 0.25, 0.125],
+      'GET key:#': [4_580, 0, 0, 63, 0, 0],
+    },
+  },
+  {
     slaves: 12,
     partitions: 256,
     rows: {
@@ -156,9 +170,13 @@ const RINGS: readonly { slaves: number; partitions: number; rows: Record<string,
 ];
 
 /** Of each command, on a new ring. */
-function measureRing({ slaves, partitions, rows }: (typeof RINGS)[number], allocated: () => number) {
+function measureRing(
+  { slaves, partitions, database = 0, rows }: (typeof RINGS)[number],
+  allocated: () => number,
+) {
   const [ring, random] = [new CountedRing(slaves, partitions), prng(1)];
   const number = (): string => `${below(random, 1_000)}`.padStart(12, '0');
+  expect(ring.run(encodeCommand(['SELECT', `${database}`])).join('')).to.equal('+OK\r\n');
 
   function during(work: () => void, count: number): RingCosts {
     const before = { ...ring.sums, allocated: allocated() };
@@ -194,7 +212,7 @@ function measureRing({ slaves, partitions, rows }: (typeof RINGS)[number], alloc
 }
 
 for (const ring of RINGS)
-  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions`, function () {
+  describe(`what a command costs at the gateway of ${ring.slaves} slaves and ${ring.partitions} partitions, in database ${ring.database ?? 0}`, function () {
     this.timeout(60_000);
     let passes: ReturnType<typeof measureRing>[];
 
