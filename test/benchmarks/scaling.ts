@@ -8,7 +8,8 @@
  * are medians. `--clients` is for each slave. `--tokens` limits the number of slaves that follow one owner.
  *
  * A slave in use also has an upkeep, whatever its load: leases, probes and reports. Each slave of a larger ring gets a smaller
- * part of this machine, so the upkeep weighs more in each command than it would on separate machines.
+ * part of this machine, so the upkeep weighs more in each command than it would on separate machines. In the paced works, clients
+ * pause between their commands, so that each slave has about the same load at every size.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -45,6 +46,8 @@ const VALUE = 'x'.repeat(64);
  */
 const WARMING = { commands: 12_000, pipeline: 16, ms: 1_000 };
 
+/** The mean pause of a paced client. Twelve slaves must leave some of two processors over. */
+const PAUSE_MS = 80;
 const UPKEEP_PAUSE_MS = 25;
 
 /** A slave that waits for a processor behind many others must not be declared dead. */
@@ -54,6 +57,7 @@ interface Work {
   readonly name: string;
   readonly isThroughGateway: boolean;
   readonly bytesOf: (key: string) => Buffer;
+  readonly isPaced?: boolean;
   /** A single client pauses between its commands, which only keep the slaves in use. */
   readonly isUpkeep?: boolean;
 }
@@ -64,7 +68,9 @@ const get = (key: string): Buffer => encodeCommand(['GET', key]);
 const works: readonly Work[] = [
   { name: 'SET, gateway', isThroughGateway: true, bytesOf: set },
   { name: 'SET, cluster client', isThroughGateway: false, bytesOf: set },
+  { name: 'SET, gateway, paced', isThroughGateway: true, bytesOf: set, isPaced: true },
   { name: 'GET, gateway', isThroughGateway: true, bytesOf: get },
+  { name: 'GET, gateway, paced', isThroughGateway: true, bytesOf: get, isPaced: true },
   { name: 'GET, cluster client', isThroughGateway: false, bytesOf: get },
   { name: 'upkeep', isThroughGateway: true, bytesOf: get, isUpkeep: true },
 ].filter(({ name }) => new RegExp(values.only).test(name));
@@ -103,12 +109,14 @@ async function clientsOf(ring: ClusterProcesses, work: Work, pipeline = 1): Prom
   const nextOf = (key: string): Buffer => work.bytesOf(work.isThroughGateway ? keyOf(KEYS) : key);
   const piped = (key: string): Buffer => Buffer.concat(Array.from({ length: pipeline }, () => nextOf(key)));
   const question = { bytesOf: pipeline === 1 ? work.bytesOf : piped, answers: pipeline, portOf, keys: KEYS };
-  if (work.isUpkeep) return [pausing(respAsker(question))];
-  return Array.from({ length: Number(values.clients) * ring.ids.length }, () => respAsker(question));
+  if (work.isUpkeep) return [pausing(respAsker(question), UPKEEP_PAUSE_MS)];
+  const clients = Array.from({ length: Number(values.clients) * ring.ids.length }, () => respAsker(question));
+  return work.isPaced && pipeline === 1 ? clients.map((client) => pausing(client, PAUSE_MS)) : clients;
 }
 
-const pausing = (client: Asker): Asker => ({
-  ask: () => client.ask().then(() => pause(UPKEEP_PAUSE_MS)),
+/** The pauses are random, since clients in step would share their commits. */
+const pausing = (client: Asker, meanMs: number): Asker => ({
+  ask: () => client.ask().then(() => pause(2 * meanMs * Math.random())),
   end: () => client.end(),
 });
 
