@@ -27,6 +27,9 @@ const EXTENTS_BYTES_MAX = 2 << 20;
 
 const ENTRY_BYTES = 512;
 
+/** A full cache evicts down to this share, since each walk from a `Map`'s start passes the entries deleted before. */
+const KEPT_SHARE = 63 / 64;
+
 const weightOf = ({ starts, outline }: Layout): number =>
   ENTRY_BYTES + starts.byteLength + (outline?.weight ?? 0);
 
@@ -88,7 +91,7 @@ class Recent<Value> {
     this.#bytes += this.#weightOf(value, name);
     if (this.#bytes <= this.#bytesMax) return;
     for (const oldest of this.#values.keys()) {
-      if (this.#bytes <= this.#bytesMax || oldest === name) return;
+      if (this.#bytes <= KEPT_SHARE * this.#bytesMax || oldest === name) return;
       this.take(oldest);
     }
   }
