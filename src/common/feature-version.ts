@@ -134,9 +134,11 @@ export const featureVersionOf = (one: { readonly level?: number } | undefined): 
 
 /**
  * Like `supports`, but takes the version number itself, as found in a status report or a data directory. It makes no
- * exception for a cluster that is not bootstrapped yet.
+ * exception for a cluster that is not bootstrapped yet. The newest version needs no lookup by name, which is slow
+ * for something that every command does.
  */
-export const versionHas = (level: number, feature: Feature): boolean => level >= FEATURE_VERSIONS[feature];
+export const versionHas = (level: number, feature: Feature): boolean =>
+  level >= FEATURE_VERSION || level >= FEATURE_VERSIONS[feature];
 
 /**
  * Whether all servers that may hold data support the feature. Always true before the cluster is bootstrapped, since no
