@@ -177,7 +177,7 @@ export class ExpressionTranslator {
   #place(node: AssignmentTarget): string {
     switch (node.kind) {
       case 'local':
-        return this.#variables.valueOf(node.variable);
+        return this.#variables.accessTo(node.variable);
       case 'outer':
         return `${this.#variables.boxOf({ from: 'outer', slot: node.slot })}.value`;
       case 'global':

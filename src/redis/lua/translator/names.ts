@@ -50,7 +50,7 @@ export class Variables {
     return slot < this.#onStackMax ? this.#declared(`v${slot}`) : this.#used(`locals[${slot}]`);
   }
 
-  valueOf(variable: Variable): string {
+  accessTo(variable: Variable): string {
     return `${this.holderOf(variable)}${variable.isShared ? '.value' : ''}`;
   }
 

@@ -69,7 +69,7 @@ export class StatementTranslator {
         return this.#locals(node.variables, node.values);
       case 'local-function': {
         const declared = this.#variables.initialized(node.variable, 'void 0');
-        return `${declared}${this.#variables.valueOf(node.variable)}=${this.#expressions.function(node.value)};`;
+        return `${declared}${this.#variables.accessTo(node.variable)}=${this.#expressions.function(node.value)};`;
       }
       case 'if':
         return this.#branches(node);
