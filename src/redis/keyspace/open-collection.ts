@@ -113,12 +113,12 @@ export class OpenCollection implements StorageContext, Pages {
   read(id: PageId): Buffer {
     const bytes = this.#context.pages.read(id);
     this.weight += PAGE_WEIGHT;
-    this.#weigh(bytes);
+    this.weigh(bytes);
     return this.#isLasting && this.weight <= keptBytesMax() ? copyOfPart(bytes, 0, bytes.length) : bytes;
   }
 
   write(id: PageId, bytes: Buffer): void {
-    this.#weigh(bytes);
+    this.weigh(bytes);
     this.#context.pages.write(id, bytes);
   }
 
@@ -130,7 +130,7 @@ export class OpenCollection implements StorageContext, Pages {
     this.#context.pages.abandon(id);
   }
 
-  #weigh({ length }: Buffer): void {
+  weigh({ length }: Buffer): void {
     if (length > Buffer.poolSize / 2) this.weight += length > PAGE_BYTES_MAX ? Infinity : length;
   }
 }

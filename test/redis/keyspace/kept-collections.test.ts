@@ -164,6 +164,14 @@ describe('kept collections', () => {
     expect(owner.kept.bytes).to.equal(0);
   });
 
+  it('do not include one whose huge element came and went within a transaction', () => {
+    const owner = ownerOf();
+    owner.write(`RPUSH l ${Array(60).fill('y'.repeat(100)).join(' ')}`);
+    expect(owner.kept.bytes).to.be.above(0);
+    owner.write(`RPUSH l ${'x'.repeat(100_000)}`, 'RPOP l');
+    expect(owner.kept.bytes).to.equal(0);
+  });
+
   it('do not include one with a huge element', () => {
     const owner = ownerOf();
     owner.write(`RPUSH l ${'x'.repeat(100_000)}`);

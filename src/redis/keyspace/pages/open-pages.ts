@@ -17,6 +17,8 @@ export interface Pages {
   delete(id: PageId): void;
   /** Schedules this page and all pages below it for deletion in the background. */
   abandon(id: PageId): void;
+  /** Counts the memory of a page that is deleted before it is written. Its former parents may still refer to it. */
+  weigh?(bytes: Buffer): void;
 }
 
 /** The cache size beyond which leaf pages are kept only if they change. Scans over many pages use the lower limit. */
@@ -80,6 +82,8 @@ export class OpenPages {
   }
 
   delete(id: PageId): void {
+    const page = this.#known.get(id);
+    if (page?.isChanged === true) this.#pages.weigh?.(page.items.bytes);
     this.#known.delete(id);
     (this.#changed ??= new Map<PageId, Page | undefined>()).set(id, undefined);
   }
