@@ -12,8 +12,9 @@ export interface Token {
   readonly offset: number;
 }
 
+/** A point before a number that has its own point is skipped, so `.1.5` is 1.5. */
 const PATTERN =
-  /((?:-?\d+(?:\.\d+)?|\.\d+)(?:[eE]-?\d+)?|[-+]inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
+  /((?:-?\d+(?:\.\d+)?|\.(?!\d+\.\d)\d+)(?:[eE]-?\d+)?|[-+]inf)|@((?:[\w\x80-\xff]|\\[\t-\r -/:-@[-`{-~])+)|([a-zA-Z]\w*)|(["'])|([=!<>]=|&&|\|\||[-+*/%^(),!<>])|([\x80-\xff])/g;
 
 /** The token kind for each capture group of `PATTERN`. */
 const KINDS = ['number', 'property', 'name', 'string', 'sign', 'invalid'] as const;

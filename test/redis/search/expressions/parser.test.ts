@@ -83,6 +83,11 @@ describe('the parser of expressions', () => {
     );
   });
 
+  it('skips a point before a fraction, which a stored filter may have', () => {
+    for (const [source, value] of Object.entries({ '.1.5': 1.5, '.12.5e1': 125, '.12': 0.12, '.5.': 0.5 }))
+      expect(parseExpression(source)).to.deep.equal({ kind: 'literal', value });
+  });
+
   it('says what is wrong, and where', () => {
     expect(() => parseExpression('@price + * 2')).to.throw("Syntax error at offset 9 near 'price'");
     expect(() => parseExpression('price')).to.throw("Unknown symbol 'price'");
