@@ -24,7 +24,7 @@ export function readAttributes(reader: QueryReader): Attribute[] {
     if (!reader.isAt('parameter')) continue;
     const name = reader.next().text;
     reader.expect(':');
-    attributes.push({ name, value: reader.valueOf(reader.expectTerm()) });
+    attributes.push({ name, value: reader.numericTextOf(reader.expectTerm()) });
   } while (reader.skip(';'));
   reader.expect('}');
   return attributes;

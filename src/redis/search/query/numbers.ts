@@ -33,7 +33,7 @@ export function readOperand(reader: QueryReader, mayBeExclusive = false): Operan
 }
 
 export function numberOf(reader: QueryReader, { token, sign }: Operand): number {
-  const text = reader.valueOf(token);
+  const text = reader.numericTextOf(token);
   const value = token.isParameter ? floatOf(text) : Number(text.replace(/inf/i, 'Infinity'));
   if (value === undefined) throw invalidNumber(text, token);
   if (Number.isNaN(value)) throw searchError(`Syntax error at offset ${token.at} near ${text}`);

@@ -138,7 +138,7 @@ export class QueryReader {
    * Like `textOf`, where a number is expected. That may begin with a point, as `.7` does. Among words, the point only
    * separates.
    */
-  valueOf(token: Token): string {
+  numericTextOf(token: Token): string {
     const hasPoint =
       token.kind === 'number' &&
       LEADING_POINT.test(this.#text.slice(Math.max(0, token.at - 2), token.at + 1));

@@ -44,7 +44,7 @@ export function readNearest(reader: QueryReader, filter: Query): VectorClause {
     throw wrongCommand('Expecting Vector Similarity command', command);
   const options: Attribute[] = [];
   while (reader.isAt('word') && !reader.isAtKeyword('as'))
-    options.push({ name: reader.next().text, value: reader.valueOf(reader.expectTerm()) });
+    options.push({ name: reader.next().text, value: reader.numericTextOf(reader.expectTerm()) });
   const alias = reader.skip('word') ? reader.textOf(reader.expectTerm()) : undefined;
   reader.expect(']');
   return { fieldName, vector, extent: { count, filter }, options, alias };
