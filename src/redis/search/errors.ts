@@ -2,7 +2,7 @@
  * The errors of FT.* commands. Most copy RediSearch's wording and have no error code, because clients match on the
  * text.
  */
-import { fault, usersError } from '../../common/fault.ts';
+import { fault, usersError, withoutPromise } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
 import { CommandError } from '../keyspace/command-error.ts';
 
@@ -20,6 +20,16 @@ export const searchLimit = (cause: string): CommandError => new CommandError(fau
 
 export const noSuchIndex = (name: string): CommandError =>
   new CommandError(usersError(lineOf(`${name}: no such index`)));
+
+/** The error for an index whose stored schema the parser refuses with this error. */
+export function unparsableSchema({ failure }: CommandError): CommandError {
+  const cause = (withoutPromise(failure) ?? failure.text).replace(/^(ERR|LIMIT) /, '');
+  return new CommandError(
+    new Failure(
+      `ERR this version cannot parse the stored definition of the index (${cause}): drop the index without DD, and create it again`,
+    ),
+  );
+}
 
 /** The error for a RediSearch feature that is not implemented. Such features are never silently ignored. */
 export const unsupported = (feature: string): CommandError => searchError(`ERR ${feature} is not supported`);

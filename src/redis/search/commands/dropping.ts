@@ -18,7 +18,7 @@ import type { Work } from '../work.ts';
 import { type Call, type SearchCommand, argAt } from './call.ts';
 import { jobOf, builderOf } from './querying.ts';
 import { runJob } from './running.ts';
-import { aliasedIn, type Target, targetOf } from './target.ts';
+import { aliasedIn, checkParsed, type Target, targetOf } from './target.ts';
 import { isVisible } from '../index/visible-docs.ts';
 
 /** A batch must delete more keys than all clients can write in one event-loop turn, or a drop might never end. */
@@ -60,6 +60,7 @@ function dropSchema({ writeSet, host }: Call, { schema: { name } }: Target): Rep
 
 function dropWithDocuments(call: Call, target: Target): Reply {
   const { step, host } = call;
+  checkParsed(target);
   if (call.writeSet.database !== 0) throw OTHER_DATABASE;
   // Between two batches, the name may be reassigned to another index, or SWAPDB may swap in other data. The drop must
   // then stop, or it would delete the wrong documents.

@@ -11,7 +11,7 @@ import { alteredBy, parseSchema } from '../schema/parser.ts';
 import { argsOf } from '../schema/create-command.ts';
 import { searchError } from '../errors.ts';
 import { type Call, type SearchCommand, argAt } from './call.ts';
-import { checkAccess, indexNamed, indexOfAlias, mayAccess, targetOf } from './target.ts';
+import { checkAccess, checkParsed, indexNamed, indexOfAlias, mayAccess, targetOf } from './target.ts';
 
 /**
  * The size at which `SearchState.created` (the names of indexes whose schemas are not committed yet) is cleared. A
@@ -26,7 +26,7 @@ const ALL_KEYS = { prefixes: [''] };
 
 function define({ writeSet, host }: Call, schema: IndexSchema): void {
   const args = argsOf(schema);
-  // Check that the stored command parses. Every replica parses it on commit, and would crash on an error.
+  // Check that the stored command parses. Every replica parses it on commit, and an error would make the index unusable.
   parseSchema(args);
   store(writeSet, schemaKeyOf(schema.name), args);
   host.state.temporaryIndexes.delete(schema.name);
@@ -57,6 +57,7 @@ export const ftCreateIfMissing: SearchCommand = (call) => (exists(call) ? OK : f
 export const ftAlter: SearchCommand = (call) => {
   const target = targetOf(call, argAt(call, 1), 'write');
   if (target === undefined) throw searchError('Unknown index name');
+  checkParsed(target);
   define(call, alteredBy(target.schema, call.args));
   return OK;
 };

@@ -5,7 +5,7 @@ import { hasDatabase, type KeyPattern } from '../../keyspace/rights.ts';
 import { matchesExactly } from '../../../common/glob/glob.ts';
 import { aliasKeyOf, commandIn, schemaKeyOf } from '../catalog.ts';
 import type { IndexSchema } from '../schema/index-schema.ts';
-import { parseSchema } from '../schema/parser.ts';
+import { parseStoredSchema } from '../schema/parser.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import { type Call, argAt } from './call.ts';
 import { endOfClass } from '../../../common/glob/glob-elements.ts';
@@ -31,7 +31,7 @@ export function indexNamed({ writeSet, host }: Call, name: string): Target | und
   if (record === undefined) return undefined;
   const index = host.indexesFor(writeSet)?.byName.get(name);
   if (index?.record.equals(record) === true) return { schema: index.schema, record, index };
-  return { schema: parseSchema(commandIn(record)), record, index: undefined };
+  return { schema: parseStoredSchema(name, commandIn(record)), record, index: undefined };
 }
 
 /** The name of the index to which an alias leads. */
@@ -59,7 +59,13 @@ export function targetOf(call: Call, name: string, access: Access): Target | und
 export function queried(call: Call, missing?: string): Target {
   const target = targetOf(call, argAt(call, 1), 'read');
   if (target === undefined) throw missing === undefined ? noSuchIndex(argAt(call, 1)) : searchError(missing);
+  checkParsed(target);
   return target;
+}
+
+/** Must be called before a command uses the fields or the documents of an index. */
+export function checkParsed({ schema: { parseError } }: Target): void {
+  if (parseError !== undefined) throw parseError;
 }
 
 export function checkAccess(call: Call, schema: Pick<IndexSchema, 'prefixes'>, access: Access): void {

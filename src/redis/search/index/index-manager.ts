@@ -19,7 +19,7 @@ import { bytesOfText } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../../keyspace/entry.ts';
 import { CommandError } from '../../keyspace/command-error.ts';
 import { commandIn } from '../catalog.ts';
-import { parseSchema } from '../schema/parser.ts';
+import { parseStoredSchema } from '../schema/parser.ts';
 import { type GuardedView, QuarantinedDocument, refusalWithout } from './guarded-view.ts';
 import { IndexMemory } from './index-memory.ts';
 import type { BackfillScan } from './backfill-scan.ts';
@@ -107,7 +107,8 @@ export class IndexManager {
   /** Creates or replaces an index from its stored schema. Drops the index if `record` is undefined. */
   define(name: string, record: Buffer | undefined, isNew = false): void {
     const old = this.byName.get(name);
-    const index = record && new SearchIndex(parseSchema(commandIn(record)), record, this.#memory.pool);
+    const index =
+      record && new SearchIndex(parseStoredSchema(name, commandIn(record)), record, this.#memory.pool);
     const former = index && old?.formerFor(index.schema);
     for (const one of [old?.former, old]) if (one !== undefined && one !== former) this.#drop(one);
     this.byName.delete(name);
@@ -117,6 +118,9 @@ export class IndexManager {
     index.former = former;
     index.isNew = isNew;
     this.byName.set(name, index);
+    // An index whose schema does not parse stays unloaded, and no write or build concerns it.
+    index.unloaded = index.schema.parseError;
+    if (index.unloaded !== undefined) return;
     this.#tree.add(index);
     this.#unbuilt.add(index);
   }

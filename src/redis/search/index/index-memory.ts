@@ -184,8 +184,11 @@ export class IndexMemory {
     this.#nextRoundAt = undefined;
   }
 
+  /** Leaves out indexes whose schemas do not parse, which are never built. */
   get #byAge(): readonly SearchIndex[] {
-    return (this.#sorted ??= oldestFirst(this.#byName, this.#serials));
+    return (this.#sorted ??= oldestFirst(this.#byName, this.#serials).filter(
+      ({ schema }) => schema.parseError === undefined,
+    ));
   }
 
   /** Leaves out broken indexes, whose errors are still to be reported. */

@@ -51,8 +51,8 @@ export class SearchIndex {
   /** By the checksum of a transaction's command: whether `former` can answer it. */
   readonly answeredByFormer = new Map<number, boolean>();
   /**
-   * The error that searches get while the index is unloaded, after an internal error or for lack of memory. Its
-   * segment stays empty then, except during a trial (`index-memory.ts`).
+   * The error that searches get while the index is unloaded, after an internal error, for lack of memory, or for its
+   * schema's `parseError`. Its segment stays empty then, except during a trial (`index-memory.ts`).
    */
   unloaded: CommandError | undefined;
   /** The document for whose quarantine the index is unloaded, if that is the reason (protocol, B6). */

@@ -2,6 +2,7 @@
  * The schema of an index, as set by FT.CREATE and FT.ALTER. All strings in the search code are binary (latin1): one
  * character per byte.
  */
+import type { CommandError } from '../../keyspace/command-error.ts';
 
 export interface IndexSchema {
   readonly name: string;
@@ -20,6 +21,8 @@ export interface IndexSchema {
   /** The words that are not indexed, in lower case. Without STOPWORDS, this is the default list. */
   readonly stopwords: ReadonlySet<string>;
   readonly fields: readonly Field[];
+  /** The error that searches get if the stored schema does not parse. Only `name` and `prefixes` are valid then. */
+  readonly parseError?: CommandError;
 }
 
 /** The index options, in the order in which FT.INFO lists them. */

@@ -1,5 +1,6 @@
 /** Parses FT.CREATE and FT.ALTER, with the errors of RediSearch. The parser does not know which indexes exist. */
-import { searchError, searchLimit, unsupported } from '../errors.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
+import { searchError, searchLimit, unparsableSchema, unsupported } from '../errors.ts';
 import { filterOf } from '../expressions/index-filter.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import { Arguments } from '../results/arguments.ts';
@@ -61,6 +62,28 @@ export function parseSchema(command: readonly Buffer[]): IndexSchema {
   // Compiling the filter finds its syntax errors.
   filterOf(whole);
   return whole;
+}
+
+/** Parses an FT.CREATE of the catalog. Another version may have stored an invalid one, which gets a `parseError`. */
+export function parseStoredSchema(name: string, command: readonly Buffer[]): IndexSchema {
+  try {
+    return parseSchema(command);
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    const empty = schemaOf(name, { settings: {}, lists: {}, options: new Set() });
+    return { ...empty, prefixes: prefixesIn(command), parseError: unparsableSchema(error) };
+  }
+}
+
+/** The prefixes decide who may see and drop an index. If they cannot be read, that takes the right to all keys. */
+function prefixesIn(command: readonly Buffer[]): readonly string[] {
+  try {
+    const { PREFIX: prefixes = [] } = parseHead(new Arguments(command.slice(2))).lists;
+    if (prefixes.length > 0) return prefixes;
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+  }
+  return [''];
 }
 
 /** Returns the schema with an FT.ALTER applied. @throws CommandError if the command is invalid. */

@@ -1,0 +1,85 @@
+import { expect } from 'chai';
+
+import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
+import { indexReportsOf } from '../../../src/slave/search/reports.ts';
+import { documents, SearchingSlave } from './searching-slave.ts';
+
+const REFUSAL = /-ERR this version cannot parse .* \(Unknown function name 'old'\): drop the index/;
+const create = (name: string, prefix = 'd:'): string =>
+  `FT.CREATE ${name} PREFIX 1 ${prefix} SCHEMA n TAG SORTABLE NOINDEX`;
+
+/** A slave whose index `bad` is stored with `stored` in place of `sent`, as another version might store it. */
+function slaveWith({ sent = 'abs', stored = 'old', indexMemoryBytes = Infinity } = {}): SearchingSlave {
+  const slave = new SearchingSlave({ indexMemoryBytes });
+  const set = Reflect.get(WriteSet.prototype, 'set');
+  WriteSet.prototype.set = function (key, value) {
+    set.call(this, key, Buffer.from(value.toString().replace(sent, stored)));
+  };
+  try {
+    slave.write('FT.CREATE bad PREFIX 1 d: FILTER abs(@n) SCHEMA n NUMERIC');
+  } finally {
+    WriteSet.prototype.set = set;
+  }
+  return slave;
+}
+
+const statesOf = ({ state }: SearchingSlave) =>
+  Object.fromEntries(indexReportsOf(state).map((report) => [report.name, report.state]));
+
+describe('an index whose stored schema does not parse', () => {
+  for (const command of [
+    'FT.SEARCH bad * SORTBY n',
+    'FT.AGGREGATE bad *',
+    'FT.INFO bad',
+    'FT.ALTER bad SCHEMA ADD t TAG',
+    'FT.DROPINDEX bad DD',
+  ])
+    it(`refuses ${command} with the cause`, () => {
+      const slave = slaveWith();
+      expect(slave.say(command)[0]).to.match(REFUSAL);
+      expect(slave.say('MULTI', 'SWAPDB 0 1', command, 'EXEC')[3]).to.match(REFUSAL);
+    });
+
+  it('is listed, and keeps its definition for backups', () => {
+    const [names, catalog] = slaveWith().say('FT._LIST', 'FT._CATALOG');
+    expect(names).to.include('bad');
+    expect(catalog).to.include('FILTER old(@n) SCHEMA n NUMERIC');
+  });
+
+  it('needs the right to its prefixes, or to all keys if they are unreadable', () => {
+    expect(slaveWith().indexNamed('bad').schema.prefixes).to.deep.equal(['d:']);
+    const slave = slaveWith({ sent: '\n1\r', stored: '\nx\r' });
+    expect(slave.indexNamed('bad').schema.prefixes).to.deep.equal(['']);
+  });
+
+  it('can be dropped and created again', () => {
+    const slave = slaveWith();
+    slave.write(...documents(3), 'FT.DROPINDEX bad', create('bad'));
+    expect(slave.say('FT.SEARCH bad * LIMIT 0 0')).to.deep.equal(['*1 :3']);
+  });
+
+  it('disturbs no write or other index when the catalog is read anew, as at a start', () => {
+    const slave = slaveWith();
+    slave.write(create('good'), ...documents(2));
+    slave.state.replicas[0].table.search = undefined;
+    slave.turn();
+    slave.write(...documents(3));
+    expect(slave.say('FT.SEARCH good * LIMIT 0 0')).to.deep.equal(['*1 :3']);
+    expect(statesOf(slave)).to.deep.equal({ bad: 'failed', good: 'ready' });
+  });
+
+  it('does not hold up the reload of a newer index', () => {
+    const slave = slaveWith({ indexMemoryBytes: 1_070_000 });
+    const settledStates = () => {
+      for (let turn = 0; turn < 100; turn += 1) slave.turn();
+      return statesOf(slave);
+    };
+    for (let n = 0; n < 7; n += 1) slave.write(`HSET d:${n} n ${'x'.repeat(90_000)}`);
+    slave.write(create('older'), create('newer'));
+    expect(settledStates().newer).to.equal('over-limit');
+    slave.write('FT.DROPINDEX older');
+    slave.turn();
+    expect(statesOf(slave).newer).to.equal('building');
+    expect(settledStates()).to.deep.equal({ bad: 'failed', newer: 'ready' });
+  });
+});
