@@ -38,6 +38,9 @@ const PART_BYTES = 8;
 /** The JavaScript stack usage of each nested table, in the units of `Run.levels`. */
 const LEVELS_A_TABLE = 2;
 
+/** A table with a higher key, such as a time in milliseconds, is an object, as in Redis on x86-64. */
+const INDEX_MAX = 2 ** 31 - 1;
+
 export class JsonWriter {
   readonly #run: Run;
   readonly #settings: JsonSettings;
@@ -108,7 +111,7 @@ export class JsonWriter {
     let count = 0;
     for (let place = table.nextPlace(this.#run); place !== -1; place = table.nextPlace(this.#run, place)) {
       const key = table.keyAt(place);
-      if (typeof key !== 'number' || key < 1 || !Number.isInteger(key)) return -1;
+      if (typeof key !== 'number' || key < 1 || key > INDEX_MAX || !Number.isInteger(key)) return -1;
       most = Math.max(most, key);
       count += 1;
     }
