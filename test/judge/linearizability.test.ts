@@ -227,6 +227,14 @@ describe('the judge of linearizability', () => {
     expect(judge(history, { configurationsMax: 1_000 }).verdict).to.equal('possible');
   });
 
+  it('tries no row of open writes that overwrite each other', () => {
+    const open = Array.from({ length: 30 }, (_, index) => `o${index} SET ${'kl'[index % 2]} v${index} 0-?`);
+    const history = told(`${open.join('\n')}
+      a MSET k v l w 0-?
+      b APPEND k x 1-2 9`);
+    expect(judge(history, { configurationsMax: 500 }).verdict).to.equal('impossible');
+  });
+
   it('reports what is impossible even if something else is undecided', () => {
     expect(judge(told('a HSET k f v1 0-10 1\nb GET l 0-10 "v1"')).verdict).to.equal('impossible');
   });

@@ -18,7 +18,7 @@
  *    with as few open operations as there can be, each as late as it can be: if the next one could have led to the same
  *    state without it, leaving it out would be an order with fewer; and if the two can change places, it was not as late
  *    as it could be. So nobody tries an open write that nobody needs yet. Where two open ones can change places, one
- *    order of them is enough.
+ *    order of them is enough. Of several open ones in a row, none can be left out without changing their result.
  * 3. Of open operations that nobody can tell apart the first one comes first; swapping two changes nothing.
  * 4. A state is not left while somebody still has to see it and nobody can bring it back. So it is with elements of lists.
  * 5. What nobody has to see is written first, before what somebody does. This is an order of trying, no more.
@@ -49,6 +49,8 @@ interface Taken {
   readonly index: number;
   /** The state before it. */
   readonly before: State;
+  /** The states to which the open operations since the last known one lead if one of them is left out. */
+  readonly shortcuts: readonly State[];
 }
 
 interface Configuration {
@@ -168,14 +170,16 @@ class Search {
     return frame.candidates[frame.tried - 1];
   }
 
-  #take({ state: before, used, top }: Configuration, { move, state }: Candidate): void {
+  #take({ state: before, last, used, top }: Configuration, { move, state }: Candidate): void {
     if (move >= 0) {
       this.#lift(move);
       return this.#descend({ state, last: undefined, used, top: Math.max(top, move + 1) });
     }
     const index = ~move;
     const act = this.#takeOpen(index);
-    this.#descend({ state, last: act && { act, index, before }, used: this.#used.with(used, index), top });
+    const earlier = (last?.shortcuts ?? []).flatMap((from) => nextsOf(act, from, this.#subject.states));
+    const taken = { act, index, before, shortcuts: [before, ...earlier] };
+    this.#descend({ state, last: taken, used: this.#used.with(used, index), top });
   }
 
   /** Takes what changes nothing, and then stands before a choice. */
@@ -290,9 +294,10 @@ class Search {
     );
   }
 
-  /** Of two open operations that may change places, the one of the lower class comes first. */
+  /** No open operation makes an earlier one needless. Of two that may change places, the lower class comes first. */
   #isOutOfTurn(last: Taken, { act, index }: Pick<Taken, 'act' | 'index'>, next: State): boolean {
-    return index < last.index ? this.#canWait(last, act, next) : this.#leadsTo(act, last.before, next);
+    if (last.shortcuts.some((from) => this.#leadsTo(act, from, next))) return true;
+    return index < last.index && this.#canWait(last, act, next);
   }
 
   /** Somebody still has to see what this overwrites or takes away, and nobody can bring it back. */
@@ -344,7 +349,7 @@ class Search {
     this.#count(this.#known[index], -1);
   }
 
-  #takeOpen(index: number): Act | undefined {
+  #takeOpen(index: number): Act {
     const taken = this.#taken[index] ?? 0;
     const act = this.#subject.open[index]?.acts[taken];
     this.#count(act, -1);
