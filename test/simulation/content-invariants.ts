@@ -110,11 +110,24 @@ function checkHolds(
   { owner, replica }: { readonly owner: SlaveProcess; readonly replica: Replica },
 ): void {
   const { partition, committed, table } = replica;
-  // What is committed and not applied yet is in both logs. A chain's tail may have filled more than its head has heard of.
-  if (table.applied.seq !== committed || theirs.table.checkpointed.seq > committed) return;
-  const heldAt = contentUpTo(member, theirs, committed);
+  // What is committed and not applied yet is in both logs.
+  if (table.applied.seq !== committed) return;
+  // A chain's tail may have applied, and begun to store, more than its head has heard of.
+  const last = Math.max(committed, theirs.table.applied.seq);
+  const expectedAt = replayed(
+    (name) => lookup(owner.directory.tables, table, name),
+    replica,
+    committed,
+    last,
+  );
+  const heldAt = replayed(
+    (name) => storedAt(member, theirs, name),
+    theirs,
+    theirs.table.checkpointed.seq,
+    last,
+  );
   for (const name of keysOf(owner, replica)) {
-    const expected = lookup(owner.directory.tables, table, name);
+    const expected = expectedAt(name);
     const held = heldAt(name);
     invariant(
       isSame(expected, held),
@@ -148,17 +161,15 @@ function storedAt({ directory }: SlaveProcess, { table }: Replica, name: Key): S
   return bytes === undefined ? undefined : decodeRecord(storeKey, bytes);
 }
 
-/** What is stored, with the effects behind what is filled. */
-function contentUpTo(
-  member: SlaveProcess,
-  replica: Replica,
-  committed: number,
-): (name: Key) => StoredValue | undefined {
+type Content = (name: Key) => StoredValue | undefined;
+
+/** The content as of entry `last`, from `base`, which is the content as of entry `baseSeq`. */
+function replayed(base: Content, replica: Replica, baseSeq: number, last: number): Content {
   const found = new Map<Key, StoredValue | undefined>();
   let isFlushed = false;
   const heldAt = (name: Key): StoredValue | undefined =>
-    isFlushed || found.has(name) ? found.get(name) : storedAt(member, replica, name);
-  for (let seq = replica.table.checkpointed.seq + 1; seq <= committed; seq += 1) {
+    isFlushed || found.has(name) ? found.get(name) : base(name);
+  for (let seq = baseSeq + 1; seq <= last; seq += 1) {
     const entry = replica.log.entryAt(seq);
     if (entry === undefined) continue;
     isFlushed ||= isFlush(entry);
@@ -168,10 +179,7 @@ function contentUpTo(
   return heldAt;
 }
 
-function resultOf(
-  effect: LoggedEffect,
-  heldAt: (name: Key) => StoredValue | undefined,
-): StoredValue | undefined {
+function resultOf(effect: LoggedEffect, heldAt: Content): StoredValue | undefined {
   if (effect.kind !== 'patch') return effect.kind === 'put' ? effect : undefined;
   const value = patched(heldAt(effect.key)?.value ?? EMPTY, effect.value);
   return { value, isCollection: false, expiresAt: effect.expiresAt };
