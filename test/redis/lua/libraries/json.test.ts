@@ -39,3 +39,10 @@ describe('a random value', () => {
     });
   }
 });
+
+describe('a table whose keys are times in milliseconds', () => {
+  it('is an object for cjson, and no sparse array', () => {
+    const { reply } = ended('return cjson.encode({[1700000000000] = "a"})');
+    expect(reply).to.deep.equal(Buffer.from('{"1700000000000":"a"}'));
+  });
+});
