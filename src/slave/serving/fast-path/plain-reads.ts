@@ -126,7 +126,7 @@ export class PlainReads {
 
   /**
    * A key's partition is known only from its cache entry, and finding that needs the stored database. So `#stored` is
-   * a guess, which `#find` corrects.
+   * a guess, which `#lookUp` corrects.
    */
   #select(database: number): void {
     if (database !== this.#selected) this.#selected = this.#stored = database;
@@ -215,8 +215,12 @@ export class PlainReads {
 
   /** The cache entry for the key just parsed, or `NONE` if the fast path cannot serve it. */
   #find(): number {
+    const args = this.#args;
+    return args.to - args.from <= SHORT_KEY_BYTES_MAX && this.#rights.mayUse(args) ? this.#lookUp() : NONE;
+  }
+
+  #lookUp(): number {
     const { bytes, from, to } = this.#args;
-    if (to - from > SHORT_KEY_BYTES_MAX || !this.#rights.mayUse(this.#args)) return NONE;
     const { cache } = this.#state.host;
     const entry = cache.find(bytes, from, to, this.#stored);
     const name = entry === NONE ? this.#name() : undefined;
@@ -225,7 +229,7 @@ export class PlainReads {
     if (replica === undefined || stored === undefined) return NONE;
     if (stored !== this.#stored) {
       this.#stored = stored;
-      return this.#find();
+      return this.#lookUp();
     }
     const isCached = entry !== NONE && cache.isOf(entry, replica.table);
     return isCached ? this.#checked(entry, replica) : this.#load(name ?? this.#name(), replica);
