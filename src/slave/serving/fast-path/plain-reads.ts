@@ -159,7 +159,7 @@ export class PlainReads {
     const args = this.#args;
     if (count === 2 && args.is(GET)) return 'get';
     if (count > 1 && args.is(MGET)) return 'mget';
-    if (count === 1 && args.is(PING)) return 'ping';
+    if (count === 1 && args.database === undefined && args.is(PING)) return 'ping';
     return count === 2 && args.is(EXISTS) ? 'exists' : undefined;
   }
 

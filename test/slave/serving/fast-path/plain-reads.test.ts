@@ -295,6 +295,10 @@ describe("a gateway's commands for other databases", () => {
     }
   });
 
+  it('are left to the dispatcher if they have no keys', () => {
+    expect(scene.inPlace(bytesOf('PIAZZA IN 1 PING')).read).to.equal(0);
+  });
+
   it('are left to the dispatcher until they are complete', () => {
     const bytes = bytesOf('PIAZZA IN 1 SET f x');
     for (let end = 0; end < bytes.length; end += 1)
