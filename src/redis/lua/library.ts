@@ -10,7 +10,7 @@
  */
 import { invariant } from '../../common/invariant.ts';
 import { Failure } from '../../common/reply.ts';
-import { Exhausted, scriptMeterOf } from './limits.ts';
+import { BYTES_A_STEP, Exhausted, type Limits, scriptMeterOf } from './limits.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
 import { type Program, programOf } from './compiler/program.ts';
@@ -75,8 +75,17 @@ export class LibraryFunction {
   }
 }
 
+/**
+ * The main function's frame is granted on top of the limits. It is made only once, and stored libraries with large
+ * tables have been accepted without it.
+ */
+function limitsOf({ source }: Program): Limits {
+  const frameBytes = source.bodies.at(-1)?.frameBytes ?? 0;
+  return { ...LIMITS, steps: LIMITS.steps + frameBytes / BYTES_A_STEP, bytes: LIMITS.bytes + frameBytes };
+}
+
 function registeredBy(program: Program): ReadonlyMap<string, Registered> {
-  const run = runOf({ ...NOBODY, meter: scriptMeterOf(LIMITS), seed: 0 }, CHUNK);
+  const run = runOf({ ...NOBODY, meter: scriptMeterOf(limitsOf(program)), seed: 0 }, CHUNK);
   const registered = new Map<string, Registered>();
   run.registered = registered;
   invoke(run, program.main(run));

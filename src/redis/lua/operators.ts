@@ -54,6 +54,8 @@ const ARGUMENTS_A_LEVEL = 16;
 /** Calls a function with any number of arguments. */
 export function applied(run: Run, called: LuaFunction, args: readonly Value[]): Result {
   const levels = 1 + Math.floor(args.length / ARGUMENTS_A_LEVEL);
+  // Copying the arguments takes about a step for each level that they fill.
+  if (levels > 1) run.meter.spend(levels - 1);
   run.descend(levels);
   const result = called(run, ...args);
   run.levels -= levels;
@@ -110,6 +112,7 @@ export function setIndex(run: Run, { object, key, what }: Field, value: Value): 
   for (let count = 0; count < REFERENCES_MAX; count += 1) {
     if (!(holder instanceof Table))
       fail(run, `attempt to index ${named(holder, count === 0 ? what : undefined)}`);
+    if (holder.meta !== undefined) chargeSearch(run, holder, key);
     const handler =
       holder.meta !== undefined && holder.get(key) === undefined ? holder.meta.get('__newindex') : undefined;
     if (handler === undefined) return holder.set(run, key, value);

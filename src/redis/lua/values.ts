@@ -183,7 +183,11 @@ export class Run {
 export const placed = ({ chunk, line, isInside }: Site, text: string): string =>
   isInside === true || line === 0 ? text : `${chunk.name}:${line}: ${text}`;
 
+/** A longer error message is charged as memory. It may quote a name of any length, and the script may keep it. */
+const FREE_MESSAGE_BYTES_MAX = 1_024;
+
 export function fail(run: Run, text: string): never {
+  if (text.length > FREE_MESSAGE_BYTES_MAX) run.meter.take(text.length);
   throw new LuaError(placed(run.site, text));
 }
 
@@ -440,13 +444,16 @@ function placesOf(names: readonly Value[]): Map<Value, number> {
   return places;
 }
 
+/** The type is branded, so that a key for which `isLongKey` is false can still be a `string`. */
+export const isLongKey = (key: Value): key is string & { readonly isLong: true } =>
+  typeof key === 'string' && key.length > HASHED_BYTES_MAX;
+
 /**
  * Charges for looking up a long string key. In V8, long strings of equal length share a hash bucket, and are compared
  * one by one.
  */
 export function chargeSearch(run: Run, table: Table, key: Value): void {
-  if (typeof key === 'string' && key.length > HASHED_BYTES_MAX)
-    run.meter.read(key.length * (table.fieldsMax + 1));
+  if (isLongKey(key)) run.meter.read(key.length * (table.fieldsMax + 1));
 }
 
 /** Creates a table for a script, and charges the meter for it. */

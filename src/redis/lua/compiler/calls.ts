@@ -17,6 +17,7 @@ import {
 } from './code.ts';
 import { callDeeply } from './deep-calls.ts';
 import { type Described, methodAt } from './sites.ts';
+import { BOX_BYTES, chargedOf } from './sizes.ts';
 import { applied, callableOf, index, metaOf } from '../operators.ts';
 import type { Capture } from '../syntax/tree.ts';
 import { type LuaFunction, NONE, NOWHERE, type Result, type Run, type Value } from '../values.ts';
@@ -148,7 +149,7 @@ export function functionCode(body: Body, captures: readonly Capture[]): Code {
 
 /** Evaluates a function definition. `outer` are the variables that it captures. */
 export function closureFor(run: Run, body: Body, outer: readonly Box[]): LuaFunction {
-  run.meter.take(FUNCTION_BYTES);
+  run.meter.take(FUNCTION_BYTES + BOX_BYTES * chargedOf(outer.length));
   return functionOf({ body, outer });
 }
 

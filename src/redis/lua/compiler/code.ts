@@ -5,6 +5,7 @@
  * Any number of runs may use the same code. All their state is in frames, one for each call.
  */
 import { invariant } from '../../../common/invariant.ts';
+import { FREE_FRAME_BYTES_MAX, SLOT_BYTES } from './sizes.ts';
 import { type LuaFunction, NONE, type Result, type Run, type Value } from '../values.ts';
 
 /** Holds a variable that an inner function captures (an upvalue), so that both functions see its changes. */
@@ -85,6 +86,8 @@ export interface Body {
   /** The depth of the function's syntax tree, which determines how much stack it needs. */
   readonly levels: number;
   readonly steps: number;
+  /** The most memory that a call holds in variables and in unfinished lists, apart from its arguments. */
+  readonly frameBytes: number;
   /** The cost of one turn of each loop, in the order of the loops' ends. */
   readonly loopSteps: readonly number[];
   /** The number of parameters before `...`, or undefined if the function has no `...`. */
@@ -111,6 +114,8 @@ const ARGUMENTS_A_STEP = 16;
 export function frameOf(run: Run, { body, outer }: Closure, args: Value[], saved: Result[]): Frame {
   const { varargsAt, sharedSlots } = body;
   run.meter.spend(args.length / ARGUMENTS_A_STEP);
+  const bytes = body.frameBytes + SLOT_BYTES * args.length;
+  if (bytes > FREE_FRAME_BYTES_MAX) run.meter.take(bytes);
   const varargs = varargsAt === undefined ? NONE : args.slice(varargsAt);
   const frame: Frame = { run, locals: args, boxes: [], outer, varargs, saved };
   for (const slot of sharedSlots) frame.boxes[slot] = { value: args[slot] };

@@ -4,6 +4,7 @@ import { ending } from './calls.ts';
 import { BREAK, type Frame, type ManyCode, type Source, type Step } from './code.ts';
 import { ExpressionCompiler, type Globals, LARGE } from './expression-compiler.ts';
 import { whatOf } from './sites.ts';
+import { TARGET_BYTES } from './sizes.ts';
 import { countCode, eachCode, type Put, repeatCode, whileCode } from './loops.ts';
 import { isTrue, setIndex } from '../operators.ts';
 import {
@@ -85,10 +86,13 @@ export class Compiler {
       }
       case 'each': {
         const site = this.expressions.site(node.line, '(for generator)');
+        const values = this.expressions.list(node.values);
+        const beforeTurn = this.expressions.nodes;
+        this.expressions.noteNames(node.variables.length);
         return eachCode(
           node.variables.map(putting),
-          this.expressions.list(node.values),
-          this.expressions.turn(node.body),
+          values,
+          this.expressions.turn(node.body, beforeTurn),
           site,
         );
       }
@@ -123,6 +127,7 @@ export class Compiler {
         return undefined;
       };
     }
+    this.expressions.noteNames(puts.length);
     const all = this.expressions.list(values);
     return (frame) => {
       const given = all(frame);
@@ -161,6 +166,9 @@ export class Compiler {
     // As in Lua, first the targets' tables and keys are evaluated, then all values, and then these are assigned from
     // right to left.
     const targets = places.map((each) => this.#target(each, line));
+    this.expressions.noteNames(places.length);
+    this.expressions.noteHeld(places.length);
+    this.expressions.noteHeld(places.filter(({ kind }) => kind === 'index').length, TARGET_BYTES);
     const all = this.expressions.list(values);
     return (frame) => {
       const puts = targets.map((prepare) => prepare(frame));

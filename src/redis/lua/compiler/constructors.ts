@@ -1,7 +1,11 @@
 /** Makes the table of a constructor such as `{1, a = 2}`, with the sizes that real Lua would give it. */
+import { chargedOf } from './sizes.ts';
 import { announcedSizeOf, grownSizeOf, isIndex } from '../layout.ts';
 import { isMany, type TableNode } from '../syntax/tree.ts';
 import { newTable, type Run, type Site, type Table, type Value } from '../values.ts';
+
+/** The memory that a table's layout reserves for each keyed entry, even one that is nil or repeats a key. */
+const RESERVED_BYTES = 32;
 
 export interface Shape {
   /** Whether the last entry gives any number of items. */
@@ -33,5 +37,7 @@ export function tableOfFields(run: Run, items: Value[], fields: readonly Value[]
   // A positional item overrides an explicit key with the same index.
   for (let at = 0; at < fields.length; at += 2)
     if (!isIndex(fields[at], length)) table.set(run, fields[at], fields[at + 1]);
+  const unused = chargedOf(fields.length / 2 - table.fieldsMax - (items.length - length));
+  if (unused > 0) run.meter.take(RESERVED_BYTES * unused);
   return table;
 }

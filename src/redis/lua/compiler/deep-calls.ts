@@ -70,6 +70,7 @@ export const YIELD: Closure = {
     run: REFUSAL.run,
     levels: 1,
     steps: 1,
+    frameBytes: 0,
     loopSteps: [],
     varargsAt: undefined,
     sharedSlots: [],
@@ -234,6 +235,6 @@ export class DeepCalls implements Resumable {
 
 function weightOf({ locals, boxes, varargs, saved }: Frame): number {
   let weight = locals.length + boxes.length + varargs.length;
-  for (const result of saved) weight += Array.isArray(result) ? result.length : 1;
+  for (const result of saved) weight += Array.isArray(result) ? Math.max(1, result.length) : 1;
   return weight;
 }

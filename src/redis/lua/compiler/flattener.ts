@@ -132,22 +132,23 @@ class Flattener {
       }
       case 'count': {
         const range = this.#values(node.range).map((bound) => expressions.expression(bound));
-        return this.#turns(countTurns(range, putting(node.variable), expressions.site(node.line)), exit);
+        return this.#turns(countTurns(range, putting(node.variable), expressions.site(node.line)), 1, exit);
       }
       case 'each': {
         const values = expressions.list(this.#values(node.values));
         const site = expressions.site(node.line, '(for generator)');
-        return this.#turns(eachTurns(node.variables.map(putting), values, site), exit);
+        return this.#turns(eachTurns(node.variables.map(putting), values, site), node.variables.length, exit);
       }
       default:
         return unreachable(node);
     }
   }
 
-  #turns(begin: Iterations, exit: Label): Label {
+  #turns(begin: Iterations, nameCount: number, exit: Label): Label {
     const slot = this.#slot();
     this.#add((frame) => void (frame.saved[slot] = begin(frame)));
     const turn = this.#mark();
+    this.#expressions.noteNames(nameCount);
     this.#add(({ saved, run }) => {
       const next = saved[slot];
       return typeof next === 'function' && next(run) === true ? undefined : BREAK;

@@ -233,9 +233,9 @@ export class ExpressionParser {
     const statements = this.#block();
     tokens.close('end', 'function', line);
     this.scope = scope.outer ?? scope;
-    const { parameters, isVararg, captures } = scope;
+    const { parameters, variables, isVararg, captures } = scope;
     const body = [...argOf(scope), ...statements];
-    return this.numbered({ kind: 'function', parameters, isVararg, captures, body, line });
+    return this.numbered({ kind: 'function', parameters, variables, isVararg, captures, body, line });
   }
 
   numbered(read: Omit<FunctionNode, 'index'>): FunctionNode {

@@ -32,6 +32,7 @@ class LuaParser {
     const main = this.#expressions.numbered({
       kind: 'function',
       parameters: [],
+      variables: this.#expressions.scope.variables,
       isVararg: true,
       captures: [],
       body,

@@ -7,6 +7,8 @@ export class FunctionScope {
   readonly outer: FunctionScope | undefined;
   readonly captures: Capture[] = [];
   readonly parameters: Variable[] = [];
+  /** All variables so far, by slot. */
+  readonly variables: Variable[] = [];
   isVararg: boolean;
   /** The implicit variable `arg` of a function with `...`, and whether the function uses it. */
   arg: Variable | undefined;
@@ -14,7 +16,6 @@ export class FunctionScope {
   usesVarargs = false;
   /** The number of loops that enclose the code being parsed. */
   loops = 0;
-  #size = 0;
   readonly #active: Variable[] = [];
   /** By name: the active variables, of which the last hides the others, and the index in `captures`. */
   readonly #named = new Map<string, Variable[]>();
@@ -26,8 +27,8 @@ export class FunctionScope {
   }
 
   declare(name: string): Variable {
-    const variable = { name, slot: this.#size, isShared: false };
-    this.#size += 1;
+    const variable = { name, slot: this.variables.length, isShared: false };
+    this.variables.push(variable);
     this.#active.push(variable);
     addTo(this.#named, name, variable);
     return variable;

@@ -24,6 +24,8 @@ export interface FunctionNode {
   /** The function's index among all functions in the script's text. */
   readonly index: number;
   readonly parameters: readonly Variable[];
+  /** All variables that the function declares, with its parameters. */
+  readonly variables: readonly Variable[];
   readonly isVararg: boolean;
   readonly captures: readonly Capture[];
   readonly body: readonly Statement[];

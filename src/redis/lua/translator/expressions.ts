@@ -23,6 +23,7 @@ import {
   type TableNode,
   type Unary,
 } from '../syntax/tree.ts';
+import { isLongKey } from '../values.ts';
 import type { Constants, Variables } from './names.ts';
 import type { KeyedShape, Operation, RuntimeName } from './runtime.ts';
 
@@ -184,7 +185,7 @@ export class ExpressionTranslator {
         return this.#global(node.name, node.line);
       case 'index': {
         const { object, key, line } = node;
-        const getter = key.kind === 'constant' ? 'field' : 'element';
+        const getter = key.kind === 'constant' && !isLongKey(key.value) ? 'field' : 'element';
         return called(getter, this.one(object), this.one(key), this.described(line, object));
       }
       default:
