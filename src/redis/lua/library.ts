@@ -10,7 +10,7 @@
  */
 import { invariant } from '../../common/invariant.ts';
 import { Failure } from '../../common/reply.ts';
-import { BYTES_A_STEP, Exhausted, type Limits, scriptMeterOf } from './limits.ts';
+import { Exhausted, scriptMeterOf } from './limits.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
 import { type Program, programOf } from './compiler/program.ts';
@@ -28,6 +28,12 @@ const CHUNK: Chunk = { name: 'user_function', source: '@user_function' };
  * many steps take a few milliseconds.
  */
 const LIMITS = { steps: 200_000, bytes: 8 << 20, stringBytes: 1 << 20, isOver: () => false };
+
+/**
+ * Long lists and large frames have limits of their own, because stored libraries have been accepted without these
+ * charges. They leave room for what a library can do within `LIMITS` and Lua's 200 locals and 60 upvalues.
+ */
+const SIZE_LIMITS = { ...LIMITS, steps: 10_000_000, bytes: 256 << 20 };
 
 /** The host while a library is being loaded, which allows no commands. */
 const NOBODY: Host = {
@@ -75,17 +81,9 @@ export class LibraryFunction {
   }
 }
 
-/**
- * The main function's frame is granted on top of the limits. It is made only once, and stored libraries with large
- * tables have been accepted without it.
- */
-function limitsOf({ source }: Program): Limits {
-  const frameBytes = source.bodies.at(-1)?.frameBytes ?? 0;
-  return { ...LIMITS, steps: LIMITS.steps + frameBytes / BYTES_A_STEP, bytes: LIMITS.bytes + frameBytes };
-}
-
 function registeredBy(program: Program): ReadonlyMap<string, Registered> {
-  const run = runOf({ ...NOBODY, meter: scriptMeterOf(limitsOf(program)), seed: 0 }, CHUNK);
+  const run = runOf({ ...NOBODY, meter: scriptMeterOf(LIMITS), seed: 0 }, CHUNK);
+  run.sizeMeter = scriptMeterOf(SIZE_LIMITS);
   const registered = new Map<string, Registered>();
   run.registered = registered;
   invoke(run, program.main(run));

@@ -22,7 +22,7 @@ export type Limits = Required<Pick<MeterLimits, 'steps' | 'bytes' | 'stringBytes
   Pick<MeterLimits, 'moreBytes' | 'stepsBetweenLooks'>;
 
 /** Copying this many bytes takes as long as a step. */
-export const BYTES_A_STEP = 64;
+const BYTES_A_STEP = 64;
 
 const errorOf = (excess: Excess): Error => new Exhausted(excess === 'memory' ? 'memory' : 'time');
 

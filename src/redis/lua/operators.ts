@@ -55,7 +55,7 @@ const ARGUMENTS_A_LEVEL = 16;
 export function applied(run: Run, called: LuaFunction, args: readonly Value[]): Result {
   const levels = 1 + Math.floor(args.length / ARGUMENTS_A_LEVEL);
   // Copying the arguments takes about a step for each level that they fill.
-  if (levels > 1) run.meter.spend(levels - 1);
+  if (levels > 1) run.sizeMeter.spend(levels - 1);
   run.descend(levels);
   const result = called(run, ...args);
   run.levels -= levels;

@@ -130,6 +130,8 @@ const LEVELS_MAX = 4_000;
 
 export class Run {
   readonly meter: Meter;
+  /** Counts long lists and large frames (`compiler/sizes.ts`). It is `meter`, except while a library is being loaded. */
+  sizeMeter: Meter;
   readonly host: Host;
   /** `KEYS` and `ARGV`, which functions of libraries do not have. */
   keys: Table | undefined;
@@ -162,6 +164,7 @@ export class Run {
 
   constructor(of: Pick<Run, 'meter' | 'host' | 'strings' | 'site' | 'seed'>) {
     this.meter = of.meter;
+    this.sizeMeter = of.meter;
     this.host = of.host;
     this.strings = of.strings;
     this.site = of.site;

@@ -149,7 +149,9 @@ export function functionCode(body: Body, captures: readonly Capture[]): Code {
 
 /** Evaluates a function definition. `outer` are the variables that it captures. */
 export function closureFor(run: Run, body: Body, outer: readonly Box[]): LuaFunction {
-  run.meter.take(FUNCTION_BYTES + BOX_BYTES * chargedOf(outer.length));
+  run.meter.take(FUNCTION_BYTES);
+  const charged = chargedOf(outer.length);
+  if (charged > 0) run.sizeMeter.take(BOX_BYTES * charged);
   return functionOf({ body, outer });
 }
 

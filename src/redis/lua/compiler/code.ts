@@ -115,7 +115,7 @@ export function frameOf(run: Run, { body, outer }: Closure, args: Value[], saved
   const { varargsAt, sharedSlots } = body;
   run.meter.spend(args.length / ARGUMENTS_A_STEP);
   const bytes = body.frameBytes + SLOT_BYTES * args.length;
-  if (bytes > FREE_FRAME_BYTES_MAX) run.meter.take(bytes);
+  if (bytes > FREE_FRAME_BYTES_MAX) run.sizeMeter.take(bytes);
   const varargs = varargsAt === undefined ? NONE : args.slice(varargsAt);
   const frame: Frame = { run, locals: args, boxes: [], outer, varargs, saved };
   for (const slot of sharedSlots) frame.boxes[slot] = { value: args[slot] };

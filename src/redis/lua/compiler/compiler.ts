@@ -4,7 +4,7 @@ import { ending } from './calls.ts';
 import { BREAK, type Frame, type ManyCode, type Source, type Step } from './code.ts';
 import { ExpressionCompiler, type Globals, LARGE } from './expression-compiler.ts';
 import { whatOf } from './sites.ts';
-import { TARGET_BYTES } from './sizes.ts';
+import { chargedOf, chargeNames, TARGET_BYTES } from './sizes.ts';
 import { countCode, eachCode, type Put, repeatCode, whileCode } from './loops.ts';
 import { isTrue, setIndex } from '../operators.ts';
 import {
@@ -87,14 +87,7 @@ export class Compiler {
       case 'each': {
         const site = this.expressions.site(node.line, '(for generator)');
         const values = this.expressions.list(node.values);
-        const beforeTurn = this.expressions.nodes;
-        this.expressions.noteNames(node.variables.length);
-        return eachCode(
-          node.variables.map(putting),
-          values,
-          this.expressions.turn(node.body, beforeTurn),
-          site,
-        );
+        return eachCode(puttingAll(node.variables), values, this.expressions.turn(node.body), site);
       }
       default:
         return unreachable(node);
@@ -117,7 +110,7 @@ export class Compiler {
   }
 
   #locals(variables: readonly Variable[], values: readonly Expression[]): Step {
-    const puts = variables.map(putting);
+    const puts = puttingAll(variables);
     const [put] = puts;
     const [value] = values;
     if (put !== undefined && value !== undefined && puts.length === 1 && values.length === 1) {
@@ -127,7 +120,6 @@ export class Compiler {
         return undefined;
       };
     }
-    this.expressions.noteNames(puts.length);
     const all = this.expressions.list(values);
     return (frame) => {
       const given = all(frame);
@@ -166,13 +158,14 @@ export class Compiler {
     // As in Lua, first the targets' tables and keys are evaluated, then all values, and then these are assigned from
     // right to left.
     const targets = places.map((each) => this.#target(each, line));
-    this.expressions.noteNames(places.length);
+    const charged = chargedOf(places.length);
     this.expressions.noteHeld(places.length);
     this.expressions.noteHeld(places.filter(({ kind }) => kind === 'index').length, TARGET_BYTES);
     const all = this.expressions.list(values);
     return (frame) => {
       const puts = targets.map((prepare) => prepare(frame));
       const given = all(frame);
+      if (charged > 0) chargeNames(frame.run, charged);
       for (let at = puts.length - 1; at >= 0; at -= 1) puts[at]?.(frame, given[at]);
       return undefined;
     };
@@ -232,4 +225,16 @@ const ignoring =
 export function putting({ slot, isShared }: Variable): Put {
   if (isShared) return (frame, value) => void (frame.boxes[slot] = { value });
   return (frame, value) => void (frame.locals[slot] = value);
+}
+
+/** Like `putting`, for a list of variables. The code for the first one charges for all. */
+export function puttingAll(variables: readonly Variable[]): readonly Put[] {
+  const puts = variables.map(putting);
+  const [put] = puts;
+  const charged = chargedOf(puts.length);
+  if (put === undefined || charged === 0) return puts;
+  return puts.with(0, (frame, value) => {
+    chargeNames(frame.run, charged);
+    put(frame, value);
+  });
 }

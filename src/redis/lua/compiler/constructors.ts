@@ -38,6 +38,6 @@ export function tableOfFields(run: Run, items: Value[], fields: readonly Value[]
   for (let at = 0; at < fields.length; at += 2)
     if (!isIndex(fields[at], length)) table.set(run, fields[at], fields[at + 1]);
   const unused = chargedOf(fields.length / 2 - table.fieldsMax - (items.length - length));
-  if (unused > 0) run.meter.take(RESERVED_BYTES * unused);
+  if (unused > 0) run.sizeMeter.take(RESERVED_BYTES * unused);
   return table;
 }

@@ -8,7 +8,7 @@
  */
 import { unreachable } from '../../../common/invariant.ts';
 import { BREAK, type FlatBody, type Instruction, type Label, type Step } from './code.ts';
-import { type Compiler, putting } from './compiler.ts';
+import { type Compiler, putting, puttingAll } from './compiler.ts';
 import { type ExpressionCompiler, NODES_A_STEP } from './expression-compiler.ts';
 import { countTurns, eachTurns, type Iterations } from './loops.ts';
 import { isTrue } from '../operators.ts';
@@ -132,23 +132,22 @@ class Flattener {
       }
       case 'count': {
         const range = this.#values(node.range).map((bound) => expressions.expression(bound));
-        return this.#turns(countTurns(range, putting(node.variable), expressions.site(node.line)), 1, exit);
+        return this.#turns(countTurns(range, putting(node.variable), expressions.site(node.line)), exit);
       }
       case 'each': {
         const values = expressions.list(this.#values(node.values));
         const site = expressions.site(node.line, '(for generator)');
-        return this.#turns(eachTurns(node.variables.map(putting), values, site), node.variables.length, exit);
+        return this.#turns(eachTurns(puttingAll(node.variables), values, site), exit);
       }
       default:
         return unreachable(node);
     }
   }
 
-  #turns(begin: Iterations, nameCount: number, exit: Label): Label {
+  #turns(begin: Iterations, exit: Label): Label {
     const slot = this.#slot();
     this.#add((frame) => void (frame.saved[slot] = begin(frame)));
     const turn = this.#mark();
-    this.#expressions.noteNames(nameCount);
     this.#add(({ saved, run }) => {
       const next = saved[slot];
       return typeof next === 'function' && next(run) === true ? undefined : BREAK;

@@ -8,6 +8,7 @@ import { type Shape, tableOfFields, tableOfItems } from '../compiler/constructor
 import { argCode, joined } from '../compiler/expression-compiler.ts';
 import { rangeIn } from '../compiler/loops.ts';
 import type { Described } from '../compiler/sites.ts';
+import { chargeNames } from '../compiler/sizes.ts';
 import {
   applied,
   type Arithmetic,
@@ -101,6 +102,7 @@ export const runtime = {
   at,
   begun,
   callableOf,
+  chargeNames,
   closureFor,
   element,
   first,

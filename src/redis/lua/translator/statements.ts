@@ -1,6 +1,7 @@
 /** Translates the statements of one function. They behave exactly as those of `../compiler/compiler.ts`. */
 import { invariant, unreachable } from '../../../common/invariant.ts';
 import type { Body } from '../compiler/code.ts';
+import { chargedOf } from '../compiler/sizes.ts';
 import {
   type Assignment,
   type AssignmentTarget,
@@ -20,6 +21,10 @@ import type { Variables } from './names.ts';
 
 /** The memory for the JavaScript of a statement, apart from its names. */
 const STATEMENT_BYTES = 50;
+
+/** The statement that charges for giving values to so many names, if these are not free. */
+const chargeFor = (count: number): string =>
+  chargedOf(count) === 0 ? '' : `${called('chargeNames', `${chargedOf(count)}`)};`;
 
 export class StatementTranslator {
   readonly #context: Context;
@@ -109,7 +114,8 @@ export class StatementTranslator {
 
   /** Initializes the variables from the array in `t`. */
   #spread(variables: readonly Variable[]): string {
-    return variables.map((variable, at) => this.#variables.initialized(variable, `t[${at}]`)).join('');
+    const puts = variables.map((variable, at) => this.#variables.initialized(variable, `t[${at}]`));
+    return chargeFor(variables.length) + puts.join('');
   }
 
   #assignment({ places, values, line }: Assignment): string {
@@ -130,7 +136,7 @@ export class StatementTranslator {
       taken += 2;
       return this.#stored(each, `t[${taken - 2}],t[${taken - 1}],${given}`, line);
     });
-    return `t=[${evaluated.join()}];${stores.toReversed().join('')}`;
+    return `t=[${evaluated.join()}];${chargeFor(places.length)}${stores.toReversed().join('')}`;
   }
 
   /** `operands`: the value; for a field, its table and key come first. */

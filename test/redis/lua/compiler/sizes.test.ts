@@ -95,8 +95,22 @@ describe('a script is charged memory', () => {
 });
 
 describe('a library', () => {
-  it('is loaded although its main frame takes it beyond the limits', () => {
-    const text = `for i = 1, 190000 do end local t = {${many('1', 17_000)}} redis.register_function('f', function() end)`;
-    expect(functionsIn(text)).not.to.be.instanceOf(Failure);
+  const loaded = (text: string) => functionsIn(`${text} redis.register_function('f', function() end)`);
+  const names = NAMES.split(',').slice(0, 60).join();
+
+  for (const [what, text] of Object.entries({
+    'a large table': `for i = 1, 190000 do end local t = {${many('1', 17_000)}}`,
+    'a large table in a function': `local function f() return {${many('1', 1_000)}} end for i = 1, 350 do f() end`,
+    'many closures with many upvalues': `local ${names} for i = 1, 5000 do local function f() return ${names} end end`,
+    'many names': `for i = 1, 100000 do local ${names} end`,
+  })) {
+    it(`that earlier versions have loaded is still loaded, with ${what}`, () => {
+      expect(loaded(text)).not.to.be.instanceOf(Failure);
+    });
+  }
+
+  it('is refused if its large frames are endless', () => {
+    const text = `local function f() do return end local ${many('a', 50_000)} end while true do f() end`;
+    expect(loaded(text)).to.have.property('text').that.includes('too much memory');
   });
 });
