@@ -50,6 +50,8 @@ export class Workspace implements Under {
   lapsedAt = NEVER;
   /** Set for a write at the partition's owner, before its first command. */
   keeper: Keeper | undefined = undefined;
+  /** Functions that undo the changes to libraries' variables, in the order of those changes (protocol, L9). */
+  undos: (() => void)[] | undefined = undefined;
   readonly #below: Underlying;
   readonly #request: Request;
   /** The last effect on each key. */

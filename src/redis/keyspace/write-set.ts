@@ -106,6 +106,8 @@ export class WriteSet implements Data, ReadView {
   readonly #parent: WriteSet | undefined;
   /** Undefined if undoing this write set empties the workspace. */
   #savepoint: Savepoint | undefined;
+  /** The number of the workspace's `undos` that are older than this write set. */
+  #earlierUndos = 0;
   #changes: KeyChange[] | undefined;
   #messages: Message[] | undefined;
   #isLate: (() => boolean) | undefined;
@@ -449,6 +451,7 @@ export class WriteSet implements Data, ReadView {
     const part = new WriteSet(this.#readView, database, this.user, this);
     part.isInScript = isInScript;
     part.lookups = this.lookups;
+    part.#earlierUndos = this.#workspace.undos?.length ?? 0;
     return part;
   }
 
@@ -463,10 +466,28 @@ export class WriteSet implements Data, ReadView {
 
   /** Discards the changes of a refused command. The keys that it found expired stay listed in `expired`. */
   undo(): void {
+    this.undoVariables();
     this.#workspace.rollBack(this.#savepoint);
     this.#changes = this.#messages = undefined;
     this.expiredFields = this.expiredKeys = 0;
     this.databaseMap = (this.#parent ?? this.#readView).databaseMap ?? UNSWAPPED;
+  }
+
+  /** Notes how to undo a change to the variables of a function library. */
+  onUndo(undo: () => void): void {
+    (this.#workspace.undos ??= []).push(undo);
+  }
+
+  get hasChangedVariables(): boolean {
+    return (this.#workspace.undos?.length ?? 0) > this.#earlierUndos;
+  }
+
+  /**
+   * Puts back the variables of function libraries, which live outside the workspace (protocol, L9). Whoever drops a
+   * write set without `undo` must call this, before any other function runs.
+   */
+  undoVariables(): void {
+    while (this.hasChangedVariables) this.#workspace.undos?.pop()?.();
   }
 
   /** Undoes and ends a part. */

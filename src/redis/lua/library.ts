@@ -5,21 +5,18 @@
  *     functionsIn(text) ─► register_function … ─► functions ─► run({ keys, args, meter, call … }) ─► reply
  *
  * Each call has its own execution state, but the library's local variables persist, and are shared by its functions.
- * The library's text runs again, which resets these variables, only if a call needs a coroutine that was lost when an
- * earlier call was aborted.
+ * A call that is discarded leaves them as it found them (`Host.onUndo`).
  */
-import { invariant } from '../../common/invariant.ts';
 import { Failure } from '../../common/reply.ts';
 import { Exhausted, scriptMeterOf } from './limits.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
 import { type Program, programOf } from './compiler/program.ts';
-import { CoroutineLost } from './libraries/coroutines.ts';
 import { failureOf } from './replies.ts';
 import { type Ending, endingOf, listOfTexts, messageOf, runOf, type Task } from './task.ts';
 import { SyntaxFaultError } from './syntax/tokens.ts';
 import { Heat } from './translator/translate.ts';
-import { type Chunk, type Host, LuaError, type Registered } from './values.ts';
+import { type Chunk, type Host, LuaError, type LuaFunction, type Registered } from './values.ts';
 
 const CHUNK: Chunk = { name: 'user_function', source: '@user_function' };
 
@@ -45,39 +42,34 @@ const NOBODY: Host = {
 
 /** What the functions of one library share. */
 interface Loaded {
-  readonly program: Program;
   readonly heat: Heat;
-  registered: ReadonlyMap<string, Registered>;
+  calls: number;
 }
 
 export class LibraryFunction {
   readonly name: string;
   readonly description: string | undefined;
   readonly flags: readonly string[];
+  readonly #callback: LuaFunction;
   readonly #library: Loaded;
 
-  constructor({ name, description, flags }: Registered, library: Loaded) {
+  constructor({ name, description, flags, callback }: Registered, library: Loaded) {
     this.name = name;
     this.description = description;
     this.flags = flags;
+    this.#callback = callback;
     this.#library = library;
   }
 
-  /** @throws CoroutineLost after resetting the library. The caller must then undo the call, and retry it. */
   run(task: Task): Ending {
     const library = this.#library;
-    const callback = library.registered.get(this.name)?.callback;
-    invariant(callback !== undefined, 'a library registers the same functions each time');
     library.heat.noteRun(task.hotRun);
+    library.calls += 1;
     const run = runOf(task, CHUNK);
-    try {
-      return endingOf(run, this.name, () =>
-        callback(run, listOfTexts(run, task.keys), listOfTexts(run, task.args)),
-      );
-    } catch (error) {
-      if (error instanceof CoroutineLost) library.registered = registeredBy(library.program);
-      throw error;
-    }
+    run.number = library.calls;
+    return endingOf(run, this.name, () =>
+      this.#callback(run, listOfTexts(run, task.keys), listOfTexts(run, task.args)),
+    );
   }
 }
 
@@ -95,8 +87,8 @@ export function functionsIn(text: string): readonly LibraryFunction[] | Failure 
   try {
     const program = programOf(text, CHUNK, libraryGlobals);
     const heat = new Heat(program.source, CHUNK, libraryGlobals);
-    const library: Loaded = { program, heat, registered: registeredBy(program) };
-    return Array.from(library.registered.values(), (one) => new LibraryFunction(one, library));
+    const library: Loaded = { heat, calls: 0 };
+    return Array.from(registeredBy(program).values(), (one) => new LibraryFunction(one, library));
   } catch (error) {
     if (error instanceof SyntaxFaultError) return failureOf(`ERR Error compiling function: ${error.message}`);
     return failureOf(`ERR Error registering functions: ${whyNot(error)}`);

@@ -36,8 +36,11 @@ export interface Ending {
   readonly cause: 'return' | 'error' | 'limit';
 }
 
-export const listOfTexts = (run: Run, args: readonly Buffer[]): Table =>
-  new Table(run.argConverter.textsOf(args), args.length);
+export function listOfTexts(run: Run, args: readonly Buffer[]): Table {
+  const table = new Table(run.argConverter.textsOf(args), args.length);
+  table.runNumber = run.number;
+  return table;
+}
 
 export const runOf = (host: Host & Pick<Task, 'meter' | 'seed'>, chunk: Chunk): Run =>
   new Run({ meter: host.meter, host, strings, seed: host.seed, site: { chunk, line: 0, name: '?' } });

@@ -5,12 +5,17 @@
  *
  * Everything that a script can change is in its `Run`, or in tables that were created in this run. Tables that all
  * scripts share are read-only, which `Table.set` enforces. So no state leaks from one script to the next.
+ *
+ * A function can also change what its library has kept from earlier runs. So tables, boxes (`box.ts`) and coroutines
+ * have the number of their run. A run with another number saves what it changes in them, and gives its host the means
+ * to put it back (protocol, L9).
  */
 import type { Meter } from '../../common/memory/meter.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
 import { borderOf, grownSizeOf, isIndex, TableLayout } from './layout.ts';
 import { ArgConverter } from './command-args.ts';
+import { SavedSlots } from './saved-slots.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
 export class Null {
@@ -22,15 +27,20 @@ export interface Resumable {
   /** Whether the last `resume` has ended at a `yield`. */
   readonly hasYielded: boolean;
   resume(run: Run, args: Value[]): Result;
+  /** Copies the suspended calls, and returns a function that puts them back. */
+  save(run: Run): () => void;
 }
 
 export class Coroutine {
   readonly calls: Resumable;
-  /** `normal`: the coroutine has resumed another one. `lost`: the host aborted its run, in order to retry it. */
-  status: 'suspended' | 'running' | 'normal' | 'dead' | 'lost' = 'suspended';
+  /** `normal`: the coroutine has resumed another one. */
+  status: 'suspended' | 'running' | 'normal' | 'dead' = 'suspended';
+  /** The last run that has created or saved the coroutine. */
+  runNumber: number;
 
-  constructor(calls: Resumable) {
+  constructor(calls: Resumable, runNumber: number) {
     this.calls = calls;
+    this.runNumber = runNumber;
   }
 }
 
@@ -98,6 +108,11 @@ export interface Host {
    * replies.
    */
   readonly hasEarlierServers?: boolean;
+  /**
+   * Takes a function that undoes a change to a library's variables. If the run is discarded, the host must call these
+   * functions, the last one first, before the library runs again.
+   */
+  readonly onUndo?: (undo: () => void) => void;
 }
 
 /** The settings of `cjson`, which a script may change for itself. */
@@ -129,6 +144,8 @@ export interface Registered {
 const LEVELS_MAX = 4_000;
 
 export class Run {
+  /** Counts the calls of a library's functions. It is 0 while the library is being loaded, and for scripts. */
+  number = 0;
   readonly meter: Meter;
   /** Counts long lists and large frames (`compiler/sizes.ts`). It is `meter`, except while a library is being loaded. */
   sizeMeter: Meter;
@@ -161,6 +178,8 @@ export class Run {
   globals: Table | undefined;
   /** The made-up addresses that `tostring` has given to tables and functions. */
   addresses: Map<Value, string> | undefined;
+  /** The tables of earlier runs that this run has changed. */
+  savedTables: Map<Table, SavedTable> | undefined;
 
   constructor(of: Pick<Run, 'meter' | 'host' | 'strings' | 'site' | 'seed'>) {
     this.meter = of.meter;
@@ -209,7 +228,18 @@ const ITEM_BYTES = 16;
 const FIELD_BYTES = 48;
 const LAYOUT_BYTES = 128;
 
+/** The memory for undoing the changes of one table, apart from its overwritten values. */
+const SAVED_TABLE_BYTES = 600;
+
 const GAPS = -1;
+
+/** The `runNumber` of read-only tables, which no run has. */
+const SHARED = -1;
+
+interface SavedTable {
+  readonly items: SavedSlots<Value>;
+  readonly fields: SavedSlots<Value>;
+}
 
 /** Comparing a key with a few short keys is quicker than making a `Map` of them. */
 const SEARCHED_KEYS_MAX = 8;
@@ -245,7 +275,8 @@ export class Table {
   readonly #hashSize: number;
   #layout: TableLayout | undefined;
   meta: Table | undefined;
-  isReadOnly = false;
+  /** The run that has created the table. */
+  runNumber = 0;
 
   /** The default sizes are those of a table whose items were added one by one. */
   constructor(items: Value[] = [], arraySize = grownSizeOf(items.length), hashSize = 0) {
@@ -253,6 +284,10 @@ export class Table {
     this.#dense = items.length > 0 && items.includes(undefined) ? GAPS : items.length;
     this.#arraySize = arraySize;
     this.#hashSize = hashSize;
+  }
+
+  get isReadOnly(): boolean {
+    return this.runNumber === SHARED;
   }
 
   get(key: Value): Value {
@@ -271,21 +306,64 @@ export class Table {
   }
 
   set(run: Run, key: Value, value: Value): void {
-    // Checked here so that no library function can bypass it: the next script would see any change to a shared table.
-    if (this.isReadOnly) fail(run, READ_ONLY);
+    const saved = this.runNumber === run.number ? undefined : this.#savedFor(run);
     const { items } = this;
-    if (isIndex(key, items.length)) {
-      if (key > this.#arraySize && items[key - 1] === undefined) this.#lay(run, key);
-      if ((value === undefined) !== (items[key - 1] === undefined)) this.#count(key, value);
-      items[key - 1] = value;
-    } else if (key === items.length + 1 && value !== undefined) {
+    if (isIndex(key, items.length)) this.#setItem(run, key, value, saved);
+    else if (key === items.length + 1 && value !== undefined) {
       run.meter.take(ITEM_BYTES);
       if (key > this.#arraySize) this.#lay(run, key);
       this.#count(key, value);
       items.push(value);
-      if (this.#names.length > 0) this.#gather();
-    } else this.#setField(run, key, value);
+      if (this.#names.length > 0) this.#gather(run, saved);
+    } else this.#setField(run, key, value, saved);
     if (value === undefined) this.#layout?.noteNil();
+  }
+
+  setMeta(run: Run, meta: Table | undefined): void {
+    if (this.runNumber !== run.number) this.#savedFor(run);
+    this.meta = meta;
+  }
+
+  /** Prepares for a change by a run that has not created the table. */
+  #savedFor(run: Run): SavedTable {
+    // Checked here so that no library function can bypass it: the next script would see any change to a shared table.
+    if (this.isReadOnly) fail(run, READ_ONLY);
+    const known = run.savedTables?.get(this);
+    if (known !== undefined) return known;
+    run.meter.take(SAVED_TABLE_BYTES);
+    const saved = { items: new SavedSlots(this.items), fields: new SavedSlots(this.#fields) };
+    run.host.onUndo?.(this.#undoOf(saved));
+    (run.savedTables ??= new Map()).set(this, saved);
+    return saved;
+  }
+
+  /** Names need no copy, since they are only appended, and `#compact` leaves the former arrays as they are. */
+  #undoOf({ items, fields }: SavedTable): () => void {
+    const { meta } = this;
+    const names = this.#names;
+    const nameCount = names.length;
+    const places = this.#places;
+    const removed = this.#removed;
+    const dense = this.#dense;
+    const arraySize = this.#arraySize;
+    return () => {
+      while (names.length > nameCount) {
+        noteProgress();
+        const name = names.pop();
+        places?.delete(name);
+      }
+      items.restore();
+      this.#fields = fields.restore();
+      this.#names = names;
+      this.#places = places;
+      this.#removed = removed;
+      this.#dense = dense;
+      this.#arraySize = arraySize;
+      this.meta = meta;
+      // To the layout, the keys that the run has added are now removed keys. With other sizes it is built again.
+      if (this.#layout?.arraySize === arraySize) this.#layout.noteNil();
+      else this.#layout = undefined;
+    };
   }
 
   /** Updates `#dense` when an item is added or removed. */
@@ -299,7 +377,15 @@ export class Table {
     this.#put(name, value);
   }
 
-  #setField(run: Run, key: Value, value: Value): void {
+  #setItem(run: Run, key: number, value: Value, saved: SavedTable | undefined): void {
+    const { items } = this;
+    saved?.items.save(run.meter, items, key - 1);
+    if (key > this.#arraySize && items[key - 1] === undefined) this.#lay(run, key);
+    if ((value === undefined) !== (items[key - 1] === undefined)) this.#count(key, value);
+    items[key - 1] = value;
+  }
+
+  #setField(run: Run, key: Value, value: Value, saved: SavedTable | undefined): void {
     if (key === undefined) fail(run, 'table index is nil');
     if (Number.isNaN(key)) fail(run, 'table index is NaN');
     chargeSearch(run, this, key);
@@ -308,6 +394,7 @@ export class Table {
     if (typeof key === 'number') this.#dense = GAPS;
     if (before === undefined && !isIndex(key, this.#arraySize)) this.#lay(run, key);
     if (place !== undefined) {
+      saved?.fields.save(run.meter, this.#fields, place);
       this.#removed += Number(value === undefined) - Number(before === undefined);
       this.#fields[place] = value;
     } else if (value !== undefined) {
@@ -366,12 +453,13 @@ export class Table {
   }
 
   /** After an append, moves the values of the directly following integer keys from `#fields` to `items`. */
-  #gather(): void {
+  #gather(run: Run, saved: SavedTable | undefined): void {
     for (;;) {
       noteProgress();
       const place = this.#placeOf(this.items.length + 1);
       const value = place === undefined ? undefined : this.#fields[place];
       if (place === undefined || value === undefined) return;
+      saved?.fields.save(run.meter, this.#fields, place);
       this.#fields[place] = undefined;
       this.#removed += 1;
       this.items.push(value);
@@ -462,7 +550,9 @@ export function chargeSearch(run: Run, table: Table, key: Value): void {
 /** Creates a table for a script, and charges the meter for it. */
 export function newTable(run: Run, items: Value[] = [], arraySize?: number, hashSize?: number): Table {
   run.meter.take(TABLE_BYTES + ITEM_BYTES * items.length);
-  return new Table(items, arraySize, hashSize);
+  const table = new Table(items, arraySize, hashSize);
+  table.runNumber = run.number;
+  return table;
 }
 
 /** Creates a built-in table. `shared` makes it read-only. */
@@ -473,7 +563,7 @@ export function tableOf(fields: Readonly<Record<string, Value>>): Table {
 }
 
 export function shared(table: Table): Table {
-  table.isReadOnly = true;
+  table.runNumber = SHARED;
   return table;
 }
 

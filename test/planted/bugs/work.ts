@@ -39,6 +39,26 @@ export const work: readonly Bug[] = [
     ],
   },
   {
+    name: 'undone-function-keeps-its-variables',
+    rule: 'L9',
+    leavesOut: "A function that is undone leaves its changes in its library's variables.",
+    test: 'test/slave/serving/requests/evaluation.test.ts',
+    edits: [{ file: WRITE_SET, find: '    this.undoVariables();\n', replace: '' }],
+  },
+  {
+    name: 'lock-changes-variables',
+    rule: 'L9',
+    leavesOut: "A function changes its library's variables in a `LOCK`, which may be released later.",
+    test: 'test/simulation/transactions/functions.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/cross-partition/lock-steps.ts',
+        find: '  if (writeSet.hasChangedVariables) return toHost(keys);\n',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'long-script-overtaken',
     rule: 'L11',
     leavesOut: 'A script that is interrupted waits alone, so the commands behind it run first.',

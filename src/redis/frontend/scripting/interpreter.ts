@@ -8,6 +8,7 @@
  *   1. A script that fails has no effect (L2), unless it is replayed from a Redis, or `--script-errors` is `keep`.
  *   2. A script's reply can never be mistaken for a server's error that invites a retry, such as TRYAGAIN (L3).
  *   3. A script is aborted when it exceeds its time or memory limit (L4).
+ *   4. A function's changes to its library's variables are undone with its write set (L9).
  */
 import { apart, hasRoot, usedBytes } from '../../../common/memory/drawing.ts';
 import type { Meter } from '../../../common/memory/meter.ts';
@@ -24,7 +25,6 @@ import type { Part } from '../../commands/part.ts';
 import { commandOf } from '../../commands/registry.ts';
 import type { WriteSet, Scripts } from '../../keyspace/write-set.ts';
 import { Exhausted, scriptMeterOf } from '../../lua/limits.ts';
-import { CoroutineLost } from '../../lua/libraries/coroutines.ts';
 import type { LibraryFunction } from '../../lua/library.ts';
 import type { Script } from '../../lua/script.ts';
 import type { Ending } from '../../lua/task.ts';
@@ -221,6 +221,7 @@ export class Interpreter {
     const named = keysOf(spec, args);
     if (named.length > 0 || !isScript(spec)) return named;
     const begun = this.begin(args, writeSet);
+    writeSet.undoVariables();
     return begun.kind === 'done' ? [] : begun.keys.filter((one) => one !== ANYWHERE);
   }
 
@@ -247,6 +248,7 @@ export class Interpreter {
       const reply = apart(true, () => this.#run(args, writeSet, options));
       return { kind: 'done', reply };
     } catch (error) {
+      writeSet.undoVariables();
       // Without memory, or on an internal error, also rerun the script at an owner, which fails only this command (B3).
       return { kind: 'keys', keys: error instanceof KeysNamed ? error.keys : [ANYWHERE] };
     } finally {
@@ -273,13 +275,7 @@ export class Interpreter {
     if (refusalToGrow !== undefined && mayNotBegin(code, refusalToGrow)) return refusalToGrow;
     const isTimeOver = this.#timerFor(args, code, writeSet, options.timeMs);
     if (isTimeOver instanceof Failure) return isTimeOver;
-    const timed = { args, wanted, isTimeOver };
-    try {
-      return this.#attempt(timed, writeSet, options);
-    } catch (error) {
-      if (!(error instanceof CoroutineLost)) throw error;
-      return this.#attempt(timed, writeSet, options);
-    }
+    return this.#attempt({ args, wanted, isTimeOver }, writeSet, options);
   }
 
   /** Runs the script once. If this throws, `writeSet` is unchanged. */
@@ -314,7 +310,7 @@ export class Interpreter {
       refusalToGrow: overrides(code, refusalToGrow) ? undefined : refusalToGrow,
     });
     const ending = calls.errors.attributed(
-      this.#call(wanted, calls, () => isTimeOver() && options.onEnd(), writeSet),
+      this.#call(wanted, calls, () => isTimeOver() && options.onEnd(), own),
     );
     const hasFailedLate = calls.hasChanged && hasOwnError(ending);
     // If this run only serves to find the script's keys (`begin`), restart the script at an owner: only an owner knows
@@ -326,12 +322,8 @@ export class Interpreter {
     return outcome;
   }
 
-  #call(
-    { code, keys, args }: Called,
-    calls: CallRunner,
-    isOver: () => boolean,
-    { repetition, random }: WriteSet,
-  ): Ending {
+  #call({ code, keys, args }: Called, calls: CallRunner, isOver: () => boolean, own: WriteSet): Ending {
+    const { repetition, random } = own;
     const meter = this.#meter(isOver);
     this.#runs += 1;
     return code.run({
@@ -347,6 +339,7 @@ export class Interpreter {
         meter.lookAtClock();
         return reply;
       },
+      onUndo: (undo) => own.onUndo(undo),
       mayCall: (command) => calls.mayCall(command),
       log: this.#options.log,
       processorMs: this.#options.processorMs ?? this.#options.clock,

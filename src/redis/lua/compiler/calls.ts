@@ -1,7 +1,7 @@
 /** The compiled code for function calls and function definitions. */
+import { type Box, newBox } from '../box.ts';
 import {
   type Body,
-  type Box,
   BREAK,
   CALL,
   type Callee,
@@ -185,7 +185,7 @@ function endOf(run: Run, closure: Closure, args: Value[]): ReturnType<Step> {
  * The box of a captured variable. It always exists, because a variable is declared before any function that uses it.
  */
 const boxOf = (frame: Frame, { from, slot }: Capture): Box =>
-  (from === 'local' ? frame.boxes[slot] : frame.outer[slot]) ?? { value: undefined };
+  (from === 'local' ? frame.boxes[slot] : frame.outer[slot]) ?? newBox(frame.run, undefined);
 
 /** The code for `return` with one expression, which may give several values. */
 export const ending =

@@ -5,13 +5,9 @@
  * Any number of runs may use the same code. All their state is in frames, one for each call.
  */
 import { invariant } from '../../../common/invariant.ts';
+import { type Box, newBox } from '../box.ts';
 import { FREE_FRAME_BYTES_MAX, SLOT_BYTES } from './sizes.ts';
 import { type LuaFunction, NONE, type Result, type Run, type Value } from '../values.ts';
-
-/** Holds a variable that an inner function captures (an upvalue), so that both functions see its changes. */
-export interface Box {
-  value: Value;
-}
 
 export interface Frame {
   /** The current script execution. It changes if a function library keeps a coroutine, and a later call resumes it. */
@@ -118,7 +114,7 @@ export function frameOf(run: Run, { body, outer }: Closure, args: Value[], saved
   if (bytes > FREE_FRAME_BYTES_MAX) run.sizeMeter.take(bytes);
   const varargs = varargsAt === undefined ? NONE : args.slice(varargsAt);
   const frame: Frame = { run, locals: args, boxes: [], outer, varargs, saved };
-  for (const slot of sharedSlots) frame.boxes[slot] = { value: args[slot] };
+  for (const slot of sharedSlots) frame.boxes[slot] = newBox(run, args[slot]);
   return frame;
 }
 

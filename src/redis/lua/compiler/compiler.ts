@@ -1,5 +1,6 @@
 /** Compiles the statements in a script's syntax tree to code (`code.ts`). */
 import { unreachable } from '../../../common/invariant.ts';
+import { assign, newBox } from '../box.ts';
 import { ending } from './calls.ts';
 import { BREAK, type Frame, type ManyCode, type Source, type Step } from './code.ts';
 import { ExpressionCompiler, type Globals, LARGE } from './expression-compiler.ts';
@@ -206,7 +207,7 @@ export class Compiler {
     const slot = isLocal ? node.variable.slot : node.slot;
     return (frame, value) => {
       const box = (isLocal ? frame.boxes : frame.outer)[slot];
-      if (box) box.value = value;
+      if (box) assign(frame.run, box, value);
     };
   }
 }
@@ -223,7 +224,7 @@ const ignoring =
  * closure does not see the next iteration's value.
  */
 export function putting({ slot, isShared }: Variable): Put {
-  if (isShared) return (frame, value) => void (frame.boxes[slot] = { value });
+  if (isShared) return (frame, value) => void (frame.boxes[slot] = newBox(frame.run, value));
   return (frame, value) => void (frame.locals[slot] = value);
 }
 

@@ -99,7 +99,7 @@ export class DeepCalls implements Resumable {
   hasYielded = false;
   readonly #closure: Closure;
   readonly #isCoroutine: boolean;
-  readonly #waiting: Activation[] = [];
+  #waiting: Activation[] = [];
   /** The value of `Run.levels` when the loop was entered. */
   #levels = 0;
   /** The total number of values in the frames of `#waiting`. */
@@ -130,6 +130,18 @@ export class DeepCalls implements Resumable {
       run.deepValues = deepValues;
       this.#forgetIfOver();
     }
+  }
+
+  save(run: Run): () => void {
+    run.meter.take(CALL_BYTES * (1 + this.#waiting.length) + VALUE_BYTES * this.#weight);
+    const { hasYielded } = this;
+    const weight = this.#weight;
+    const restores = this.#waiting.map(restoreOf);
+    return () => {
+      this.hasYielded = hasYielded;
+      this.#weight = weight;
+      this.#waiting = restores.map((restore) => restore());
+    };
   }
 
   #loop(run: Run, begun: Activation): Result {
@@ -231,6 +243,17 @@ export class DeepCalls implements Resumable {
   #forgetIfOver(): void {
     if (!this.hasYielded) this.#waiting.length = 0;
   }
+}
+
+/** Returns a function that puts a waiting call back. Its frame stays the same object, since its loops refer to it. */
+function restoreOf(activation: Activation): () => Activation {
+  const copy = { ...activation };
+  const { locals, boxes, saved } = copy.frame;
+  const slots = { locals: locals.slice(), boxes: boxes.slice(), saved: saved.slice() };
+  return () => {
+    Object.assign(copy.frame, slots);
+    return copy;
+  };
 }
 
 function weightOf({ locals, boxes, varargs, saved }: Frame): number {

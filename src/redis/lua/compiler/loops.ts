@@ -1,4 +1,5 @@
 /** The compiled code for loops. Each iteration is charged to the script's meter, even if it calls nothing. */
+import { assign, newBox } from '../box.ts';
 import { BREAK, type Code, type Frame, type ListCode, type Step } from './code.ts';
 import { callableOf, isTrue, numberOf } from '../operators.ts';
 import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value } from '../values.ts';
@@ -97,7 +98,7 @@ export function eachCode(
 
 /**
  * Starts a loop in flattened code (`flattener.ts`). Returns a function that advances the loop variables, and returns
- * false when the loop is finished.
+ * false when the loop is finished. The loop's position is in a box, since a library may keep a suspended coroutine.
  */
 export type Iterations = (frame: Frame) => LuaFunction;
 
@@ -105,11 +106,12 @@ export const countTurns =
   (range: readonly Code[], put: Put, site: Site): Iterations =>
   (frame) => {
     const [start, limit, step] = rangeOf(frame, range, site);
-    let at = start;
-    return () => {
+    const next = newBox(frame.run, start);
+    return (run) => {
+      const at = next.value;
       if (!(step > 0 ? at <= limit : at >= limit)) return false;
       put(frame, at);
-      at += step;
+      assign(run, next, at + step);
       return true;
     };
   };
@@ -120,12 +122,12 @@ export const eachTurns =
     const [next, state, start] = values(frame);
     frame.run.site = site;
     const called = callableOf(frame.run, next);
-    let control = start;
+    const control = newBox(frame.run, start);
     return (run) => {
       run.site = site;
-      const all = listOf(called(run, state, control));
-      [control] = all;
+      const all = listOf(called(run, state, control.value));
+      assign(run, control, all[0]);
       for (const [place, put] of puts.entries()) put(frame, all[place]);
-      return control !== undefined;
+      return control.value !== undefined;
     };
   };

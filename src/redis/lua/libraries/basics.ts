@@ -125,7 +125,7 @@ const setmetatable: LuaFunction = (run, ...args) => {
     wrong(run, 2, 'nil or table expected');
   if (table.meta?.get('__metatable') !== undefined) fail(run, 'cannot change a protected metatable');
   if (table.isReadOnly) failInside(run, READ_ONLY);
-  table.meta = meta;
+  table.setMeta(run, meta);
   return table;
 };
 

@@ -7,7 +7,6 @@
  */
 import { wrong } from './arguments.ts';
 import { guarded } from './basics.ts';
-import { Exhausted } from '../limits.ts';
 import type { Callee } from '../compiler/code.ts';
 import { closureOf, DeepCalls, refuseYield, YIELD } from '../compiler/deep-calls.ts';
 import { textOf } from '../operators.ts';
@@ -29,27 +28,20 @@ const COROUTINE_BYTES = 400;
 const RESUME_LEVELS = 12;
 const RESUME_STEPS = 4;
 
-/**
- * Thrown when a function uses a coroutine that its library kept from an earlier call, and the server aborted that call
- * (to retry it) while the coroutine was running. Such a coroutine cannot be resumed. This never happens in Redis, so
- * the script does not see the error: the library is reloaded, and the call is retried.
- */
-export class CoroutineLost extends Error {
-  override readonly name = 'CoroutineLost';
-  constructor() {
-    super('a function library kept a coroutine from an earlier call that was aborted');
-  }
-}
-
-function statusOf({ status }: Coroutine): string {
-  if (status === 'lost') throw new CoroutineLost();
-  return status;
-}
-
 function created(run: Run, args: readonly Value[]): Coroutine {
   const closure = closureOf(args[0]) ?? wrong(run, 1, 'Lua function expected');
   run.meter.take(COROUTINE_BYTES);
-  return new Coroutine(new DeepCalls(closure, true));
+  return new Coroutine(new DeepCalls(closure, true), run.number);
+}
+
+/** Lets a run that resumes a coroutine of an earlier run be undone (protocol, L9). */
+function save(run: Run, coroutine: Coroutine): void {
+  const restoreCalls = coroutine.calls.save(run);
+  run.host.onUndo?.(() => {
+    restoreCalls();
+    coroutine.status = 'suspended';
+  });
+  coroutine.runNumber = run.number;
 }
 
 const coroutineIn = (run: Run, [value]: readonly Value[]): Coroutine =>
@@ -57,8 +49,9 @@ const coroutineIn = (run: Run, [value]: readonly Value[]): Coroutine =>
 
 /** Resumes a coroutine. Returns `true` and the values that it yields or returns, or `false` and its error. */
 function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[] {
-  const status = statusOf(coroutine);
+  const { status } = coroutine;
   if (status !== 'suspended') return [false, `cannot resume ${status} coroutine`];
+  if (coroutine.runNumber !== run.number) save(run, coroutine);
   const { coroutine: resumer, site } = run;
   run.meter.spend(RESUME_STEPS);
   run.descend(RESUME_LEVELS);
@@ -76,7 +69,7 @@ function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[
     return listOf(outcome);
   } catch (error) {
     // This run is being aborted, but a function library may keep the coroutine for later runs.
-    coroutine.status = error instanceof Exhausted ? 'dead' : 'lost';
+    coroutine.status = 'dead';
     throw error;
   } finally {
     if (resumer !== undefined) resumer.status = 'running';
@@ -108,7 +101,7 @@ export const coroutines = tableOf({
   create: (run, ...args) => created(run, args),
   resume: (run, ...args) => resumed(run, coroutineIn(run, args), args.slice(1)),
   running: (run) => run.coroutine,
-  status: (run, ...args) => statusOf(coroutineIn(run, args)),
+  status: (run, ...args) => coroutineIn(run, args).status,
   wrap,
   yield: yielding,
 });

@@ -1,5 +1,6 @@
 /** The library `string`. */
 import { functionAt, numberAt, RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
+import { assign, newBox } from '../box.ts';
 import { closureOf } from '../compiler/deep-calls.ts';
 import { format } from './format.ts';
 import { index, invoke, isTrue, textOf } from '../operators.ts';
@@ -100,12 +101,13 @@ const match: LuaFunction = (run, ...args) => {
 const gmatch: LuaFunction = (run, ...args) => {
   const text = textAt(run, args, 1);
   const pattern = textAt(run, args, 2);
-  let at = 0;
+  const next = newBox(run, 0);
   return (again) => {
+    const at = next.value;
     if (at > text.length) return undefined;
     const found = new Matcher(again, text, pattern, false).find(at);
     if (found === undefined) return undefined;
-    at = found.end === found.start ? found.end + 1 : found.end;
+    assign(again, next, found.end === found.start ? found.end + 1 : found.end);
     return valuesOf(found, text);
   };
 };

@@ -60,7 +60,7 @@ export class Variables {
 
   /** The statement that gives a variable its first value, and a new box. */
   initialized(variable: Variable, value: string): string {
-    return `${this.holderOf(variable)}=${variable.isShared ? `{value:${value}}` : value};`;
+    return `${this.holderOf(variable)}=${variable.isShared ? `newBox(run,${value})` : value};`;
   }
 
   /** The three hidden variables of a `for` loop inside `depth` others. */

@@ -2,6 +2,7 @@
  * All that translated code can call. Each function does what the closure for the same operation does (`../compiler`),
  * with operands that are already evaluated.
  */
+import { assign, newBox } from '../box.ts';
 import { begun, closureFor, tailCall } from '../compiler/calls.ts';
 import { NIL } from '../compiler/code.ts';
 import { type Shape, tableOfFields, tableOfItems } from '../compiler/constructors.ts';
@@ -99,6 +100,7 @@ export const runtime = {
   NIL,
   NONE,
   argCode,
+  assign,
   at,
   begun,
   callableOf,
@@ -109,6 +111,7 @@ export const runtime = {
   joined,
   keyedTable,
   listOf,
+  newBox,
   rangeIn,
   tableOfItems,
   tailCall,

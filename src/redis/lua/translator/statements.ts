@@ -143,7 +143,10 @@ export class StatementTranslator {
   #stored(place: AssignmentTarget, operands: string, line: number): string {
     const expressions = this.#expressions;
     if (place.kind === 'global') return `${called('refuseGlobal', operands, expressions.site(line))};`;
-    if (place.kind !== 'index') return `${expressions.one(place)}=${operands};`;
+    if (place.kind === 'outer')
+      return `${called('assign', this.#variables.boxOf({ from: 'outer', slot: place.slot }), operands)};`;
+    // Coroutines run no translated code, so the boxes of local variables belong to the present run.
+    if (place.kind === 'local') return `${expressions.one(place)}=${operands};`;
     return `${called('store', `[${operands}]`, expressions.described(line, place.object))};`;
   }
 

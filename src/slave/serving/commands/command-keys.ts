@@ -1,5 +1,4 @@
 /** Finds the keys by which a client's command is routed, and answers commands and scripts that have no keys. */
-import type { Message } from '../../../common/pubsub.ts';
 import { keysOf, slotOfKeys } from '../../../redis/commands/check.ts';
 import { type CommandSpec, isOnOnlyPartition } from '../../../redis/commands/registry.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
@@ -63,15 +62,19 @@ export class CommandKeys {
     );
     const begun: Beginning = scripts.begin(args, writeSet, view?.settings.partitions);
     if (begun.kind === 'keys') return begun.keys;
-    if (writeSet.messages.length > 0) return this.#publishFor(client, writeSet.messages, begun.reply);
+    if (writeSet.messages.length > 0) return this.#publishFor(client, writeSet, begun.reply);
     connection.reply(begun.reply);
     return undefined;
   }
 
   /** Handles a script that only publishes. Its messages must not overtake the client's earlier commands. */
-  #publishFor(client: Client, messages: readonly Message[], reply: Reply): readonly Key[] | undefined {
+  #publishFor(client: Client, writeSet: WriteSet, reply: Reply): readonly Key[] | undefined {
     // With one partition, the script queues behind the pending commands, so later commands cannot overtake it either.
-    if (client.pending.total > 0 && this.#host.state.view?.settings.partitions === 1) return [ANYWHERE];
+    if (client.pending.total > 0 && this.#host.state.view?.settings.partitions === 1) {
+      writeSet.undoVariables();
+      return [ANYWHERE];
+    }
+    const { messages } = writeSet;
     const ticket = client.connection.defer();
     whenIdle(client, () =>
       afterReceipt(this.#messages()?.pubsub.publish(messages) ?? new PublishReceipt(), ticket).answer(reply),

@@ -11,6 +11,7 @@ import { after } from '../../../common/time.ts';
 import { hash32 } from '../../../common/util/hash.ts';
 import { prng } from '../../../common/util/prng.ts';
 import { encoded, type Layout } from '../../../common/wire/layout.ts';
+import { ANYWHERE } from '../../../redis/frontend/scripting/calls.ts';
 import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import {
   type CopiedWrites,
@@ -47,11 +48,21 @@ export function lockStep(step: RunStep, base: WriteSet): Outcome | Failure {
   const { writeSet, effects, keys, replies, copies } = trial;
   const obstacle = busyFor(step, base, keys, isContended(step, keys)) ?? refusalOfTrial(step, trial);
   if (obstacle !== undefined) return obstacle;
+  if (writeSet.hasChangedVariables) return toHost(keys);
   const { planted, changes = [], messages } = writeSet;
   putLock(step, base, keys, { effects, planted, changes, messages });
   const refusalToGrow = copies.length > 0 ? base.scripts?.refusalToGrow?.text : undefined;
   return { kind: 'ran', seq: 0, replies, copies, refusalToGrow };
 }
+
+/**
+ * A lock may be released after other calls have seen a function's variables, which then cannot be put back (L9). Once
+ * any key is needed, the gateway runs all scripts at the host, whose run is final.
+ */
+const toHost = (keys: readonly Key[]): Outcome => ({
+  kind: 'needs',
+  keys: [keys.find((key) => !isHidden(key)) ?? ANYWHERE],
+});
 
 const atBarrier = ({ now }: WriteSet): Outcome => ({ kind: 'busy', priority: now, isAtBarrier: true });
 
@@ -145,9 +156,9 @@ function trialAtHost(step: RunStep, base: WriteSet, scripts: Scripts | undefined
     return base.now;
   });
   const inherited = inheritedLockOf(step);
-  return inherited !== undefined && clockReadings > 0 && isNeeding(trial.obstacle)
-    ? trialAt(() => inherited.at)
-    : trial;
+  if (inherited === undefined || clockReadings === 0 || !isNeeding(trial.obstacle)) return trial;
+  trial.writeSet.undoVariables();
+  return trialAt(() => inherited.at);
 }
 
 const isNeeding = (obstacle: Trial['obstacle']): boolean =>

@@ -63,10 +63,15 @@ type SlaveClient = Client<DispatcherConnection & Notified>;
 
 type Evaluation = (writeSet: WriteSet) => Outcome | Failure;
 
+/** Whether the step's commands count. After any other outcome they are refused, or run again. */
+const hasRun = (outcome: Outcome | Failure): boolean =>
+  !(outcome instanceof Failure) && (outcome.kind === 'ran' || outcome.kind === 'decided');
+
 const answering =
   (evaluation: Evaluation): Write =>
   (_, writeSet) => {
     const outcome = evaluation(writeSet);
+    if (!hasRun(outcome)) writeSet.undoVariables();
     if (outcome instanceof Failure) return outcome;
     return outcome.kind === 'ok' ? ENCODED_OK : encoded(OUTCOME, outcome);
   };

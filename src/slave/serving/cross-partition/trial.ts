@@ -52,6 +52,7 @@ export function trialOf(step: RunStep, base: WriteSet, environment: Environment 
   const { attempt, share, budget } = step;
   const view = stepViewOf(base, share.copies, environment, step.state.config.scripts);
   const writeSet = new WriteSet(view, 0, base.user);
+  base.onUndo(() => writeSet.undoVariables());
   const left = budget.copiesFor(share);
   const { bytes: allowed } = left;
   const copies = share.wanted.map((key) => copyOfKey(key, writeSet, left, attempt.copyBytesMax));

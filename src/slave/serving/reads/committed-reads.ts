@@ -93,7 +93,10 @@ function readTable(
   writeSet.lookups = lookupsFor(state, replica, now, reading);
   readView.begin(maySpan(reading, reading.run));
   const reply = runInPart(state, writeSet, reading);
-  if (readView.hasSpanned) return spansPartitions;
+  if (readView.hasSpanned) {
+    writeSet.undoVariables();
+    return spansPartitions;
+  }
   const isStrong = state.host.protocol.strongReads !== undefined;
   const mayBeStale = !isOwner && !isStrong;
   const isAnswered =
@@ -104,7 +107,7 @@ function readTable(
   if (isAnswered || mayBeStale) {
     countLookups(state, writeSet.lookups);
     noteNotifications(state, reading, writeSet);
-  }
+  } else writeSet.undoVariables();
   if (isAnswered) return isLong(writeSet) ? announceParts(state, reading, readView, now) : reply;
   if (isOwner) return 'later';
   return isStrong ? redirect(state, reading) : reply;

@@ -51,6 +51,7 @@ export function evaluate(state: State, writeSet: WriteSet, run: Run, command: Co
   try {
     return runOn(writeSet, run, command.args);
   } catch (error) {
+    writeSet.undoVariables();
     if (error instanceof Interruption) {
       scripts.long.pause(error, state.replicas[command.partition]?.role.kind === 'owner');
       throw error;

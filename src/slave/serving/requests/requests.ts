@@ -251,6 +251,8 @@ function attempt(
     // Eviction also reads other partitions' tables, so it is then unknown which table is damaged.
     noteBroken(host, batch.eviction === undefined ? replica.table : undefined, error);
     return refusalForDamage(state, replica);
+  } finally {
+    batch.endWrite();
   }
 }
 
@@ -354,8 +356,9 @@ function evaluateRead(
   if (named !== undefined) return awaitLock(state, replica, request, named);
   readView.begin(maySpan(request, reading.run));
   const found = runInPart(state, writeSet, reading);
+  const lock = readView.hasSpanned ? undefined : readView.lockMetBy(writeSet, reading.run);
+  if (readView.hasSpanned || lock !== undefined) writeSet.undoVariables();
   if (readView.hasSpanned) return spansPartitions;
-  const lock = readView.lockMetBy(writeSet, reading.run);
   if (lock !== undefined) return awaitLock(state, replica, request, lock);
   countLookups(state, writeSet.lookups);
   batch.add(pendingEntry, writeSet, request.args);

@@ -70,6 +70,8 @@ export class WriteBatch {
   readonly #proposals: Proposal[] = [];
   /** The bytes that this step logs, including its earlier batches. */
   #bytes: number;
+  /** The last write set from `writeSetFor`, until it is added. */
+  #unadded: WriteSet | undefined;
 
   constructor(state: State) {
     this.#state = state;
@@ -108,7 +110,14 @@ export class WriteBatch {
   writeSetFor({ readView, replica }: PendingEntry, { database, user }: Writer): WriteSet {
     const writeSet = new WriteSet(readView, database, user);
     writeSet.resumeFrom((replica.prepared.keeper ??= this.#state.keptCollections.newKeeper()));
+    this.#unadded = writeSet;
     return writeSet;
+  }
+
+  /** Ends a client's write. Unless it was added, its functions leave no trace in their libraries (L9). */
+  endWrite(): void {
+    this.#unadded?.undoVariables();
+    this.#unadded = undefined;
   }
 
   /** The sequence number of the last entry that a command evaluated now depends on. */
@@ -129,6 +138,7 @@ export class WriteBatch {
     changes?: readonly KeyChange[],
   ): boolean {
     const hasEffects = this.#add(pendingEntry, writeSet, args, changes);
+    if (writeSet === this.#unadded) this.#unadded = undefined;
     writeSet.keepCollections();
     return hasEffects;
   }

@@ -17,6 +17,8 @@ import {
   type SlaveBench,
   storeOf,
 } from '../../../support/fakes/slave-bench.ts';
+import { librariesFrom } from '../../../../src/redis/frontend/scripting/libraries.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 describe('a command', () => {
   let bench: SlaveBench;
@@ -100,5 +102,73 @@ describe('a command', () => {
       `SADD ${K1} 1 2 3 4 5 6 7 8 ${one}`,
     ]);
     expect(new Set(texts.map(fingerprint)).size).to.equal(texts.length);
+  });
+});
+
+describe('a function at a slave counts only the runs that take effect', () => {
+  const LIBRARY = `#!lua name=l
+    local n = 0
+    redis.register_function('count', function(_, args)
+      n = n + 1
+      for _ = 1, args[1] or 0 do redis.call('incr', 'k') end
+      return args[2] and error('no') or n
+    end)`;
+  let slave: SlaveDispatcher;
+
+  beforeEach(() => {
+    slave = new SlaveDispatcher({ scriptTimeLimitMs: 300 });
+    slave.bench.state.config.scripts.libraries = librariesFrom([LIBRARY]);
+  });
+
+  function sayWithPauses(...lines: readonly string[]): readonly string[] {
+    slave.say('CONFIG SET lua-time-limit 10');
+    slave.bench.lookMs = 1;
+    const heard = [...slave.say(...lines)];
+    for (let pause = 0; pause < 8; pause += 1) {
+      slave.bench.wait(100);
+      slave.bench.tick();
+      heard.push(...slave.say());
+    }
+    return heard;
+  }
+
+  it('if it begins again at its first key', () => {
+    expect(slave.say('FCALL count 0 1', 'FCALL count 0 1')).to.deep.equal([':1', ':2']);
+  });
+
+  it('if it is tried when it is queued', () => {
+    expect(slave.say('MULTI', 'FCALL count 0', 'EXEC').at(-1)).to.equal('*1 :1');
+  });
+
+  it('if it fails in a transaction', () => {
+    const replies = slave.say(
+      'MULTI',
+      'FCALL count 1 k',
+      'FCALL count 1 k 1 fail',
+      'FCALL count 1 k',
+      'EXEC',
+    );
+    expect(replies.at(-1)).to.match(/^\*3 :1 -ERR .* :2$/);
+  });
+
+  it('if it passes the threshold', () => {
+    expect(sayWithPauses('FCALL count 1 k 50')).to.deep.equal([':1']);
+  });
+
+  it('if a later command of its transaction passes the threshold', () => {
+    expect(sayWithPauses('MULTI', 'FCALL count 1 k', 'FCALL count 1 k 50', 'EXEC').at(-1)).to.equal(
+      '*2 :1 :2',
+    );
+  });
+
+  it('if its transaction is undone at the time limit', () => {
+    const replies = sayWithPauses(
+      'MULTI',
+      'FCALL count 1 k',
+      'FCALL count 1 k 1e9',
+      'EXEC',
+      'FCALL count 1 k',
+    );
+    expect(replies.at(-1)).to.equal(':1');
   });
 });
