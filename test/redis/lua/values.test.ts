@@ -1,4 +1,8 @@
 /** A function whose run is discarded leaves its library's variables as it found them (protocol, L9). */
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
 import { expect } from 'chai';
 
 import { Failure } from '../../../src/common/reply.ts';
@@ -91,3 +95,19 @@ for (const [form, hotRun] of Object.entries({ closures: undefined, 'translated c
       expect(call('10000').bytes).to.be.above(100_000);
     });
   });
+
+describe('a coroutine that a library keeps', () => {
+  it('does not keep the run that has suspended it, with all that the run has overwritten', async () => {
+    const body = 'kept = coroutine.wrap(function() coroutine.yield(1) end) return kept()';
+    const found = functionsIn(`local kept redis.register_function('f', function() ${body} end)`);
+    if (found instanceof Failure) throw new Error(found.text);
+    const tasks = [taskOf()];
+    const task = new WeakRef(tasks[0]);
+    found[0].run(tasks.splice(0)[0]);
+    await setImmediate();
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc()');
+    expect(task.deref() === undefined).to.equal(true);
+    expect(found[0].run(taskOf()).reply).to.equal(1);
+  });
+});

@@ -15,6 +15,7 @@ import {
   type Instruction,
   takeCall,
 } from './code.ts';
+import { scriptMeterOf } from '../limits.ts';
 import {
   fail,
   failInside,
@@ -22,8 +23,9 @@ import {
   NOWHERE,
   type Result,
   type Resumable,
-  type Run,
+  Run,
   type Site,
+  Table,
   type Value,
 } from '../values.ts';
 
@@ -42,6 +44,18 @@ const LOOP_LEVELS = 4;
 
 /** The implicit return after the last instruction of each function. */
 const RETURN: Instruction = { run: () => NONE, steps: 0, target: undefined, slot: undefined };
+
+/**
+ * The run of a waiting call. Its last run has the values that it has overwritten (protocol, L9), so each coroutine that
+ * a library keeps would otherwise keep the one that it has replaced.
+ */
+const NO_RUN = new Run({
+  meter: scriptMeterOf({ steps: 0, bytes: 0, stringBytes: 0, isOver: () => true }),
+  host: { call: () => undefined, mayCall: () => undefined, log: () => undefined, processorMs: () => 0 },
+  strings: new Table(),
+  site: NOWHERE,
+  seed: 0,
+});
 
 interface Activation {
   readonly instructions: readonly Instruction[];
@@ -195,6 +209,7 @@ export class DeepCalls implements Resumable {
     run.deepValues += activation.weight;
     if (run.deepCalls > CALLS_MAX || run.deepValues > VALUES_MAX) fail(run, 'stack overflow');
     this.#weight += activation.weight;
+    activation.frame.run = NO_RUN;
     this.#waiting.push(activation);
   }
 
@@ -251,7 +266,7 @@ function restoreOf(activation: Activation): () => Activation {
   const { locals, boxes, saved } = copy.frame;
   const slots = { locals: locals.slice(), boxes: boxes.slice(), saved: saved.slice() };
   return () => {
-    Object.assign(copy.frame, slots);
+    Object.assign(copy.frame, slots, { run: NO_RUN });
     return copy;
   };
 }
