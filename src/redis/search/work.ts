@@ -10,6 +10,9 @@ export type Work<Result = void> = Generator<undefined, Result, undefined>;
 /** The number of docs between two yields, for loops that take a few nanoseconds per doc. */
 export const DOCS_PER_STEP = 4096;
 
+/** The number of words, tags or numbers of one document that are indexed between two yields. */
+export const VALUES_PER_STEP = 64;
+
 /** Runs the work until it finishes or `isLate` returns true. Always advances the generator at least once. */
 export function advance<Result>(
   work: Work<Result>,

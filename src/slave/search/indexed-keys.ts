@@ -53,8 +53,8 @@ function namesOf(
     .find(({ listsKeys, isFilled, broken }) => listsKeys && isFilled && broken === undefined);
   if (segment === undefined) return undefined;
   const names: Key[] = [];
-  for (const id of segment.keys.from(start)) {
-    const name = segment.nameOf(id);
+  for (const id of segment.keys.names.from(start)) {
+    const name = segment.keys.nameOf(id);
     if (!name.startsWith(start)) break;
     if (names.push(name) > countMax) return undefined;
   }

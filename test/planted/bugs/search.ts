@@ -15,6 +15,19 @@ export const search: readonly Bug[] = [
     edits: [{ file: `${SEARCH}/index/index-manager.ts`, find: 'index.isAwaited || ', replace: '' }],
   },
   {
+    name: 'kept-doc-keeps-its-expiry',
+    rule: 'Q5',
+    leavesOut: 'A write that changes no indexed value leaves the old expiry time in the index.',
+    test: 'test/redis/search/index/segment.test.ts',
+    edits: [
+      {
+        file: `${SEARCH}/index/segment.ts`,
+        find: 'return this.expiries.set(old, times);',
+        replace: 'return;',
+      },
+    ],
+  },
+  {
     name: 'search-beside-stale-keys',
     rule: 'Q9',
     leavesOut: 'A search begins while keys are stale, and misses acknowledged writes.',

@@ -20,7 +20,7 @@ describe('the indexes of a table', () => {
       const isPut = below(random, 3) > 0;
       keys.delete(key);
       if (isPut) keys.add(key);
-      slave.write(`DEL ${key}`, isPut ? `HSET ${key} n 1` : `SET ${key} text`);
+      slave.write(`DEL ${key}`, isPut ? `HSET ${key} n ${turn}` : `SET ${key} text`);
       if (below(random, 4) === 0) slave.turn();
       if (below(random, 6) === 0)
         expect(slave.say('FT.AGGREGATE i * LOAD 1 __key')[0].match(/d:\d+/g) ?? []).to.deep.equal([...keys]);
@@ -96,7 +96,7 @@ describe('the indexes of a table', () => {
     const textOf = (name: string, words: number): string =>
       Array.from({ length: words }, (_, n) => `${name}a${n}ing`).join();
 
-    it('stem one in slices, in a build and after a write', () => {
+    it('add one in slices, in a build and after a write', () => {
       const slave = new SearchingSlave();
       const terms = (): number => slave.indexNamed('i').segment.fields.text.vocabulary.dictionary.size;
       slave.write(`HSET d:1 t ${textOf('x', 3_000)}`, TEXTS);
@@ -114,7 +114,7 @@ describe('the indexes of a table', () => {
         const slave = new SearchingSlave();
         const client = slave.client();
         const write = (turn: number): void =>
-          slave.write(`HSET d:${turn % keys} n ${turn} t ${textOf('x', 2_000)}`);
+          slave.write(`HSET d:${turn % keys} t ${textOf('x', 2_000)},${turn}`);
         slave.say(TEXTS, COUNT);
         [0, 1, 2].forEach(write);
         const heard = [...client.say(COUNT)];
@@ -135,7 +135,7 @@ describe('the indexes of a table', () => {
         const [key, name] = [`d:${below(random, 6)}`, ['x', 'y', ''][below(random, 3)]];
         texts.delete(key);
         texts.set(key, name);
-        slave.write(`DEL ${key}`, ...(name === '' ? [] : [`HSET ${key} t ${textOf(name, 200)}`]));
+        slave.write(`DEL ${key}`, ...(name === '' ? [] : [`HSET ${key} t ${textOf(name, 200)},${turn}`]));
         if (below(random, 2) === 0) slave.turn();
         if (below(random, 5) > 0) continue;
         const found = slave.say('FT.AGGREGATE i xa199ed LOAD 1 __key')[0].match(/d:\d+/g) ?? [];

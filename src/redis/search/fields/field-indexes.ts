@@ -1,102 +1,34 @@
-/**
- * The per-field indexes of one search index. Each document version is identified by a doc id. A document is read
- * and validated in full before any of its fields is added.
- */
-import { draw, BUFFER_BYTES } from '../../../common/memory/drawing.ts';
-import { invariant, unreachable } from '../../../common/invariant.ts';
-import { CommandError } from '../../keyspace/command-error.ts';
-import {
-  type IndexSchema,
-  type Field,
-  type GeoField,
-  type NumericField,
-  type TagField,
-  type TextField,
-  type VectorField,
-  isIndexedText,
+/** The per-field indexes of one search index. Each document version is identified by a doc id. */
+import { invariant } from '../../../common/invariant.ts';
+import type {
+  IndexSchema,
+  Field,
+  GeoField,
+  NumericField,
+  TagField,
+  VectorField,
 } from '../schema/index-schema.ts';
-import { languageNamed, isUnsupportedLanguage } from '../schema/languages.ts';
-import type { SearchDocument } from '../document.ts';
 import type { DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { PostingLists } from '../structures/posting-lists.ts';
-import { TextIndex } from '../text/text-index.ts';
+import { type FieldText, TextIndex } from '../text/text-index.ts';
 import { VectorIndex } from '../vectors/vector-index.ts';
-import { GeoIndex, pointsOf } from './geo-index.ts';
+import { GeoIndex } from './geo-index.ts';
+import type { FieldValues, IndexedValues } from './indexed-values.ts';
 import { NumericIndex } from './numeric-index.ts';
 import { SortValues } from './sort-values.ts';
 import { TagIndex } from './tag-index.ts';
-import { type ParsedField, ValueReader } from './values.ts';
 import type { Work } from '../work.ts';
-import { withReadLimit, readRefusably } from './read-limit.ts';
-
-export interface Stemming {
-  readonly work: Work;
-  /** The size of the copied texts that `work` holds in memory. */
-  readonly bytes: number;
-}
-
-export interface IndexingFailure {
-  readonly field: Field | undefined;
-  /** The error message, as a binary (latin1) string. */
-  readonly message: string;
-}
-
-/** The pending additions for a doc, which are applied only if all its fields are valid. */
-interface Draft {
-  readonly docId: number;
-  readonly document: SearchDocument;
-  readonly texts: { field: TextField; values: readonly Buffer[] }[];
-  readonly additions: (() => void)[];
-  records: number;
-  /** The size of the decoded values, which `DOCUMENT_MIB_MAX` limits. */
-  bytes: number;
-  language: string;
-  score: number;
-}
 
 /** The heap overhead of one field's index. */
 const FIELD_BYTES = 1500;
 const RECORD_WEIGHT = 12;
-/** An upper bound on the length of a language name. */
-const LANGUAGE_BYTES_MAX = 32;
-
-/**
- * The size limit of a document's field values. Every replica indexes a document without yielding, which can take
- * seconds at this size.
- */
-const DOCUMENT_MIB_MAX = 16;
-/**
- * The overhead charged per value and the fixed size charged per vector, so that the size limit also bounds the number
- * of values and vectors.
- */
-const VALUE_BYTES = 8;
-const VECTOR_BYTES = 64;
-
-const TOO_LARGE = `LIMIT the indexed values of a document have at most ${DOCUMENT_MIB_MAX} MiB`;
-
-const bytesOf = (values: readonly (number | Buffer)[]): number =>
-  values.reduce<number>(
-    (sum, value) => sum + VALUE_BYTES + (typeof value === 'number' ? 0 : value.length),
-    0,
-  );
-
-const firstOf = <Value>(reading: ParsedField<Value>): Value | undefined =>
-  typeof reading === 'object' ? reading.first : undefined;
-
-function copyOf(value: Buffer): Buffer {
-  draw(value.length, BUFFER_BYTES);
-  return Buffer.from(value);
-}
 
 export class FieldIndexes {
   readonly text: TextIndex;
   readonly #schema: IndexSchema;
   readonly #memory: MemoryAccount;
-  readonly #readers: readonly { field: Field; reader: ValueReader }[];
-  readonly #languageReader: ValueReader | undefined;
-  readonly #scoreReader: ValueReader | undefined;
   /** The next three members are indexed by `Field.place`. */
   readonly #indexes: readonly (TagIndex | NumericIndex | GeoIndex | VectorIndex | undefined)[];
   readonly #sortValues: readonly (SortValues | undefined)[];
@@ -112,13 +44,10 @@ export class FieldIndexes {
   #isEmpty = true;
 
   constructor(schema: IndexSchema, memory: MemoryAccount) {
-    const { fields, languageField, scoreField } = schema;
+    const { fields } = schema;
     this.text = new TextIndex(schema, memory);
     this.#schema = schema;
     this.#memory = memory;
-    this.#readers = fields.map((field) => ({ field, reader: new ValueReader(field.identifier) }));
-    this.#languageReader = languageField === undefined ? undefined : new ValueReader(languageField);
-    this.#scoreReader = scoreField === undefined ? undefined : new ValueReader(scoreField);
     this.#indexes = fields.map((field) => this.#newIndex(field));
     this.#sortValues = fields.map((field) =>
       field.kind === 'NUMERIC' || field.flags.has('SORTABLE') ? new SortValues(field, memory) : undefined,
@@ -138,68 +67,21 @@ export class FieldIndexes {
     return RECORD_WEIGHT * (this.text.records + this.#records) + this.#valueBytes;
   }
 
-  /**
-   * Indexes a document. Docs must be added in ascending order. If indexing fails, the doc id may be reused.
-   * @throws CommandError if the memory is exhausted.
-   */
-  add(docId: number, document: SearchDocument): IndexingFailure | undefined {
-    const draft = readRefusably(() => this.#read(this.#draftOf(docId, document), document));
-    if ('message' in draft) return draft;
-    if (this.#isEmpty) this.#memory.take(this.#readers.length * FIELD_BYTES);
+  /** Docs must be added in ascending order, and one at a time. @throws CommandError if the memory is exhausted. */
+  *add(docId: number, { fields, missing, language, score, bytes }: IndexedValues): Work {
+    if (this.#isEmpty) this.#memory.take(this.#indexes.length * FIELD_BYTES);
     this.#isEmpty = false;
-    for (const add of draft.additions) add();
-    this.text.add(docId, draft.texts, draft.language);
-    if (this.#scoreReader !== undefined) this.#scores.set(docId, draft.score);
-    this.#records += draft.records;
-    this.#valueBytes += draft.bytes;
-    return undefined;
-  }
-
-  /** The failure to report for a document that is added, but not in the language that it asks for. */
-  languageFailureOf(document: SearchDocument): IndexingFailure | undefined {
-    const name = this.#languageIn(document);
-    if (name === undefined || !isUnsupportedLanguage(name)) return undefined;
-    const message = `LANGUAGE ${name} is not supported, so the document is indexed in the default language`;
-    return { field: undefined, message };
-  }
-
-  /**
-   * Returns pausable work that stems a document's words before `add` is called. Undefined if the document has no more
-   * text than `bytesMin`, or exceeds `DOCUMENT_MIB_MAX`.
-   */
-  stemmingOf(document: SearchDocument, bytesMin: number): Stemming | undefined {
-    return readRefusably(() => this.#stemmingOf(document, bytesMin));
-  }
-
-  #stemmingOf(document: SearchDocument, bytesMin: number): Stemming | undefined {
-    const draft = this.#draftOf(0, document);
-    for (const { field, reader } of this.#readers) {
-      const isStemmed = isIndexedText(field) && !field.flags.has('NOSTEM');
-      const reading = isStemmed ? reader.strings(document) : undefined;
-      if (!isStemmed || typeof reading !== 'object') continue;
-      draft.texts.push({ field, values: reading.all });
-      draft.bytes += bytesOf(reading.all);
-      if (draft.bytes > DOCUMENT_MIB_MAX << 20) return undefined;
+    const texts: FieldText[] = [];
+    for (const one of fields) {
+      if (one.kind !== 'VECTOR') this.#sortValues[one.field.place]?.add(docId, one.values);
+      if (!isIndexed(one)) continue;
+      if (one.kind === 'TEXT') texts.push({ field: one.field, values: one.values.all });
+      else yield* this.#addField(docId, one);
     }
-    if (draft.bytes <= bytesMin) return undefined;
-    this.#readLanguageAndScore(draft);
-    // Copy the values, because the document's buffers are invalid after a yield.
-    const texts = draft.texts.flatMap(({ values }) => values.map(copyOf));
-    return { work: this.text.vocabulary.learn(texts, draft.language), bytes: draft.bytes };
-  }
-
-  #draftOf(docId: number, document: SearchDocument): Draft {
-    const { language, score } = this.#schema;
-    return {
-      docId,
-      document: withReadLimit(document),
-      texts: [],
-      additions: [],
-      records: 0,
-      bytes: 0,
-      language,
-      score,
-    };
+    if (texts.length > 0) yield* this.text.add(docId, texts, language);
+    for (const { place } of missing) this.#missing.push(place, docId);
+    if (this.#schema.scoreField !== undefined) this.#scores.set(docId, score);
+    this.#valueBytes += bytes;
   }
 
   tags(field: TagField): TagIndex {
@@ -232,7 +114,7 @@ export class FieldIndexes {
 
   /** RediSearch keeps a document's score in 32 bits. */
   scoreOf(docId: number): number {
-    return this.#scoreReader === undefined ? Math.fround(this.#schema.score) : this.#scores.at(docId);
+    return this.#schema.scoreField === undefined ? Math.fround(this.#schema.score) : this.#scores.at(docId);
   }
 
   /** The value by which a doc sorts. The index keeps it only for SORTABLE and NUMERIC fields. */
@@ -253,91 +135,14 @@ export class FieldIndexes {
     return index;
   }
 
-  #read(draft: Draft, unlimited: SearchDocument): IndexingFailure | Draft {
-    let current: Field | undefined;
-    try {
-      this.#readLanguageAndScore(draft);
-      for (const { field, reader } of this.#readers) {
-        current = field;
-        const message = this.#readField(draft, field, reader);
-        if (message !== undefined) return { field, message };
-        if (draft.bytes > DOCUMENT_MIB_MAX << 20) return { field, message: TOO_LARGE };
-        if (field.flags.has('INDEXMISSING') && !reader.isIn(unlimited))
-          draft.additions.push(() => this.#missing.push(field.place, draft.docId));
-      }
-      return draft;
-    } catch (thrown) {
-      // A JSON path that exceeds its limits fails only this document, not the whole index.
-      if (thrown instanceof CommandError) return { field: current, message: thrown.failure.text };
-      throw thrown;
-    }
-  }
-
-  #languageIn(document: SearchDocument): string | undefined {
-    return firstOf(this.#languageReader?.strings(document))?.toString('latin1', 0, LANGUAGE_BYTES_MAX);
-  }
-
-  /** An unknown language or a non-numeric score falls back to the index's default. */
-  #readLanguageAndScore(draft: Draft): void {
-    const name = this.#languageIn(draft.document);
-    if (name !== undefined) draft.language = languageNamed(name) ?? draft.language;
-    draft.score = firstOf(this.#scoreReader?.numbers(draft.document)) ?? draft.score;
-  }
-
-  /** Returns the indexing error, if any. The methods below do the same. */
-  #readField(draft: Draft, field: Field, reader: ValueReader): string | undefined {
-    const { docId, document } = draft;
-    switch (field.kind) {
-      case 'TEXT':
-        return this.#plan(draft, field, reader.strings(document), (values) =>
-          draft.texts.push({ field, values }),
-        );
-      case 'TAG':
-        return this.#plan(draft, field, reader.tags(document), (values) =>
-          this.tags(field).add(docId, values),
-        );
-      case 'NUMERIC':
-        return this.#plan(draft, field, reader.numbers(document), (values) =>
-          this.numbers(field).add(docId, values),
-        );
-      case 'GEO':
-        return this.#readPoints(draft, field, reader.strings(document));
-      case 'VECTOR':
-        return this.#readVectors(draft, field);
-      default:
-        return unreachable(field);
-    }
-  }
-
-  #readPoints(draft: Draft, field: GeoField, reading: ParsedField<Buffer>): string | undefined {
-    const points = typeof reading === 'object' ? pointsOf(reading.all) : reading;
-    if (typeof points !== 'object') return points;
-    return this.#plan(draft, field, reading, () => this.geo(field).add(draft.docId, points));
-  }
-
-  #readVectors(draft: Draft, field: VectorField): string | undefined {
-    const vectors = this.vectors(field).read(draft.document);
-    if (typeof vectors !== 'object') return vectors;
-    draft.additions.push(() => this.vectors(field).add(draft.docId, vectors));
-    draft.records += 1;
-    draft.bytes += (VECTOR_BYTES * vectors.length) / field.dimensions;
-    return undefined;
-  }
-
-  #plan<Value extends number | Buffer>(
-    draft: Draft,
-    field: Field,
-    reading: ParsedField<Value>,
-    index: (values: readonly Value[]) => void,
-  ): string | undefined {
-    if (typeof reading !== 'object') return reading;
-    const isIndexed = reading.all.length > 0 && !field.flags.has('NOINDEX');
-    draft.bytes += bytesOf(reading.all);
-    if (isIndexed && field.kind !== 'TEXT') draft.records += field.kind === 'TAG' ? 1 : reading.all.length;
-    draft.additions.push(() => {
-      this.#sortValues[field.place]?.add(draft.docId, reading);
-      if (isIndexed) index(reading.all);
-    });
-    return undefined;
+  #addField(docId: number, one: Exclude<FieldValues, { kind: 'TEXT' }>): Work {
+    this.#records += one.kind === 'TAG' || one.kind === 'VECTOR' ? 1 : one.values.all.length;
+    if (one.kind === 'TAG') return this.tags(one.field).add(docId, one.values.all);
+    if (one.kind === 'NUMERIC') return this.numbers(one.field).add(docId, one.values.all);
+    if (one.kind === 'GEO') return this.geo(one.field).add(docId, one.points);
+    return this.vectors(one.field).add(docId, one.vectors);
   }
 }
+
+const isIndexed = (one: FieldValues): boolean =>
+  one.kind === 'VECTOR' || (one.values.all.length > 0 && !one.field.flags.has('NOINDEX'));

@@ -25,8 +25,8 @@ export class GeoIndex {
     this.#geohashes = new NumericIndex(memory);
   }
 
-  add(docId: number, points: readonly Point[]): void {
-    this.#geohashes.add(docId, points.map(geohashOf));
+  add(docId: number, points: readonly Point[]): Work {
+    return this.#geohashes.add(docId, geohashesOf(points));
   }
 
   /** An upper bound on the number of matching docs. */
@@ -62,6 +62,10 @@ const onGrid = (index: number, depth: number): number => Math.max(0, Math.min(in
 function geohashOf(point: Point): number {
   const { column, row, depth } = cellOf(point, DEPTH_MAX);
   return scoresIn({ column: onGrid(column, depth), row: onGrid(row, depth), depth })[0];
+}
+
+function* geohashesOf(points: readonly Point[]): Iterable<number> {
+  for (const point of points) yield geohashOf(point);
 }
 
 function selectionOf({ longitude, latitude, meters }: Circle): Selection {

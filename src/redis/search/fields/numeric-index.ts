@@ -3,12 +3,11 @@
  * The values are stored twice: by value, to find the docs in a range, and by doc id, to test the few candidates that
  * the query's other conditions have left.
  */
-import { noteProgress } from '../../../common/progress.ts';
 import type { DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { filtered, ordered, restricted, type Scope } from '../structures/doc-id-lists.ts';
-import { DOCS_PER_STEP, type Work } from '../work.ts';
+import { DOCS_PER_STEP, VALUES_PER_STEP, type Work } from '../work.ts';
 import { type Bucket, NumericBuckets, isInRange, type Range } from './buckets.ts';
 
 export interface Selection {
@@ -32,12 +31,13 @@ export class NumericIndex {
     this.#ends = new Column<Uint32Array>(Uint32Array, memory);
   }
 
-  add(docId: number, values: readonly number[]): void {
+  *add(docId: number, values: Iterable<number>): Work {
     this.#ends.padTo(docId, this.#numbers.length);
+    let count = 0;
     for (const value of values) {
-      noteProgress();
       this.#numbers.push(value);
       this.#buckets.add(value, docId);
+      if ((count += 1) % VALUES_PER_STEP === 0) yield;
     }
     this.#ends.push(this.#numbers.length);
   }

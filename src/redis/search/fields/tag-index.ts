@@ -1,5 +1,4 @@
 /** The index of a TAG field: for each tag, the list of docs (document versions) that have it. */
-import { noteProgress } from '../../../common/progress.ts';
 import type { TagField } from '../schema/index-schema.ts';
 import type { DocIdList, VisibleDocs } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
@@ -9,7 +8,7 @@ import { expand, withPrefix } from '../structures/expansion.ts';
 import { PostingLists } from '../structures/posting-lists.ts';
 import { hasVisibleDoc, type Scope } from '../structures/doc-id-lists.ts';
 import { lowerCaseOf } from '../text/case.ts';
-import type { Work } from '../work.ts';
+import { VALUES_PER_STEP, type Work } from '../work.ts';
 
 /** Longer tags are truncated, because a query cannot pause while it matches a pattern against one tag. */
 const TAG_BYTES_MAX = 65_535;
@@ -40,12 +39,13 @@ export class TagIndex {
   }
 
   /** If the field has no separator, each value is a single tag, and its whitespace is not trimmed. */
-  add(docId: number, values: readonly Buffer[]): void {
-    for (const value of values) {
-      noteProgress();
-      if (this.#field.separator === '') this.#addTag(docId, value, 0, value.length);
-      else this.#addSeparated(docId, value);
-    }
+  *add(docId: number, values: readonly Buffer[]): Work {
+    let tags = 0;
+    for (const value of values)
+      for (let from = 0; from <= value.length;) {
+        from = this.#addNext(docId, value, from) + 1;
+        if ((tags += 1) % VALUES_PER_STEP === 0) yield;
+      }
   }
 
   /**
@@ -77,18 +77,21 @@ export class TagIndex {
     return values;
   }
 
-  #addSeparated(docId: number, value: Buffer): void {
-    const separator = this.#field.separator.charCodeAt(0);
-    for (let from = 0; from <= value.length;) {
-      noteProgress();
-      while (from < value.length && isBlank(value[from])) from += 1;
-      let end = from;
-      while (end < value.length && value[end] !== separator) end += 1;
-      let to = end;
-      while (to > from && isBlank(value[to - 1])) to -= 1;
-      if (to > from || this.#field.flags.has('INDEXEMPTY')) this.#addTag(docId, value, from, to);
-      from = end + 1;
+  /** Adds the tag that begins at `start`, and returns the offset of the separator behind it. */
+  #addNext(docId: number, value: Buffer, start: number): number {
+    if (this.#field.separator === '') {
+      this.#addTag(docId, value, 0, value.length);
+      return value.length;
     }
+    const separator = this.#field.separator.charCodeAt(0);
+    let from = start;
+    while (from < value.length && isBlank(value[from])) from += 1;
+    let end = from;
+    while (end < value.length && value[end] !== separator) end += 1;
+    let to = end;
+    while (to > from && isBlank(value[to - 1])) to -= 1;
+    if (to > from || this.#field.flags.has('INDEXEMPTY')) this.#addTag(docId, value, from, to);
+    return end;
   }
 
   #addTag(docId: number, bytes: Buffer, from: number, end: number): void {

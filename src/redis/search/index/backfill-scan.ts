@@ -32,9 +32,9 @@ export class BackfillScan {
     return this.#current === undefined ? 0 : slotOf(this.#current.name) / SLOTS;
   }
 
-  /** An index that is still stemming the current document, since a long text takes several steps. */
-  get stemming(): SearchIndex | undefined {
-    return this.covering.find((index) => this.filling.has(index) && index.segment.isStemming);
+  /** An index that is still adding the current document, since a large one takes several steps. */
+  get adding(): SearchIndex | undefined {
+    return this.covering.find((index) => this.filling.has(index) && index.segment.isAdding);
   }
 
   /** Moves to the next key, and returns its name. Returns undefined at the end of the table. */

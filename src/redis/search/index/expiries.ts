@@ -26,6 +26,19 @@ const sooner = (one: number, other: number): number =>
 /** The time at which the document disappears: when its key or its last field expires, whichever is sooner. */
 export const endOf = (entry: Entry): number => sooner(entry.expiresAt, lifetimeOf(entry).last);
 
+/** When the first field or the key of a document expires, and when the whole document is gone. */
+export interface ExpiryTimes {
+  readonly first: number;
+  readonly end: number;
+}
+
+const NO_TIMES: ExpiryTimes = { first: NEVER, end: NEVER };
+
+export function expiryTimesOf(entry: Entry): ExpiryTimes {
+  const first = sooner(entry.expiresAt, lifetimeOf(entry).first);
+  return first === NEVER ? NO_TIMES : { first, end: endOf(entry) };
+}
+
 export class Expiries {
   /** For each doc: the earliest expiry time of its key or fields, and the time when the whole document is gone. */
   readonly #firsts: Column<Float64Array>;
@@ -40,18 +53,16 @@ export class Expiries {
     this.#blocks = new Column(Float64Array, memory);
   }
 
-  /** To be called when the doc becomes live. */
-  add(docId: number, entry: Entry): void {
-    const first = sooner(entry.expiresAt, lifetimeOf(entry).first);
-    if (first === NEVER) return;
+  /** To be called when the doc becomes live, and when its times change. */
+  set(docId: number, { first, end }: ExpiryTimes): void {
+    if (first === NEVER) return this.delete(docId);
     const block = Math.floor(docId / BLOCK_DOCS);
     this.#firsts.set(docId, first);
-    this.#ends.set(docId, endOf(entry));
+    this.#ends.set(docId, end);
     this.#blocks.set(block, sooner(this.#blocks.at(block), first));
     this.#next = sooner(this.#next, first);
   }
 
-  /** To be called before a number is used again. */
   delete(docId: number): void {
     if (this.#firsts.at(docId) !== NEVER) this.#firsts.set(docId, NEVER);
   }

@@ -226,11 +226,13 @@ export class IndexManager {
     const finishesKeys = owed > 0;
     index.newMarks = 0;
     // `owed` counts the keys marked stale since the last call. Index one key more, so that the backlog shrinks.
-    while (!isDone() && (owed >= 0 || !isLate())) {
+    // A large document that changes faster than it is added in slices would starve the searches that wait for it.
+    const isUrgent = (): boolean => index.isAwaited && index.segment.isRepeating;
+    while (!isDone() && (owed >= 0 || isUrgent() || !isLate())) {
       noteProgress();
       index.work(this.#source.committed);
       this.#check(index);
-      if (!finishesKeys || !index.segment.isStemming) owed -= 1;
+      if (!finishesKeys || !index.segment.isAdding) owed -= 1;
       if (owed >= 0 && this.#source.clock() > pacedUntil) owed = -1;
     }
     this.#check(index);
@@ -255,10 +257,10 @@ export class IndexManager {
     noteProgress();
     const scan = this.#unbuilt.nextScan(wanted);
     if (scan === undefined) return;
-    const { stemming } = scan;
-    if (stemming !== undefined) {
-      stemming.segment.refreshNext(this.#source.committed);
-      return this.#check(stemming);
+    const { adding } = scan;
+    if (adding !== undefined) {
+      adding.segment.refreshNext(this.#source.committed);
+      return this.#check(adding);
     }
     const name = this.#unbuilt.advance(scan);
     if (name === undefined) return this.#endScan(scan);

@@ -8,7 +8,7 @@ import type { Key } from '../../../common/ids.ts';
 import type { CommandError } from '../../keyspace/command-error.ts';
 import type { IndexSchema } from '../schema/index-schema.ts';
 import type { Failures } from '../schema/info.ts';
-import type { IndexingFailure } from '../fields/field-indexes.ts';
+import type { IndexingFailure } from '../fields/indexed-values.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
 import { Segment } from './segment.ts';
 import type { GuardedView } from './guarded-view.ts';
@@ -138,9 +138,9 @@ export class SearchIndex {
   /** Indexes one stale key, and advances the compaction if one is running. */
   work(committed: GuardedView): void {
     this.segment.refreshNext(committed);
-    // Do not compact while a long text is being stemmed: a finished compaction would discard that work, possibly every
-    // time.
-    if (this.segment.isStemming) return;
+    // Do not compact while a large document is being added: a finished compaction would discard that work, possibly
+    // every time.
+    if (this.segment.isAdding) return;
     if (this.segment.backlog === 0) this.isNew = false;
     for (let step = 0; step < COMPACTION_STEPS && this.#compaction !== undefined; step += 1)
       this.#compact(this.#compaction, committed);
@@ -179,12 +179,14 @@ export class SearchIndex {
   }
 
   #compact({ next, ids }: Compaction, committed: GuardedView): void {
-    if (next.isStemming) return next.refreshNext(committed);
+    if (next.isAdding) return next.refreshNext(committed);
     const { done, value: id } = ids.next();
-    if (done !== true) return id === undefined ? undefined : next.fill(this.segment.nameOf(id), committed);
+    if (done !== true)
+      return id === undefined ? undefined : next.fill(this.segment.keys.nameOf(id), committed);
     next.isFilled = true;
     if (next.backlog > this.segment.backlog) return next.refreshNext(committed);
     if (this.broken !== undefined) return;
+    for (const name of this.segment.overtaken) next.overtaken.add(name);
     this.segment.memory.close();
     this.segment = this.#counting(next);
     this.builtBytes = next.memory.bytes;
@@ -216,7 +218,7 @@ function* keyIdsOf(segment: Segment): Generator<number | undefined, void> {
     keys: { size },
   } = segment;
   for (let docId = 0; docId < end; docId += 1)
-    if (segment.live.has(docId)) yield segment.keyIdOf(docId);
+    if (segment.live.has(docId)) yield segment.docs.keyIdOf(docId);
     else if (docId % SKIPPED_MAX === 0) yield undefined;
   for (let id = 0; id < size; id += 1)
     if (segment.mayExist(id)) yield id;

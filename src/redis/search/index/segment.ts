@@ -2,64 +2,53 @@
  * A segment holds the data of an index: its keys, its docs (one per version of a document), and the indexes of its
  * fields.
  *
- *     a commit ─► the key is stale ─► its document is read ─► the old doc dies, and a new one is appended
+ *     a commit ─► the key is stale ─► its document is read ─┬► the same indexed values: the doc stays
+ *                                                           └► the old doc dies, and a new one is appended
  *
  * Nothing is ever removed, so a paused query stays correct. Dead docs and deleted keys are reclaimed only when the
  * index is compacted into a new `Segment`.
  *
  * Invariants
- *   1. Once `isFilled` is set, every committed document of the index either is stale (queued for indexing) or has
- *      exactly one live doc, for its current version.
- *   2. Stale keys get their docs in the order of their last writes, after all existing docs (protocol, Q14).
+ *   1. Once `isFilled` is set, every committed document of the index either is stale (queued for indexing, or being
+ *      added) or has exactly one live doc, with its current values.
+ *   2. Stale keys get new docs in the order of their last writes, after all existing docs (protocol, Q14).
  *   3. Any error other than one document's indexing failure sets `broken`, after which no query is answered.
  */
 import { apart, OutOfMemory } from '../../../common/memory/drawing.ts';
 import type { Key } from '../../../common/ids.ts';
-import { Deque } from '../../../common/util/deque.ts';
-import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Entry } from '../../keyspace/entry.ts';
 import { isTimed } from '../../keyspace/field-times.ts';
-import { isLarge } from '../../keyspace/pages/large.ts';
 import { CommandError } from '../../keyspace/command-error.ts';
 import type { ReadView } from '../../keyspace/write-set.ts';
 import type { IndexSchema } from '../schema/index-schema.ts';
 import { filterOf } from '../expressions/index-filter.ts';
-import { FieldIndexes, type IndexingFailure, type Stemming } from '../fields/field-indexes.ts';
+import { DocumentReader } from '../fields/document-reader.ts';
+import { FieldIndexes } from '../fields/field-indexes.ts';
+import { digestOf, type IndexedValues, type IndexingFailure } from '../fields/indexed-values.ts';
 import { MemoryAccount, type MemoryPool } from '../../../common/memory/account.ts';
-import { Column } from '../structures/column.ts';
-import { Dictionary } from '../structures/dictionary.ts';
+import { DocTable } from './doc-table.ts';
+import { type Addition, DocWriter } from './doc-writer.ts';
 import { documentOf, entryAt, isOfKeyType } from './documents.ts';
-import { Expiries } from './expiries.ts';
+import { Expiries, type ExpiryTimes, expiryTimesOf } from './expiries.ts';
 import type { GuardedView } from './guarded-view.ts';
+import { type KeyState, KeyTable } from './key-table.ts';
 import { LiveDocs } from './live-docs.ts';
+import { ProvisionalDocs, versionOf } from './provisional-docs.ts';
 import type { Work } from '../work.ts';
-import { RECORD_BYTES_MAX } from '../../../common/limits.ts';
-
-/** A doc for a version that is not committed yet. Only the queries that see this version see the doc. */
-interface Provisional {
-  readonly docId: number;
-  /**
-   * Identifies which uncommitted version of the document the doc indexes. Normally this is a copy of the key's stored
-   * bytes. A large document's content is stored in separate pages, so those bytes do not identify it; the keyspace
-   * `Entry` that the write produced is then kept instead, and compared by reference.
-   */
-  readonly version: Buffer | Entry;
-}
 
 /** Weights estimate the memory used by keys and docs. They determine what fraction of the index is garbage. */
 const KEY_WEIGHT = 32;
-const DOC_WEIGHT = 32;
 
-/** A document whose text exceeds this multiple of the maximum record size is stemmed incrementally. */
-const LONG_TEXT_RECORDS = 4;
+const ABSENT: KeyState = { docId: undefined, digest: 0, weight: 0 };
 
-const STALE_BYTES = 16;
-const PROVISIONAL_BYTES = 200;
+/** A document as a query sees it. The parts are valid until the query pauses. */
+type SeenDocument = () => { readonly entry: Entry; readonly view: ReadView };
 
 export class Segment {
   readonly schema: IndexSchema;
   readonly memory: MemoryAccount;
-  readonly keys: Dictionary;
+  readonly keys: KeyTable;
+  readonly docs: DocTable;
   readonly fields: FieldIndexes;
   readonly live = new LiveDocs();
   readonly expiries: Expiries;
@@ -72,35 +61,19 @@ export class Segment {
   readonly listsKeys: boolean;
   /** Whether the initial build is complete: `fill` has been called for every key that existed beforehand. */
   isFilled = false;
+  /** The keys that were written again while their docs were being added, until their next turn. */
+  readonly overtaken = new Set<Key>();
+  /** Whether the unfinished doc is of a key that was in `overtaken`. */
+  isRepeating = false;
   broken: { readonly error: unknown } | undefined;
   onFailure: ((name: Key, failure: IndexingFailure) => void) | undefined;
   liveWeight = 0;
-  totalWeight = 0;
+  #keysWeight = 0;
   readonly #pool: MemoryPool;
   readonly #filter: ReturnType<typeof filterOf>;
-  readonly #docWeight: number;
-  /** The key id and the weight of each doc. */
-  readonly #keyIds: Column<Uint32Array>;
-  readonly #docWeights: Column<Uint32Array>;
-  /**
-   * Linked lists of each key's docs: the previous doc for each doc, and the last doc for each key. Stored as doc id +
-   * 1; 0 means none.
-   */
-  readonly #earlierDocIds: Column<Uint32Array>;
-  readonly #lastDocIds: Column<Uint32Array>;
-  /**
-   * Three columns indexed by key id: the key's live doc id + 1, its share of `liveWeight`, and the number of times it
-   * is queued in `#stale`.
-   */
-  readonly #docIds: Column<Uint32Array>;
-  readonly #weights: Column<Uint32Array>;
-  readonly #marks: Column<Uint32Array>;
-  readonly #stale = new Deque<number>();
-  readonly #provisional = new KeyMap<Provisional>();
-  /** The key whose long text is being stemmed. It counts as stale, and no other key is indexed before it. */
-  #stemming: (Stemming & { readonly id: number }) | undefined;
-  /** The keys that were written again while being stemmed. From then on they are indexed in one step, or searches could starve. */
-  readonly #oftenWritten = new Set<number>();
+  readonly #reader: DocumentReader;
+  readonly #writer: DocWriter;
+  readonly #provisional: ProvisionalDocs;
 
   constructor(schema: IndexSchema, pool: MemoryPool) {
     const memory = (this.memory = new MemoryAccount(pool));
@@ -108,77 +81,66 @@ export class Segment {
     this.listsKeys = !schema.prefixes.includes('');
     this.#pool = pool;
     this.#filter = filterOf(schema);
-    this.#docWeight = schema.fields.reduce(
-      (sum, field) => sum + (field.kind === 'VECTOR' ? field.dimensions : 0),
-      DOC_WEIGHT,
-    );
-    this.keys = new Dictionary(memory);
+    this.#reader = new DocumentReader(schema);
+    this.keys = new KeyTable(memory);
+    this.docs = new DocTable(memory);
     this.fields = new FieldIndexes(schema, memory);
     this.expiries = new Expiries(memory);
     this.rejectedExpiries = new Expiries(memory);
-    this.#keyIds = new Column(Uint32Array, memory);
-    this.#docWeights = new Column(Uint32Array, memory);
-    this.#earlierDocIds = new Column(Uint32Array, memory);
-    this.#lastDocIds = new Column(Uint32Array, memory);
-    this.#docIds = new Column(Uint32Array, memory);
-    this.#weights = new Column(Uint32Array, memory);
-    this.#marks = new Column(Uint32Array, memory);
+    this.#writer = new DocWriter(schema, this.fields, this.docs, memory);
+    this.#provisional = new ProvisionalDocs(memory);
   }
 
   /** The number of docs, dead ones included. */
   get end(): number {
-    return this.#keyIds.length;
+    return this.docs.end;
+  }
+
+  get totalWeight(): number {
+    return this.#keysWeight + this.#writer.weight + this.#provisional.bytes;
   }
 
   get backlog(): number {
-    return this.#stale.length + Number(this.isStemming);
+    return this.keys.staleCount + Number(this.isAdding);
   }
 
-  /** While this is true, `refreshNext` continues stemming the current key, and `fill` must not be called. */
-  get isStemming(): boolean {
-    return this.#stemming !== undefined;
+  /** While this is true, `refreshNext` goes on with a large document, and `fill` must not be called. */
+  get isAdding(): boolean {
+    return this.#writer.unfinished !== undefined;
   }
 
   /** The stale keys, in the order of their writes. */
   *staleNames(): Iterable<Key> {
-    if (this.#stemming !== undefined) yield this.nameOf(this.#stemming.id);
-    for (const id of this.#stale) yield this.nameOf(id);
+    const { unfinished } = this.#writer;
+    if (unfinished !== undefined) yield this.keys.nameOf(unfinished.keyId);
+    for (const id of this.keys.staleIds) yield this.keys.nameOf(id);
   }
 
-  keyIdOf(docId: number): number {
-    return this.#keyIds.at(docId);
-  }
-
-  nameOf(id: number): Key {
-    return this.keys.textOf(id) as Key; // The dictionary contains nothing but key names.
+  nameOfDoc(docId: number): Key {
+    return this.keys.nameOf(this.docs.keyIdOf(docId));
   }
 
   liveDocIdOf(name: string): number | undefined {
-    const id = this.keys.idOf(name);
-    return id === undefined || this.#docIds.at(id) === 0 ? undefined : this.#docIds.at(id) - 1;
+    const id = this.keys.names.idOf(name);
+    return id === undefined ? undefined : this.keys.docIdOf(id);
   }
 
   /** The doc that a key has in a snapshot. */
   docIdAmong(visible: LiveDocs, name: string): number | undefined {
-    const id = this.keys.idOf(name);
-    let docId = id === undefined ? -1 : this.#lastDocIds.at(id) - 1;
-    while (docId >= 0 && !visible.has(docId)) docId = this.#earlierDocIds.at(docId) - 1;
-    return docId < 0 ? undefined : docId;
+    const id = this.keys.names.idOf(name);
+    return id === undefined ? undefined : this.docs.docIdAmong(visible, id);
   }
 
   /** Whether the key existed when it was last read, or is stale. */
   mayExist(id: number): boolean {
-    return this.#weights.at(id) > 0 || this.#marks.at(id) > 0 || this.#stemming?.id === id;
+    return this.keys.weightOf(id) > 0 || this.keys.isStale(id) || this.#writer.unfinished?.keyId === id;
   }
 
   /** Marks a key as stale after a committed write. `isCollection`: the key may now hold a document. */
   mark(name: Key, isCollection: boolean): void {
     this.#change(() => {
-      const id = isCollection || this.listsKeys ? this.#idOf(name) : this.keys.idOf(name);
-      if (id === undefined) return;
-      this.memory.take(STALE_BYTES);
-      this.#marks.set(id, this.#marks.at(id) + 1);
-      this.#stale.push(id);
+      const id = isCollection || this.listsKeys ? this.#idOf(name) : this.keys.names.idOf(name);
+      if (id !== undefined) this.keys.mark(id);
     });
   }
 
@@ -191,56 +153,52 @@ export class Segment {
     committed.guard?.end();
   }
 
-  /** Dequeues the oldest stale key and reindexes it, unless it is queued again further back. */
+  /** Takes the next step with a large document, or else reindexes the oldest stale key. */
   refreshNext(committed: GuardedView): void {
     this.#change(() => {
-      if (this.#stemming !== undefined) return this.#goOnStemming(this.#stemming, committed);
-      const id = this.#stale.shift();
-      if (id === undefined) return;
-      this.memory.release(STALE_BYTES);
-      this.#marks.set(id, this.#marks.at(id) - 1);
-      if (this.#marks.at(id) === 0) this.#refresh(id, this.nameOf(id), committed);
+      const { unfinished } = this.#writer;
+      if (unfinished !== undefined) {
+        committed.guard?.begin(this.keys.nameOf(unfinished.keyId));
+        return this.#writer.step();
+      }
+      const id = this.keys.takeStale();
+      if (id !== undefined) this.#refresh(id, this.keys.nameOf(id), committed);
     });
     committed.guard?.end();
   }
 
-  /**
-   * Returns a provisional (not live) doc for a document as one query sees it. The doc becomes live if that version is
-   * committed.
-   */
-  provisionalDocIdOf(name: Key, entry: Entry, view: ReadView): number | undefined {
-    const known = this.#provisional.get(name);
-    if (isOfVersion(known, entry)) return known.docId;
-    return this.#change(() => {
-      const docId = this.#append(this.#idOf(name), name, entry, view);
-      if (typeof docId !== 'number') return undefined;
-      // Do not cache the doc of a hash with field TTLs: which fields have expired depends on the time of the query.
-      if (!isTimed(entry))
-        this.#remember(name, { docId, version: isLarge(entry.value) ? entry : Buffer.from(entry.value) });
-      return docId;
+  /** Returns a provisional (not live) doc for a document as one query sees it, or undefined if the index rejects it. */
+  *provisionalDocIdOf(name: Key, seen: SeenDocument): Work<number | undefined> {
+    const known = this.#provisional.find(name, seen().entry);
+    if (known !== undefined) return known.docId;
+    yield* this.#complete(this.#writer.unfinished);
+    const docId = this.#change(() => {
+      // Another large document may have begun during the pause. Waiting for each could take for ever.
+      this.#writer.finish();
+      return this.#beginProvisional(name, seen());
     });
+    yield* this.#complete(this.#writer.unfinished);
+    return docId;
   }
 
-  /** Stems a long text in steps, so that `provisionalDocIdOf` is quick. */
-  *stemAhead(name: Key, entry: Entry, view: ReadView, queryMemory: MemoryAccount): Work {
-    const stemming = this.#change(() => this.#stemmingOf(name, entry, view));
-    if (stemming === undefined) return;
-    queryMemory.take(stemming.bytes);
-    while (this.#change(() => stemming.work.next().done) === false) yield;
-    queryMemory.release(stemming.bytes);
+  *#complete(addition: Addition | undefined): Work {
+    while (addition !== undefined && this.broken === undefined) {
+      yield;
+      if (this.#writer.unfinished === addition) this.#change(() => this.#writer.step());
+      if (this.#writer.unfinished !== addition) return;
+    }
   }
 
-  #remember(name: Key, provisional: Provisional | undefined): void {
-    const bytesOf = (one: Provisional | undefined): number =>
-      one === undefined
-        ? 0
-        : PROVISIONAL_BYTES + name.length + (Buffer.isBuffer(one.version) ? one.version.length : 0);
-    const more = bytesOf(provisional) - bytesOf(this.#provisional.get(name));
-    if (more > 0) this.memory.take(more);
-    else this.memory.release(-more);
-    this.totalWeight += more;
-    if (provisional === undefined) this.#provisional.delete(name);
-    else this.#provisional.set(name, provisional);
+  #beginProvisional(name: Key, { entry, view }: ReturnType<SeenDocument>): number | undefined {
+    const values = this.#read(name, entry, view);
+    if (values === undefined || 'message' in values) return undefined;
+    const { end } = this;
+    const [version, digest] = [versionOf(entry), digestOf(values)];
+    const onAdded = (docId: number): void => {
+      if (version !== undefined) this.#provisional.set(name, { docId, digest, version });
+    };
+    this.#writer.begin({ keyId: this.#idOf(name), onAdded }, values, view);
+    return end;
   }
 
   /**
@@ -258,107 +216,72 @@ export class Segment {
 
   #idOf(name: Key): number {
     const { size } = this.keys;
-    const id = this.keys.add(name);
-    if (id === size) this.totalWeight += KEY_WEIGHT + name.length;
+    const id = this.keys.names.add(name);
+    if (id === size) this.#keysWeight += KEY_WEIGHT + name.length;
     return id;
   }
 
   #refresh(id: number, name: Key, committed: GuardedView): void {
     const entry = entryAt(name, committed);
-    if (isOfKeyType(entry, this.schema)) committed.guard?.begin(name);
-    const stemming = this.#oftenWritten.has(id) ? undefined : this.#stemmingOf(name, entry, committed);
-    if (stemming === undefined) return this.#replaceDoc(id, name, entry, committed);
-    this.memory.take(stemming.bytes);
-    this.#stemming = { id, ...stemming };
-    this.#goOnStemming(this.#stemming, committed);
-  }
-
-  #goOnStemming({ id, work, bytes }: Stemming & { readonly id: number }, committed: GuardedView): void {
-    const name = this.nameOf(id);
-    committed.guard?.begin(name);
-    if (work.next().done !== true) return;
-    this.#stemming = undefined;
-    this.memory.release(bytes);
-    const { end } = this;
-    if (this.#marks.at(id) > 0) this.#oftenWritten.add(id);
-    else this.#replaceDoc(id, name, entryAt(name, committed), committed);
-    if (this.end > end) return;
-    // No doc was added, so charge the stemmed words to the key. They become garbage when the key is next indexed.
-    this.#weights.set(id, this.#weights.at(id) + bytes);
-    this.liveWeight += bytes;
-    this.totalWeight += bytes;
-  }
-
-  #stemmingOf(name: Key, entry: Entry | undefined, view: ReadView): Stemming | undefined {
-    if (this.fields.text.fields.length === 0 || !isOfKeyType(entry, this.schema)) return undefined;
-    if (isOfVersion(this.#provisional.get(name), entry)) return undefined;
-    const bytesMin = LONG_TEXT_RECORDS * Math.min(view.recordBytes ?? Infinity, RECORD_BYTES_MAX);
-    if (!isLarge(entry.value) && entry.value.length <= bytesMin) return undefined;
-    try {
-      const document = documentOf(name, entry, view);
-      return this.#filter?.(name, document) === false
-        ? undefined
-        : this.fields.stemmingOf(document, bytesMin);
-    } catch (error) {
-      // `#append` will hit the same error, and report it.
-      if (error instanceof CommandError) return undefined;
-      throw error;
-    }
-  }
-
-  #replaceDoc(id: number, name: Key, entry: Entry | undefined, committed: ReadView): void {
-    const old = this.#docIds.at(id) - 1;
-    if (old >= 0) this.live.delete(old, this.fields.lengthOf(old));
+    const wasOvertaken = this.overtaken.size > 0 && this.overtaken.delete(name);
     this.rejectedExpiries.delete(id);
-    const docId = isOfKeyType(entry, this.schema) ? this.#addLive(id, name, entry, committed) : undefined;
-    if (this.#provisional.size > 0) this.#remember(name, undefined);
-    this.#docIds.set(id, docId === undefined ? 0 : docId + 1);
-    const weight =
-      entry === undefined
-        ? 0
-        : KEY_WEIGHT + name.length + (docId === undefined ? 0 : this.#docWeights.at(docId));
-    this.liveWeight += weight - this.#weights.at(id);
-    this.#weights.set(id, weight);
+    if (isOfKeyType(entry, this.schema)) this.#refreshDocument(id, name, entry, committed);
+    else this.#setKey(id, entry === undefined ? ABSENT : withoutDoc(name));
+    this.#provisional.delete(name);
+    this.isRepeating = wasOvertaken && this.isAdding;
   }
 
-  #addLive(id: number, name: Key, entry: Entry, committed: ReadView): number | undefined {
-    const known = this.#provisional.get(name);
-    const docId = isOfVersion(known, entry) ? known.docId : this.#append(id, name, entry, committed);
-    if (typeof docId === 'object') this.onFailure?.(name, docId);
-    if (typeof docId !== 'number') {
-      if (isTimed(entry)) this.rejectedExpiries.add(id, entry);
-      return undefined;
+  #refreshDocument(id: number, name: Key, entry: Entry, committed: GuardedView): void {
+    committed.guard?.begin(name);
+    const times = expiryTimesOf(entry);
+    const known = this.#provisional.find(name, entry);
+    if (known !== undefined) return this.#setDoc(id, name, known, times);
+    const values = this.#read(name, entry, committed);
+    const failure = values === undefined || 'message' in values ? values : values.warning;
+    if (failure !== undefined) this.onFailure?.(name, failure);
+    if (values === undefined || 'message' in values) {
+      if (isTimed(entry)) this.rejectedExpiries.set(id, times);
+      return this.#setKey(id, withoutDoc(name));
     }
+    const digest = digestOf(values);
+    const old = this.keys.docIdOf(id);
+    if (old !== undefined && digest === this.keys.digestOf(id)) return this.expiries.set(old, times);
+    const onAdded = (docId: number): void => {
+      this.isRepeating = false;
+      if (this.keys.isStale(id)) this.overtaken.add(name);
+      this.#setDoc(id, name, { docId, digest }, times);
+    };
+    this.#writer.begin({ keyId: id, onAdded }, values, committed);
+  }
+
+  #setDoc(id: number, name: Key, { docId, digest }: Doc, times: ExpiryTimes): void {
+    this.#setKey(id, { docId, digest, weight: KEY_WEIGHT + name.length + this.docs.weightOf(docId) });
     this.live.add(docId, this.fields.lengthOf(docId));
-    this.expiries.add(docId, entry);
-    return docId;
+    this.expiries.set(docId, times);
+  }
+
+  #setKey(id: number, state: KeyState): void {
+    const old = this.keys.docIdOf(id);
+    if (old !== undefined) this.live.delete(old, this.fields.lengthOf(old));
+    this.liveWeight += state.weight - this.keys.weightOf(id);
+    this.keys.set(id, state);
   }
 
   /** Returns undefined if the index's FILTER rejects the document. */
-  #append(id: number, name: Key, entry: Entry, view: ReadView): number | IndexingFailure | undefined {
-    const docId = this.end;
-    const weightBefore = this.fields.weight;
+  #read(name: Key, entry: Entry, view: ReadView): IndexedValues | IndexingFailure | undefined {
     try {
       const document = documentOf(name, entry, view);
-      if (this.#filter?.(name, document) === false) return undefined;
-      const languageFailure = this.fields.languageFailureOf(document);
-      const failure = this.fields.add(docId, document);
-      if (failure !== undefined) return failure;
-      if (languageFailure !== undefined) this.onFailure?.(name, languageFailure);
+      return this.#filter?.(name, document) === false ? undefined : this.#reader.read(document);
     } catch (error) {
-      const { refusal, shortage } = this.#pool;
-      if (!(error instanceof CommandError) || error === refusal || error === shortage) throw error;
+      if (!(error instanceof CommandError)) throw error;
       return { field: undefined, message: error.message };
     }
-    const weight = this.#docWeight + this.fields.weight - weightBefore;
-    this.#keyIds.push(id);
-    this.#earlierDocIds.push(this.#lastDocIds.at(id));
-    this.#lastDocIds.set(id, docId + 1);
-    this.#docWeights.push(weight);
-    this.totalWeight += weight;
-    return docId;
   }
 }
 
-const isOfVersion = (known: Provisional | undefined, entry: Entry): known is Provisional =>
-  Buffer.isBuffer(known?.version) ? known.version.equals(entry.value) : known?.version === entry;
+interface Doc {
+  readonly docId: number;
+  readonly digest: number;
+}
+
+const withoutDoc = (name: Key): KeyState => ({ ...ABSENT, weight: KEY_WEIGHT + name.length });

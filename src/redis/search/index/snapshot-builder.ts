@@ -68,11 +68,7 @@ export class SnapshotBuilder {
     const { segment } = this;
     const { schema, fields } = segment;
     for (const name of this.#pending) {
-      for (const pause of segment.stemAhead(name, this.#entryAt(name), this.#view, memory)) {
-        this.onStep?.(name);
-        yield pause;
-      }
-      const docId = segment.provisionalDocIdOf(name, this.#entryAt(name), this.#view);
+      const docId = yield* this.#provisionalDocIdOf(name);
       if (segment.broken !== undefined) throw segment.broken.error;
       if (docId !== undefined) this.#docIds.add(docId, fields.lengthOf(docId));
       this.onStep?.(name);
@@ -89,13 +85,25 @@ export class SnapshotBuilder {
       end: segment.end,
       count,
       totalLength,
-      keyOf: (docId) => segment.keys.bytesOf(segment.keyIdOf(docId)),
+      keyOf: (docId) => segment.keys.names.bytesOf(segment.docs.keyIdOf(docId)),
       docIdOf: (name) => segment.docIdAmong(this.#docIds, name),
       documentOf: (docId) => {
-        const name = segment.nameOf(segment.keyIdOf(docId));
+        const name = segment.nameOfDoc(docId);
         return documentOf(name, this.#entryAt(name), this.#view, reserve);
       },
     };
+  }
+
+  *#provisionalDocIdOf(name: Key): Work<number | undefined> {
+    const work = this.segment.provisionalDocIdOf(name, () => ({
+      entry: this.#entryAt(name),
+      view: this.#view,
+    }));
+    for (let step = work.next(); ; step = work.next()) {
+      if (step.done === true) return step.value;
+      this.onStep?.(name);
+      yield;
+    }
   }
 
   #entryAt(name: Key): Entry {
@@ -125,7 +133,7 @@ export class SnapshotBuilder {
       if (!this.#docIds.has(docId)) continue;
       this.#hide(docId);
       writeSet.noteLapse(writeSet.expiredUpTo);
-      this.#pending.push(segment.nameOf(segment.keyIdOf(docId)));
+      this.#pending.push(segment.nameOfDoc(docId));
     }
   }
 
@@ -135,7 +143,7 @@ export class SnapshotBuilder {
     for (const id of gone) writeSet.noteLapse(segment.rejectedExpiries.endOf(id));
     for (const id of changed) {
       noteWork();
-      const name = segment.nameOf(id);
+      const name = segment.keys.nameOf(id);
       if (written.has(keyIn(writeSet.databaseMap.stored(0), name))) continue;
       writeSet.noteLapse(writeSet.expiredUpTo);
       this.#pending.push(name);

@@ -3,12 +3,12 @@
  * postings, which say where the term occurs in each document (`occurrences.ts`). Word positions continue from one field
  * to the next, and stop words take no position.
  */
-import { noteProgress } from '../../../common/progress.ts';
 import { type IndexSchema, type TextField, isIndexedText } from '../schema/index-schema.ts';
 import { isVisible, type DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { PostingLists } from '../structures/posting-lists.ts';
+import { VALUES_PER_STEP, type Work } from '../work.ts';
 import { DocumentFrequencies } from './document-frequencies.ts';
 import {
   type ByField,
@@ -31,6 +31,8 @@ export interface FieldText {
 const VALUE_GAP = 99;
 
 const STEM_WEIGHT = 0.2;
+
+const TOKENS_PER_STEP = 512;
 
 const wholeWeightOf = (weight: number): number =>
   Math.min(Math.max(1, Math.floor(Math.fround(weight))), FREQUENCY_MAX) | 0;
@@ -78,14 +80,14 @@ export class TextIndex {
   }
 
   /** Docs must be added in ascending order, and `texts` must be in schema order. */
-  add(docId: number, texts: readonly FieldText[], language: string): void {
+  *add(docId: number, texts: readonly FieldText[], language: string): Work {
     this.#tokensEnd = 0;
     this.#position = 0;
     let length = 0;
-    for (const text of texts) length += this.#readField(text, language);
+    for (const text of texts) length += yield* this.#readField(text, language);
     if (length === 0) return;
     this.#lengths.set(docId, Math.min(length, FREQUENCY_MAX));
-    this.#topFrequencies.set(docId, this.#writeTokens(docId));
+    this.#topFrequencies.set(docId, yield* this.#writeTokens(docId));
   }
 
   /** The document length: the number of words, each weighted by its field. */
@@ -133,33 +135,37 @@ export class TextIndex {
   }
 
   /** Tokenizes a field, and returns its weighted word count. */
-  #readField({ field, values }: FieldText, language: string): number {
+  *#readField({ field, values }: FieldText, language: string): Work<number> {
     const number = this.fields.findIndex(({ place }) => place === field.place);
     if (number < 0) return 0;
     const stems = field.flags.has('NOSTEM') ? undefined : this.vocabulary.stemsIn(language);
     let words = 0;
     for (const [index, value] of values.entries()) {
       if (index > 0) this.#position += VALUE_GAP;
-      words += value.length > 0 ? this.#readWords(value, number, stems) : this.#readEmpty(field, number);
+      if (index % VALUES_PER_STEP === VALUES_PER_STEP - 1) yield;
+      if (value.length === 0) words += this.#readEmpty(field, number);
+      const start = this.#position;
+      for (const tokenizer = new Tokenizer(value); this.#readWords(tokenizer, number, stems);) yield;
+      words += this.#position - start;
     }
     return words * (this.#wordWeights[number] ?? 1);
   }
 
-  #readWords(value: Buffer, field: number, stems: Stems | undefined): number {
+  /** Reads the words of one step. Returns false at the end of the text. */
+  #readWords(tokenizer: Tokenizer, field: number, stems: Stems | undefined): boolean {
     const { vocabulary } = this;
-    const start = this.#position;
-    const tokenizer = new Tokenizer(value);
-    while (tokenizer.next()) {
-      const { normalized, from, to } = tokenizer;
+    for (let words = 0; words < VALUES_PER_STEP; words += 1) {
+      if (!tokenizer.next()) return false;
+      const { text, normalized, from, to } = tokenizer;
       const word =
-        normalized === undefined ? vocabulary.addBytes(value, from, to) : vocabulary.add(normalized);
+        normalized === undefined ? vocabulary.addBytes(text, from, to) : vocabulary.add(normalized);
       if (vocabulary.isStopword(word)) continue;
       const occurrence = occurrenceOf(++this.#position, field);
       this.#addToken(word, occurrence);
       const stem = stems === undefined ? word : vocabulary.addStemOf(word, stems);
       if (stem !== word) this.#addToken(stem, occurrence);
     }
-    return this.#position - start;
+    return true;
   }
 
   /** An empty value takes a position even if it is not indexed. */
@@ -180,11 +186,11 @@ export class TextIndex {
   }
 
   /** Writes the doc's postings, and returns the frequency of its most frequent term. */
-  #writeTokens(docId: number): number {
+  *#writeTokens(docId: number): Work<number> {
     const tokens = this.#tokens.values;
     let top = 0;
     for (let at = 0; at < this.#tokensEnd; at += 2) {
-      noteProgress();
+      if (at > 0 && at % (2 * TOKENS_PER_STEP) === 0) yield;
       top = Math.max(top, this.#writeToken(docId, tokens[at] ?? 0, tokens[at + 1] ?? 0));
     }
     for (let at = 0; at < this.#tokensEnd; at += 2) this.#pending.values[tokens[at] ?? 0] = 0;

@@ -32,17 +32,17 @@ export class Tokenizer {
   to = -1;
   /** The current word, lower-cased and unescaped. Undefined if its raw bytes need no normalizing. */
   normalized: string | undefined;
-  readonly #text: Buffer;
+  readonly text: Buffer;
   readonly #end: number;
 
   constructor(text: Buffer) {
     const zero = text.indexOf(0);
-    this.#text = text;
+    this.text = text;
     this.#end = zero < 0 ? text.length : zero;
   }
 
   get word(): string {
-    return this.normalized ?? this.#text.toString('latin1', this.from, this.to);
+    return this.normalized ?? this.text.toString('latin1', this.from, this.to);
   }
 
   /** Goes to the next word, if there is one. */
@@ -58,7 +58,7 @@ export class Tokenizer {
 
   /** Advances to the next separator, and returns the bitwise OR of the classes of the bytes scanned. */
   #scan(): number {
-    const text = this.#text;
+    const { text } = this;
     const end = this.#end;
     let classes = PLAIN;
     let at = this.to + 1;
@@ -75,8 +75,8 @@ export class Tokenizer {
   }
 
   #normalize(classes: number): string {
-    if (classes === CAPITAL) return this.#text.toString('latin1', this.from, this.to).toLowerCase();
-    const bytes = Buffer.from(this.#text.subarray(this.from, this.to));
+    if (classes === CAPITAL) return this.text.toString('latin1', this.from, this.to).toLowerCase();
+    const bytes = Buffer.from(this.text.subarray(this.from, this.to));
     let length = 0;
     for (let at = 0; at < bytes.length; at++) {
       noteProgress();

@@ -6,8 +6,6 @@ import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { STEMMED_LENGTH_MIN, type Stemmer, stemmerOf } from './stemmer.ts';
-import type { Work } from '../work.ts';
-import { Tokenizer } from './tokenizer.ts';
 
 export const STEM_PREFIX = '+';
 
@@ -16,8 +14,6 @@ const WORD = 0;
 const SHORT_WORD = 1;
 const STOP_WORD = 2;
 const STEM = 3;
-
-const WORDS_PER_STEP = 32;
 
 export interface Stems {
   readonly stemmer: Stemmer;
@@ -45,25 +41,6 @@ export class Vocabulary {
 
   addBytes(bytes: Buffer, from: number, to: number): number {
     return this.#classified(this.dictionary.addBytes(bytes, from, to));
-  }
-
-  /**
-   * Adds the words of these texts and their stems to the vocabulary, without indexing any document. This does most of
-   * the indexing work in advance.
-   */
-  *learn(texts: readonly Buffer[], language: string): Work {
-    const stems = this.stemsIn(language);
-    let words = 0;
-    for (const text of texts) {
-      for (const tokenizer = new Tokenizer(text); tokenizer.next();) {
-        const { normalized, from, to } = tokenizer;
-        this.addStemOf(
-          normalized === undefined ? this.addBytes(text, from, to) : this.add(normalized),
-          stems,
-        );
-        if ((words += 1) % WORDS_PER_STEP === 0) yield;
-      }
-    }
   }
 
   isStopword(term: number): boolean {

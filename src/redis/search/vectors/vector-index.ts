@@ -55,19 +55,15 @@ export class VectorIndex {
     this.#checksums = new Column(Uint32Array, memory);
   }
 
-  /** Returns undefined if the document lacks the field, and an error message if the value cannot be indexed. */
-  read(document: SearchDocument): Vectors | undefined | string {
-    return this.#reader.read(document);
-  }
-
   /** Docs must be added in ascending order. `vectors` may be modified in place. */
-  add(docId: number, vectors: Vectors): void {
+  *add(docId: number, vectors: Vectors): Work {
     const checksum = checksumOf(vectors);
-    this.#forEachNormalized(vectors, (vector) => {
+    for (const vector of this.#normalized(vectors)) {
+      if (vector.byteOffset > vectors.byteOffset) yield;
       this.#quantized.push(vector);
       this.#docIds.push(docId);
       this.#checksums.push(checksum);
-    });
+    }
   }
 
   *nearest(query: Nearest, among: DocIdList | undefined, snapshot: VectorScope): Work<Distances> {
@@ -139,21 +135,21 @@ export class VectorIndex {
   }
 
   #distanceTo(document: SearchDocument, target: Float64Array): number {
-    const vectors = this.read(document);
+    const vectors = this.#reader.read(document);
     invariant(typeof vectors === 'object', 'a row has the vectors with which it was indexed');
     let least = NaN;
-    this.#forEachNormalized(vectors, (vector) => {
+    for (const vector of this.#normalized(vectors)) {
       const distance = distanceOf(vector, target, this.#field);
       if (distance < least || Number.isNaN(least)) least = distance;
-    });
+    }
     return least;
   }
 
-  #forEachNormalized(vectors: Vectors, visit: (vector: Float64Array) => void): void {
+  *#normalized(vectors: Vectors): Iterable<Float64Array> {
     const { dimensions } = this.#field;
     for (let at = 0; at < vectors.length; at += dimensions) {
       noteProgress();
-      visit(normalize(vectors.subarray(at, at + dimensions), this.#field));
+      yield normalize(vectors.subarray(at, at + dimensions), this.#field);
     }
   }
 }

@@ -5,6 +5,7 @@ import { jsonMeterOf } from '../../../../src/redis/datatypes/json/costs.ts';
 import type { TagField } from '../../../../src/redis/search/schema/index-schema.ts';
 import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
+import { DocumentReader } from '../../../../src/redis/search/fields/document-reader.ts';
 import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
 import { nodeOf } from '../../../../src/redis/datatypes/json/document/node.ts';
 import { select } from '../../../../src/redis/datatypes/json/path/selection.ts';
@@ -31,7 +32,10 @@ function indexed(words: string, ...values: readonly unknown[]) {
   const indexes = new FieldIndexes(schema, accountOf());
   const documents = values.map((v) => documentOf(schema.keyType, v === undefined ? {} : { t: 'x', v }));
   return {
-    errors: documents.map((document, docId) => indexes.add(docId, document)?.message),
+    errors: documents.map((document, docId) => {
+      const read = new DocumentReader(schema).read(document);
+      return 'message' in read ? read.message : finished(indexes.add(docId, read));
+    }),
     sortValues: values.map((_, docId) => indexes.sortValueOf(field, docId)),
     scores: values.map((_, docId) => indexes.scoreOf(docId)),
     missing: [...indexes.missing(field)],

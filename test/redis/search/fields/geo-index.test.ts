@@ -13,9 +13,9 @@ describe('a geo index', () => {
       const point = () => ({ longitude: degrees(180), latitude: degrees(85.05112878) });
       const index = new GeoIndex(accountOf());
       const points = upTo(DOC_IDS).map(point);
-      points.forEach((one, docId) => index.add(docId, [one]));
+      points.forEach((one, docId) => finished(index.add(docId, [one])));
       let next = DOC_IDS;
-      const grow = (): void => index.add(next++, upTo(5).map(point));
+      const grow = (): void => finished(index.add(next++, upTo(5).map(point)));
       for (const turn of upTo(46)) {
         const query = { meters: 1.5 ** turn, ...points[draw(DOC_IDS)] };
         const among = draw(3) ? undefined : new Uint32Array(upTo(200));

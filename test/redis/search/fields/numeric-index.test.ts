@@ -12,10 +12,10 @@ describe('a numeric index', () => {
         const number = (): number => [-Infinity, Infinity, -0][draw(15)] ?? (draw(spread) - 1) / 2;
         const index = new NumericIndex(accountOf());
         const model = upTo(DOC_IDS).map(() => upTo(draw(4)).map(number));
-        model.forEach((values, docId) => values.length > 0 && index.add(docId, values));
+        model.forEach((values, docId) => values.length > 0 && finished(index.add(docId, values)));
         const visible = upTo(DOC_IDS).filter(() => draw(9) > 0);
         let next = DOC_IDS;
-        const grow = (): void => index.add(next++, upTo(300).map(number));
+        const grow = (): void => finished(index.add(next++, upTo(300).map(number)));
         for (const turn of upTo(30)) {
           const range = { min: number(), max: number(), includesMin: draw(2) > 0, includesMax: draw(2) > 0 };
           const fits = (value: number): boolean =>

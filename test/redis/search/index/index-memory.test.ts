@@ -112,10 +112,9 @@ describe('indexes with too little memory', () => {
     );
     slave.say(`HSET d:1 t ${'x'.repeat(1_100_000)}`, `HSET h:1 t ${'y'.repeat(20_000)}`, COUNT);
     for (let turn = 0; turn < 60; turn += 1)
-      expect(slave.say('HINCRBY h:1 n 1', 'FT.SEARCH hot * LIMIT 0 0', COUNT).slice(1)).to.deep.equal([
-        '*1 :1',
-        '*1 :1',
-      ]);
+      expect(
+        slave.say(`HSET h:1 t ${'y'.repeat(20_000)}${turn}`, 'FT.SEARCH hot * LIMIT 0 0', COUNT).slice(1),
+      ).to.deep.equal(['*1 :1', '*1 :1']);
   });
 
   describe('with a new one that needs the memory of the old', () => {
@@ -220,7 +219,8 @@ describe('indexes with too little memory', () => {
       crowd.resize('old', size);
       for (let turn = 0; turn < 300; turn += 1) {
         const { segment } = slave.indexNamed('old');
-        if (segment.end > 0) slave.write(`HSET ${segment.nameOf(0)} n ${turn}`);
+        if (segment.end > 0)
+          slave.write(`HSET ${segment.keys.nameOf(0)} t ${String(turn).padEnd(VALUE.length, 'x')}`);
         slave.turn();
         builds.add(segment);
       }
@@ -232,12 +232,12 @@ describe('indexes with too little memory', () => {
 
   it('do not keep rebuilding an updated one for a newer one that never fits', () => {
     const { slave, changes } = new CrowdedSlave({ old: 0, new: 0 });
-    const put = (key: string): void => slave.write(`HSET ${key} t ${VALUE.slice(0, 1_000)}`);
+    const put = (key: string, turn = -1): void => slave.write(`HSET ${key} t ${VALUE.slice(0, 997)}${turn}`);
     for (let n = 0; n < 70; n += 1) put(`old:${n}`);
     slave.write(`HSET new:1 t ${'x'.repeat(950_000)}`);
     finishWork(slave);
     for (let turn = 0; turn < 600; turn += 1) {
-      put(`old:${turn % 70}`);
+      put(`old:${turn % 70}`, turn);
       slave.slave.bench.now += 90;
       slave.turn();
       expect(slave.indexNamed('old').segment.isFilled).to.equal(true);
@@ -274,10 +274,10 @@ describe('indexes with too little memory', () => {
     for (let turn = 0; turn < 400; turn += 1) {
       const { segment } = slave.indexNamed('old');
       if (!segment.isFilled && newer.unloaded === undefined) builds.add(segment);
-      slave.write(`HSET old:0 n ${turn} t ${VALUE.slice(0, 20_000)}`);
+      slave.write(`HSET old:0 t ${VALUE.slice(0, 20_000)}${turn}`);
       // With all its keys stale, the newer index overflows only after its table scan.
       if (newer.unloaded === undefined && newer.segment.keys.size < 31)
-        for (let n = 0; n < 31; n += 1) slave.write(`HSET new:${n} n ${turn} t ${VALUE.slice(0, 34_000)}`);
+        for (let n = 0; n < 31; n += 1) slave.write(`HSET new:${n} t ${VALUE.slice(0, 34_000)}${turn}`);
       slave.turn();
     }
     expect(builds.size).to.equal(0);

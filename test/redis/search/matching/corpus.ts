@@ -2,6 +2,7 @@
 import type { IndexSchema } from '../../../../src/redis/search/schema/index-schema.ts';
 import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import type { SearchDocument } from '../../../../src/redis/search/document.ts';
+import { DocumentReader } from '../../../../src/redis/search/fields/document-reader.ts';
 import { FieldIndexes } from '../../../../src/redis/search/fields/field-indexes.ts';
 import type { Snapshot } from '../../../../src/redis/search/index/snapshot.ts';
 import { match, type Matches, type MatchOptions } from '../../../../src/redis/search/matching/matches.ts';
@@ -45,7 +46,9 @@ export class Corpus {
   }
 
   add(hash: Hash): void {
-    this.fields.add(this.#hashes.push(hash) - 1, documentOf(hash));
+    const docId = this.#hashes.push(hash) - 1;
+    const values = new DocumentReader(this.schema).read(documentOf(hash));
+    if (!('message' in values)) finished(this.fields.add(docId, values));
   }
 
   snapshot(isShown = (_docId: number): boolean => true): Snapshot {

@@ -106,11 +106,8 @@ describe('a query', () => {
     const corpus = new Corpus('SCHEMA a TEXT', [{}]);
     const index = corpus.fields.text;
     const values = [Buffer.from('ant'), Buffer.from('bee')];
-    index.add(
-      0,
-      index.fields.map((field) => ({ field, values })),
-      'english',
-    );
+    const texts = index.fields.map((field) => ({ field, values }));
+    finished(index.add(0, texts, 'english'));
     expect([98, 99].map((slop) => corpus.docIds('ant bee', { slop }))).to.eql([[], [0]]);
   });
 

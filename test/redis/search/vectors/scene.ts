@@ -9,10 +9,12 @@ import {
   VectorIndex,
   type VectorScope,
 } from '../../../../src/redis/search/vectors/vector-index.ts';
+import { VectorReader } from '../../../../src/redis/search/vectors/reading.ts';
 import { advance, type Work } from '../../../../src/redis/search/work.ts';
 import { nodeOf } from '../../../../src/redis/datatypes/json/document/node.ts';
 import { select } from '../../../../src/redis/datatypes/json/path/selection.ts';
 import { pathOf } from '../../../../src/redis/search/paths.ts';
+import { finished } from '../structures/scopes.ts';
 
 const newAccount = (): MemoryAccount =>
   new MemoryAccount({ bytes: 0, bytesMax: Infinity, refusal: searchError('full') });
@@ -73,8 +75,8 @@ export class Scene {
   }
 
   add(document: SearchDocument): void {
-    const vectors = this.#index.read(document);
-    if (typeof vectors === 'object') this.#index.add(this.#documents.length, vectors);
+    const vectors = new VectorReader(this.#field).read(document);
+    if (typeof vectors === 'object') finished(this.#index.add(this.#documents.length, vectors));
     this.#documents.push(document);
   }
 
