@@ -8,6 +8,9 @@ import type { SearchIndex } from './search-index.ts';
 
 const LONG_SCAN_KEYS = 1_000;
 
+/** Indexing a key takes about this many times as long as scanning it. */
+const INDEXING_COST = 16;
+
 export class BackfillScan {
   /** The indexes that this scan fills. One that is reset must be removed, and waits for the next scan. */
   readonly filling: Set<SearchIndex>;
@@ -15,6 +18,7 @@ export class BackfillScan {
   covering: readonly SearchIndex[] = [];
   readonly #entries: Iterator<readonly [Key, Entry]>;
   #current: { readonly name: Key; readonly entry: Entry } | undefined;
+  #scannedKeys = 0;
   #indexedKeys = 0;
 
   constructor(entries: Iterable<readonly [Key, Entry]>, indexes: Iterable<SearchIndex>) {
@@ -37,9 +41,23 @@ export class BackfillScan {
     return this.covering.find((index) => this.filling.has(index) && index.segment.isAdding);
   }
 
+  /**
+   * Removes and returns the indexes that take most of this scan's time, if it also fills smaller ones. Those then need
+   * no longer than it takes to read the table. What the large ones have indexed stays, and their next scan skips it.
+   */
+  releaseLarge(): readonly SearchIndex[] {
+    if (this.#scannedKeys % LONG_SCAN_KEYS !== 0) return [];
+    const docsMin = Math.max(LONG_SCAN_KEYS / 2, this.#scannedKeys / INDEXING_COST);
+    const large = [...this.filling].filter(({ segment }) => segment.end >= docsMin);
+    if (large.length === this.filling.size) return [];
+    for (const index of large) this.filling.delete(index);
+    return large;
+  }
+
   /** Moves to the next key, and returns its name. Returns undefined at the end of the table. */
   advance(): Key | undefined {
     const next = this.#entries.next();
+    this.#scannedKeys += 1;
     this.#current = next.done === true ? undefined : { name: nameOf(next.value[0]), entry: next.value[1] };
     return this.#current?.name;
   }

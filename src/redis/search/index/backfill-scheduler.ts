@@ -1,6 +1,7 @@
 /**
  * Assigns the unbuilt indexes to backfill scans of the table. All indexes that wait share the next scan. It begins when
- * the running ones have ended or proved long, so that a small index does not wait for the end of a large one's build.
+ * the running ones have ended or proved long, and an index that proves large leaves a scan that it shares with small
+ * ones. So a small index does not wait for the end of a large one's build.
  */
 import type { Key } from '../../../common/ids.ts';
 import type { Entry } from '../../keyspace/entry.ts';
@@ -60,6 +61,7 @@ export class BackfillScheduler {
 
   /** Moves a scan to its next key. A scan that throws would appear finished afterwards, so its indexes wait again. */
   advance(scan: BackfillScan): Key | undefined {
+    for (const index of scan.releaseLarge()) this.#waiting.add(index);
     try {
       return scan.advance();
     } catch (error) {

@@ -137,7 +137,7 @@ export class IndexManager {
     const name = bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
     for (const index of candidates) {
       if (!covers(index.schema, name)) continue;
-      if (index.unloaded === undefined || this.#memory.trials.has(index)) index.mark(name, isCollection);
+      if (index.unloaded === undefined || index === this.#memory.retried) index.mark(name, isCollection);
       if (index.hasWork || index.broken !== undefined) this.#busy.add(index);
       this.#makeRoom(OVERDRAFT_SHARE);
     }
@@ -200,25 +200,25 @@ export class IndexManager {
   reload(nowMs: number): void {
     // Marks, and the docs that queries add for uncommitted documents, are not followed by `#check`.
     this.#makeRoom();
-    if (this.#unloaded.size === 0) return this.#memory.endTrials();
-    if (nowMs < this.#reviewAt) return;
-    for (const index of this.#memory.uncompactable()) this.#reset(index, undefined);
-    for (const index of this.#memory.dueCompactions()) {
-      index.beginCompaction();
-      this.#busy.add(index);
-    }
-    for (const index of this.#memory.dueReloads(nowMs))
-      if (index.quarantinedKey === undefined) this.#reset(index, undefined);
-    for (const index of this.#memory.dueTrials(nowMs)) {
-      this.#memory.trials.add(index);
-      this.#unbuilt.add(index);
-    }
+    if (this.#unloaded.size === 0 || nowMs < this.#reviewAt) return;
+    for (const index of this.#memory.wasteful) this.#reclaim(index);
+    const due = this.#memory.dueRetry(nowMs);
+    if (due !== undefined) this.#unbuilt.add((this.#memory.retried = due));
     this.#reviewAt = nowMs + REVIEW_MS;
   }
 
   /** Rebuilds the indexes that were unloaded because this document was in quarantine. */
   release(name: Key): void {
     for (const index of [...this.#unloaded]) if (index.quarantinedKey === name) this.#reset(index, undefined);
+  }
+
+  /** Without room for a compaction, only an index that is mostly garbage is worth making its searches wait. */
+  #reclaim(index: SearchIndex): void {
+    if (index.isCompacting || this.isBuilding) return;
+    if (index.liveBytes < this.#memory.freeBytes) {
+      index.beginCompaction();
+      this.#busy.add(index);
+    } else if (2 * index.liveBytes < index.bytes) this.#reset(index, undefined);
   }
 
   #workOn(index: SearchIndex, isDone: () => boolean, isLate: () => boolean, pacedUntil: number): void {
@@ -243,11 +243,11 @@ export class IndexManager {
   #establish(index: SearchIndex): void {
     index.isEstablished = true;
     if (index.former !== undefined) this.#drop(index.former);
-    if (index.shortage === undefined) return;
-    this.#memory.trials.delete(index);
+    if (index.retry === undefined) return;
+    if (index === this.#memory.retried) this.#memory.retried = undefined;
     this.#unloaded.delete(index);
     index.unloaded = undefined;
-    index.shortage = undefined;
+    index.retry = undefined;
     this.#reviewAt = -Infinity;
     this.#source.onLoadChange?.(index.schema.name, true);
   }
@@ -276,7 +276,6 @@ export class IndexManager {
     this.#reviewAt = -Infinity;
     for (const index of filling) {
       index.segment.isFilled = true;
-      index.builtBytes = index.bytes;
       this.#unbuilt.delete(index);
       this.#busy.add(index);
     }
@@ -300,26 +299,21 @@ export class IndexManager {
 
   #makeRoom(overdraftShare = 0): void {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
-    // Former indexes give way to all others, except trials.
-    if (this.#replacements.size > 0) {
-      for (const index of [...this.#replacements.keys(), ...this.#memory.trials].reverse())
-        if (this.#memory.freeBytes < 0) this.#shrink(index);
-      if (this.#memory.freeBytes >= 0) return;
-    }
-    for (const index of this.#memory.oversized()) this.#shrink(index);
-    for (const index of this.#memory.dueRebuilds()) this.#reset(index, undefined);
+    for (const spare of [this.#memory.retried, ...this.#replacements.keys()])
+      if (spare !== undefined && this.#memory.freeBytes < 0) this.#shrink(spare);
+    if (this.#memory.isOutgrown) for (const index of this.#memory.wasteful) this.#reset(index, undefined);
     for (const victim of this.#memory.victims()) this.#shrink(victim);
   }
 
   /** Only a build shows that an index does not fit: one that was in use may be large only by its garbage or backlog. */
   #shrink(index: SearchIndex): void {
     if (index.isEstablished) return this.#reset(index, undefined);
-    if (index.shortage === undefined) this.#source.onLoadChange?.(index.schema.name, false);
+    if (index.retry === undefined) this.#source.onLoadChange?.(index.schema.name, false);
     this.#unload(index, OVER_LIMIT);
   }
 
   #unload(index: SearchIndex, refusal: CommandError): void {
-    if (index.unloaded === undefined) this.#memory.noteUnloading(index);
+    this.#memory.noteUnloading(index);
     this.#reset(index, refusal);
   }
 
@@ -333,7 +327,6 @@ export class IndexManager {
   }
 
   #drop(index: SearchIndex): void {
-    this.#memory.noteDrop(index);
     this.#forget(index);
     index.drop();
     this.#tree.delete(index);
@@ -347,7 +340,7 @@ export class IndexManager {
     this.#busy.delete(index);
     this.#unbuilt.delete(index);
     this.#unloaded.delete(index);
-    this.#memory.trials.delete(index);
+    if (index === this.#memory.retried) this.#memory.retried = undefined;
     this.#reviewAt = -Infinity;
   }
 }

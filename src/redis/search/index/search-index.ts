@@ -31,14 +31,14 @@ interface Compaction {
   readonly ids: Iterator<number | undefined, void>;
 }
 
-/** What is known about an index that did not fit. */
-interface Shortage {
-  /** The largest size that a build has failed at, and the number of failed builds. Trials do not count. */
-  bytes: number;
-  failures: number;
-  /** When the shortage was first noticed, and when `bytes` and `failures` are next forgotten. */
-  since?: number;
-  expiresAt?: number;
+/** When an unloaded index is built again. */
+interface Retry {
+  /** The number of retries that have failed. */
+  readonly failures: number;
+  /** The memory that the last build took. */
+  readonly bytes: number;
+  /** Undefined until the pause has begun. */
+  at?: number;
 }
 
 export class SearchIndex {
@@ -52,7 +52,7 @@ export class SearchIndex {
   readonly answeredByFormer = new Map<number, boolean>();
   /**
    * The error that searches get while the index is unloaded, after an internal error, for lack of memory, or for its
-   * schema's `parseError`. Its segment stays empty then, except during a trial (`index-memory.ts`).
+   * schema's `parseError`. Its segment stays empty then, except during a retry (`index-memory.ts`).
    */
   unloaded: CommandError | undefined;
   /** The document for whose quarantine the index is unloaded, if that is the reason (protocol, B6). */
@@ -72,9 +72,7 @@ export class SearchIndex {
   isEstablished = false;
   isDropped = false;
   /** Set from when the index is unloaded until it is complete again. */
-  shortage: Shortage | undefined;
-  /** The size of the segment when it was built or compacted, and so had no garbage. */
-  builtBytes = 0;
+  retry: Retry | undefined;
   uses = 0;
   readonly dialects = new Set<number>();
   failures: Failures | undefined;
@@ -99,16 +97,6 @@ export class SearchIndex {
     return isFilled ? (memory.bytes * liveWeight) / Math.max(1, totalWeight) : memory.bytes;
   }
 
-  /**
-   * An upper bound on the memory that a rebuild would free. The amount of garbage is only estimated, so if there is
-   * any, all growth since the last build counts as reclaimable.
-   */
-  get reclaimableBytes(): number {
-    const { isFilled, liveWeight, totalWeight } = this.segment;
-    const hasGarbage = isFilled && liveWeight < totalWeight;
-    return this.bytes - Math.min(this.liveBytes, hasGarbage ? this.builtBytes : Infinity);
-  }
-
   get broken(): Segment['broken'] {
     return this.segment.broken ?? this.#compaction?.next.broken;
   }
@@ -116,6 +104,10 @@ export class SearchIndex {
   /** Whether the index reflects all committed writes. */
   get isCurrent(): boolean {
     return this.segment.isFilled && this.segment.backlog === 0 && this.broken === undefined;
+  }
+
+  get isCompacting(): boolean {
+    return this.#compaction !== undefined;
   }
 
   get hasWork(): boolean {
@@ -189,7 +181,6 @@ export class SearchIndex {
     for (const name of this.segment.overtaken) next.overtaken.add(name);
     this.segment.memory.close();
     this.segment = this.#counting(next);
-    this.builtBytes = next.memory.bytes;
     this.#compaction = undefined;
   }
 

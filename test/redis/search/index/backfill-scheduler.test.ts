@@ -29,3 +29,19 @@ describe('the builds of several indexes', () => {
     expect(slave.indexNamed('c').segment.isFilled).to.equal(true);
   });
 });
+
+describe('a small index that is built together with a large one', () => {
+  it('answers long before the large one, which still gets each document once', () => {
+    const slave = new SearchingSlave({ sliceSteps: 200 });
+    slave.write(...documents(4_000), ...documents(3, 's:'), create('large', 'd:'), create('small', 's:'));
+    while (!slave.state.replicas[0].table.search || !slave.indexNamed('small').isCurrent) {
+      slave.turn();
+      slave.state.replicas[0].table.search.indexManager.catchUp(slave.indexNamed('small'), () => false);
+    }
+    expect(slave.indexNamed('large').segment.end).to.be.below(1_500);
+    expect(slave.say('FT.SEARCH large * LIMIT 0 0', 'FT.SEARCH small * LIMIT 0 0').join()).to.equal(
+      '*1 :4000,*1 :3',
+    );
+    expect(slave.indexNamed('large').segment.end).to.equal(4_000);
+  });
+});

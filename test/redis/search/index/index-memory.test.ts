@@ -17,7 +17,7 @@ function finishWork(slave: SearchingSlave): void {
   }
 }
 
-/** Lets enough time pass for so many rounds of trials. */
+/** Lets enough time pass for so many retries after the first pause. */
 function passRounds(slave: SearchingSlave, count: number): void {
   for (let round = 0; round < count; round += 1) {
     finishWork(slave);
@@ -26,7 +26,7 @@ function passRounds(slave: SearchingSlave, count: number): void {
   finishWork(slave);
 }
 
-/** Lets enough time pass for all failures to expire. */
+/** Lets enough time pass for the longest pause between retries. */
 function passDay(slave: SearchingSlave): void {
   finishWork(slave);
   slave.slave.bench.now += 86_400_000;
@@ -93,6 +93,7 @@ describe('indexes with too little memory', () => {
     const slave = new SearchingSlave({ sliceSteps: Infinity, indexMemoryBytes: 150_000 });
     const many = documents(3_000);
     slave.say(CREATE, 'FT.CREATE small PREFIX 1 s: SCHEMA n NUMERIC', 'HSET s:1 n 1');
+    finishWork(slave);
     slave.write(...many);
     expect(slave.say(COUNT, 'FT.SEARCH small * LIMIT 0 0').join()).to.match(
       /^-LIMIT .*--index-memory.*,\*1 :1$/,
@@ -163,11 +164,11 @@ describe('indexes with too little memory', () => {
     slave.write('DEL j:1');
     for (let turn = 0; turn < 5; turn += 1) slave.turn();
     slave.slave.bench.now += 1_000;
-    slave.turn();
+    finishWork(slave);
     expect(slave.say(COUNT)).to.deep.equal(['*1 :1']);
   });
 
-  it('keep the older one through FT.ALTER, restarts and the trials of a newer one', () => {
+  it('keep the older one through FT.ALTER, restarts and the retries of a newer one', () => {
     const crowd = new CrowdedSlave({ old: 6, new: 6 });
     crowd.slave.write('FT.ALTER old SCHEMA ADD n NUMERIC');
     crowd.restart();
@@ -211,7 +212,7 @@ describe('indexes with too little memory', () => {
     [7, 'old'],
     [8, 'new'],
   ])
-    it(`back off while updates overflow each build of ${size} documents, and end with the ${outcome} one`, () => {
+    it(`back off while updates overflow each build of ${size} documents, and start with the ${outcome} one`, () => {
       const crowd = new CrowdedSlave({ old: 7, new: 7 });
       const { slave } = crowd;
       const builds = new Set();
@@ -226,7 +227,7 @@ describe('indexes with too little memory', () => {
       }
       expect(builds.size).to.be.at.most(12);
       expect(crowd.loaded).to.deep.equal(['new']);
-      passDay(slave);
+      crowd.restart();
       expect(crowd.loaded).to.deep.equal([outcome]);
     });
 
@@ -245,14 +246,15 @@ describe('indexes with too little memory', () => {
     expect(changes).to.deep.equal(['-new']);
   });
 
-  it('bring the older one back if short-lived keys overflow its table scan', () => {
+  it('bring the older one back at a start, if short-lived keys have overflowed its table scan', () => {
     const crowd = new CrowdedSlave({ old: 7, new: 7 });
     crowd.slave.write('FT.ALTER old SCHEMA ADD n NUMERIC');
     for (let n = 0; n < 500; n += 1) {
       const key = `old:${n}${'k'.repeat(1_000)}`;
       crowd.slave.write(`SET ${key} 1`, `DEL ${key}`);
     }
-    passRounds(crowd.slave, 6);
+    passRounds(crowd.slave, 2);
+    crowd.restart();
     expect(crowd.loaded).to.deep.equal(['old']);
   });
 
@@ -284,7 +286,7 @@ describe('indexes with too little memory', () => {
     expect(crowd.loaded).to.deep.equal(['old']);
   });
 
-  it('interrupt a newer one only three times in an hour for older ones that never fit', () => {
+  it('retry older ones that never fit ever more rarely, and never interrupt a newer one for them', () => {
     const { slave } = new CrowdedSlave({ a: 8, b: 8, c: 8, new: 7 });
     const builds = new Set();
     for (let seconds = 0; seconds < 3_600; seconds += 30) {
@@ -293,7 +295,8 @@ describe('indexes with too little memory', () => {
       expect(slave.indexNamed('new').isCurrent).to.equal(true);
       builds.add(slave.indexNamed('new').segment);
     }
-    expect(builds.size).to.equal(1 + 3);
+    expect(builds.size).to.equal(1);
+    for (const name of 'abc') expect(slave.indexNamed(name).retry.failures).to.be.within(6, 10);
   });
 
   it('rebuild one that is mostly garbage and has no room for a compaction, to load another', () => {
@@ -322,7 +325,7 @@ describe('indexes with too little memory', () => {
   });
 
   for (let seed = 1; seed <= 20; seed += 1)
-    it(`come to rest with the oldest that fit, also after a restart (seed ${seed})`, () => {
+    it(`come to rest with all that fit in free memory, and start with the oldest that fit (seed ${seed})`, () => {
       const random = prng(seed);
       const crowd = new CrowdedSlave({ first: 1 });
       const { slave, sizes, changes } = crowd;
@@ -341,7 +344,8 @@ describe('indexes with too little memory', () => {
       expect(changes.splice(0)).not.to.include('-first');
       passRounds(slave, sizes.size);
       expect(changes).to.deep.equal([]);
-      crowd.expectOldestThatFit();
+      for (const [name, size] of sizes)
+        if (!crowd.loaded.includes(name)) expect(size, name).to.be.above(ROOM - usedRoom());
       crowd.restart();
       crowd.expectOldestThatFit();
     });
