@@ -25,7 +25,7 @@ export const vectorLoops: Plugin = {
       contents: `
         import { lazyLoopsOf } from './wasm-loops.ts';
         export * from '${LOOPS}.ts';
-        export const { dotProducts, differingBits } = lazyLoopsOf(new Uint8Array([${(await assembleLoops()).join()}]));`,
+        export const { dotProducts } = lazyLoopsOf(new Uint8Array([${(await assembleLoops()).join()}]));`,
     }));
   },
 };

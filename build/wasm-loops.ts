@@ -4,7 +4,7 @@
  */
 import * as plain from '../src/redis/search/vectors/loops.ts';
 
-type Loops = Pick<typeof plain, 'dotProducts' | 'differingBits'>;
+type Loops = Pick<typeof plain, 'dotProducts'>;
 
 type Exports = Record<keyof Loops, (page: number, width: number, places: number, placesEnd: number) => void>;
 
@@ -35,7 +35,6 @@ export function lazyLoopsOf(binary: Uint8Array): Loops {
   };
   return {
     dotProducts: (...args) => (loops ??= start()).dotProducts(...args),
-    differingBits: (...args) => (loops ??= start()).differingBits(...args),
   };
 }
 
@@ -46,18 +45,15 @@ export function loopsOf(binary: Uint8Array): Loops {
   const { exports } = new WebAssembly.Instance(new WebAssembly.Module(binary), { loops: { memory } });
   const ownPlaces = new Int32Array(memory.buffer, PLACES_AT);
   const ownPage = new Uint8Array(memory.buffer, PAGE_AT);
-  const loopOf =
-    <Query extends Int16Array | Uint8Array>(name: keyof Loops, ownQuery: Query): plain.Loop<Query> =>
-    (query, page, places, results) => {
+  const ownQuery = new Int16Array(memory.buffer);
+  return {
+    dotProducts(query, page, places, results) {
       ownQuery.set(query);
       ownPlaces.set(places);
       copyVectors(page, places, query.length, ownPage);
-      exports[name](PAGE_AT, query.length, PLACES_AT, PLACES_AT + places.byteLength);
+      exports.dotProducts(PAGE_AT, query.length, PLACES_AT, PLACES_AT + places.byteLength);
       results.set(ownPlaces.subarray(0, places.length));
-    };
-  return {
-    dotProducts: loopOf<Int16Array>('dotProducts', new Int16Array(memory.buffer)),
-    differingBits: loopOf<Uint8Array>('differingBits', new Uint8Array(memory.buffer)),
+    },
   };
 }
 

@@ -32,6 +32,8 @@ const SHARES = {
   /** The gateway and the backup's client, often on the same host, spend about as much time on each page again. */
   backup: { pauseFactor: 12 },
   scrub: { pauseFactor: 30 },
+  /** Saving search indexes, and adding a few vectors to a graph. Each writes a whole file. */
+  indexCache: { pauseFactor: 20 },
 } satisfies Record<string, Share>;
 
 type SharedWork = keyof typeof SHARES;

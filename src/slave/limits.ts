@@ -62,11 +62,21 @@ export interface Limits {
    * (`serving/reads/long-replies.ts`).
    */
   readonly answer: { readonly wholeElements: number; readonly elements: number; readonly bytes: number };
-  /**
-   * Searches run in time slices, each of at most `sliceSteps` steps. A search index with less than `garbageBytes` of
-   * garbage is not compacted.
-   */
-  readonly search: { readonly sliceSteps: number; readonly garbageBytes: number };
+  readonly search: {
+    /** Searches run in time slices, each of at most this many steps. */
+    readonly sliceSteps: number;
+    /** An index with less garbage is not compacted. */
+    readonly garbageBytes: number;
+    /** How often the cache looks for indexes to save, and for graphs to build. */
+    readonly reviewMs: number;
+    /** An index with fewer changed documents is not saved again. */
+    readonly savedChanges: number;
+    /**
+     * A field with fewer than `vectorsMin` vectors has no graph. One graph has at most `blockVectors`, since opening it
+     * holds up clients, and is rebuilt for no fewer than `addedMin` new ones.
+     */
+    readonly graph: { readonly vectorsMin: number; readonly blockVectors: number; readonly addedMin: number };
+  };
   /** With `raft`, members campaign this fraction of a lease time apart, to avoid split votes (R7). */
   readonly staggerShare: number;
 }
@@ -89,6 +99,12 @@ export const LIMITS: Limits = {
   damagedBytes: 128 << 20,
   recordBytes: RECORD_BYTES_MAX,
   answer: { wholeElements: 4_096, elements: 512, bytes: 1 << 20 },
-  search: { sliceSteps: 10_000, garbageBytes: 256 << 10 },
+  search: {
+    sliceSteps: 10_000,
+    garbageBytes: 256 << 10,
+    reviewMs: 1_000,
+    savedChanges: 1_000,
+    graph: { vectorsMin: 10_000, blockVectors: 131_072, addedMin: 256 },
+  },
   staggerShare: 1 / 8,
 };

@@ -1,4 +1,7 @@
 /** The seeded documents and queries of `search.ts`. All are encoded before a clock starts, so that sending them costs little. */
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+
 import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import type { Args } from '../support/clients/bulk-client.ts';
@@ -15,7 +18,7 @@ const WORDS_PER_TEXT = 20;
 const OWNERS = 1_000;
 const PRICES = 1_000_000;
 const TOPICS = 1_000;
-const VECTOR_QUERIES = 20;
+const VECTOR_QUERIES = 40;
 const NEAREST = 10;
 export const STEPS_PER_THREAD = 10;
 
@@ -85,6 +88,13 @@ export const SETS = queriesOf((random) => ['SET', `string:${below(random, QUERIE
 export const vectorsIndexOf = (dimensions: number): string =>
   `FT.CREATE vectors PREFIX 1 vector: SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM ${dimensions} DISTANCE_METRIC COSINE`;
 
+/** The vectors to store, which are drawn in order, and those to search for. */
+export interface VectorSource {
+  readonly dimensions: number;
+  readonly targets: readonly Float32Array[];
+  next(): Float32Array;
+}
+
 export interface Vectors {
   readonly batches: readonly Batch[];
   readonly queries: readonly Buffer[];
@@ -105,11 +115,45 @@ function withNoise(centre: Float32Array, random: Prng): Float32Array {
 }
 
 /** A vector is its topic plus noise of the same length. */
-export function vectorsOf(count: number, dimensions: number): Vectors {
+export function madeVectors(dimensions: number): VectorSource {
   const random = prng(3);
   const topics = times(TOPICS, () => withNoise(new Float32Array(dimensions), random));
   const next = (): Float32Array => withNoise(topics[below(random, TOPICS)], random);
-  const targets = times(VECTOR_QUERIES, next);
+  return { dimensions, targets: times(VECTOR_QUERIES, next), next };
+}
+
+const PICTURES = '/usr/share/datasets/fashion-mnist';
+const SIDE = 28;
+const IDX_HEAD_BYTES = 16;
+
+/** The 70,000 pictures of Zalando's Fashion-MNIST, from Debian's `dataset-fashion-mnist`, and then the same mirrored. */
+export function pictures(): VectorSource {
+  const dimensions = SIDE * SIDE;
+  const read = (name: string): Buffer =>
+    gunzipSync(readFileSync(`${PICTURES}/${name}-images-idx3-ubyte.gz`)).subarray(IDX_HEAD_BYTES);
+  const pixels = Buffer.concat([read('t10k'), read('train')]);
+  const pictureAt = (at: number): Float32Array =>
+    new Float32Array(pixels.subarray(at * dimensions, (at + 1) * dimensions));
+  const stored = pixels.length / dimensions - VECTOR_QUERIES;
+  let drawn = 0;
+  const next = (): Float32Array => {
+    const picture = pictureAt(VECTOR_QUERIES + (drawn % stored));
+    if (drawn++ >= stored) times(SIDE, (row) => picture.subarray(row * SIDE, (row + 1) * SIDE).reverse());
+    return picture;
+  };
+  return { dimensions, targets: times(VECTOR_QUERIES, pictureAt), next };
+}
+
+/** Redis' vector sets, with their defaults. */
+export function vectorSetOf(count: number, { targets, next }: VectorSource): Omit<Vectors, 'nearest'> {
+  const blobOf = ({ buffer }: Float32Array): Args => ['vectors', 'FP32', Buffer.from(buffer)];
+  return {
+    batches: batchesOf(count, (at) => [['VADD', ...blobOf(next()), `vector:${at}`]]),
+    queries: targets.map((target) => encodeCommand(['VSIM', ...blobOf(target), 'COUNT', `${NEAREST}`])),
+  };
+}
+
+export function vectorsOf(count: number, { targets, next }: VectorSource): Vectors {
   const best = targets.map((): { key: string; score: number }[] => []);
   const batches = batchesOf(count, (at) => {
     const key = `vector:${at}`;

@@ -1,4 +1,7 @@
 /** A server that `search.ts` measures, with the clients that ask it. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
 import type { Reply } from '../../src/common/reply.ts';
 import { decodeReply } from '../../src/redis/resp/decoder.ts';
 import { beginningOf, BulkClient } from '../support/clients/bulk-client.ts';
@@ -13,6 +16,8 @@ const LOADERS = 4;
 const BUILD_MS_MAX = 3_600_000;
 const IDLE_LOOK_MS = 250;
 const IDLE_LOOKS_MAX = 40;
+/** Longer than the pause between two saves of a large index. */
+const CALM_SECONDS = 20;
 const MINUS = 0x2d;
 
 function checked(reply: Buffer): Buffer {
@@ -80,6 +85,17 @@ export class Side {
       const before = await this.processorMs();
       await pause(IDLE_LOOK_MS);
       if ((await this.processorMs()) - before < IDLE_LOOK_MS / 5) return;
+    }
+  }
+
+  /** Waits until Piazza's cache of indexes is at rest: no graph is being built, and no file has changed for a while. */
+  async untilSaved(): Promise<void> {
+    const folder = join(this.server.dir, 'piazza-server/slave/indexes');
+    const filesOf = (): string => (existsSync(folder) ? readdirSync(folder).join() : '');
+    for (let calm = 0; calm < CALM_SECONDS;) {
+      const [files, before] = [filesOf(), await this.processorMs()];
+      await pause(1_000);
+      calm = files !== '' && files === filesOf() && (await this.processorMs()) - before < 200 ? calm + 1 : 0;
     }
   }
 

@@ -3,10 +3,14 @@
  *
  *   npm run bench -- search [--beside PORT] [--documents 100000] [--dimensions 128] [--checkpoints 100000]
  *                           [--seconds 2] [--rounds 3] [--only 'tag|vectors'] [--only-beside 'documents|SET']
+ *                           [--pictures] [--vector-sets]
  *
  * Each phase has a new `piazza-server`, and empties the other server at its end. `--only` chooses rows, and `--only-beside` those
  * of them that the other server gets. The servers take turns: after a warm-up of equal length, a row's seconds are divided among
  * its rounds, of which the median is shown. µs: the server's processor time for one operation.
+ *
+ * `--pictures` takes real vectors of 784 dimensions, from Debian's `dataset-fashion-mnist`. With `--vector-sets`, the other
+ * server is a Redis 8, and gets the vectors by `VADD` and `VSIM`.
  */
 import { parseArgs } from 'node:util';
 
@@ -23,10 +27,14 @@ import {
   DOCUMENT_QUERIES,
   DOCUMENTS_INDEX,
   documentsOf,
+  madeVectors,
+  pictures,
   SETS,
   STEPS_PER_THREAD,
   type Vectors,
+  vectorSetOf,
   vectorsIndexOf,
+  type VectorSource,
   vectorsOf,
 } from './search-data.ts';
 import { Side } from './search-side.ts';
@@ -41,6 +49,8 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '3' },
     only: { type: 'string', default: '' },
     'only-beside': { type: 'string', default: '' },
+    pictures: { type: 'boolean', default: false },
+    'vector-sets': { type: 'boolean', default: false },
   },
 });
 
@@ -113,11 +123,12 @@ async function load(
   }
 }
 
-/** The times count from the start of the process. */
-async function rebuild(side: Side, index: string): Promise<void> {
-  const row = `${index}: rebuild`;
+/** Kills the server once it has saved its indexes. The times count from the start of the next process. */
+async function restart(side: Side, index: string): Promise<void> {
+  const row = `${index}: start`;
   if (side.server === undefined || !isChosen(row)) return;
-  await side.server.stop();
+  await side.untilSaved();
+  await side.server.kill();
   const began = performance.now();
   const seconds = (): number => (performance.now() - began) / 1_000;
   await side.server.start();
@@ -143,7 +154,7 @@ async function measureDocuments(sides: readonly Side[]): Promise<void> {
   for (const side of sides) await side.ask(DOCUMENTS_INDEX);
   await load(sides, 'documents', documentsOf(DOCUMENTS), DOCUMENTS);
   await interleave(sides, QUERY_ROWS);
-  await rebuild(sides[0], 'documents');
+  await restart(sides[0], 'documents');
   // The other server cannot be restarted from here, so both also index the documents that they have.
   for (const side of sidesFor('documents: FT.CREATE', sides)) {
     await side.ask('FT.DROPINDEX documents');
@@ -161,17 +172,36 @@ async function recallOf(side: Side, { queries, nearest }: Vectors): Promise<numb
   return hits / nearest.flat().length;
 }
 
+const newVectors = (): VectorSource =>
+  values.pictures ? pictures() : madeVectors(Number(values.dimensions));
+
+async function loadVectors(side: Side, vectors: Vectors, dimensions: number): Promise<Vectors> {
+  if (side.server === undefined && values['vector-sets']) {
+    const set = vectorSetOf(DOCUMENTS, newVectors());
+    note('vectors: loading', side, await timeOf(side, DOCUMENTS, () => side.load(set.batches)));
+    return { ...vectors, ...set };
+  }
+  await side.ask(vectorsIndexOf(dimensions));
+  await load([side], 'vectors', vectors.batches, DOCUMENTS);
+  if (side.server) note('vectors: graphs', side, await timeOf(side, DOCUMENTS, () => side.untilSaved()));
+  return vectors;
+}
+
 async function measureVectors(sides: readonly Side[]): Promise<void> {
   const row = 'vectors: nearest';
-  const vectors = vectorsOf(DOCUMENTS, Number(values.dimensions));
-  for (const side of sides) await side.ask(vectorsIndexOf(Number(values.dimensions)));
-  await load(sides, 'vectors', vectors.batches, DOCUMENTS);
-  await interleave(sides, { [row]: (side) => rateOf(side, side.askers(vectors.queries, SEARCHERS)) });
+  const source = newVectors();
+  const vectors = vectorsOf(DOCUMENTS, source);
+  const loaded = new Map<Side, Vectors>();
+  for (const side of sides) loaded.set(side, await loadVectors(side, vectors, source.dimensions));
+  const askersOf = (side: Side): readonly Asker[] => side.askers(loaded.get(side).queries, SEARCHERS);
+  await interleave(sides, { [row]: (side) => rateOf(side, askersOf(side)) });
   for (const side of sidesFor(row, sides)) {
-    const work = (): Promise<Rate> => closedLoad(side.askers(vectors.queries, SEARCHERS), ROUNDS * ROUND_MS);
-    note(row, side, { recall: await recallOf(side, vectors), ...waitsOf(await side.waitsDuring(work)) });
+    const work = (): Promise<Rate> => closedLoad(askersOf(side), ROUNDS * ROUND_MS);
+    const recall = await recallOf(side, loaded.get(side));
+    note(row, side, { recall, ...waitsOf(await side.waitsDuring(work)) });
   }
-  await rebuild(sides[0], 'vectors');
+  await restart(sides[0], 'vectors');
+  note('vectors: start', sides[0], await rateOf(sides[0], askersOf(sides[0])));
 }
 
 const SET_ROWS: Rows = {
@@ -220,17 +250,20 @@ async function runPhase(
   }
 }
 
+const indexesAt = async (side: Side): Promise<readonly unknown[]> =>
+  values['vector-sets'] ? [] : side.listOf('FT._LIST');
+
 for (const side of beside)
-  if ((await side.ask('INFO keyspace')).includes('keys=') || (await side.listOf('FT._LIST')).length > 0)
+  if ((await side.ask('INFO keyspace')).includes('keys=') || (await indexesAt(side)).length > 0)
     throw new Error(`the server at port ${side.port} is not empty, and this benchmark would flush it`);
 
 const { documents, dimensions, checkpoints } = values;
 const facts = { ...machineFacts(), documents, dimensions, checkpoints };
 await runPhase(
-  ['documents: loading', ...Object.keys(QUERY_ROWS), 'documents: rebuild', 'documents: FT.CREATE'],
+  ['documents: loading', ...Object.keys(QUERY_ROWS), 'documents: start', 'documents: FT.CREATE'],
   measureDocuments,
 );
-await runPhase(['vectors: loading', 'vectors: nearest', 'vectors: rebuild'], measureVectors);
+await runPhase(['vectors: loading', 'vectors: nearest', 'vectors: start'], measureVectors);
 await runPhase(Object.keys(SET_ROWS), (sides) => interleave(sides, SET_ROWS));
 await runPhase(['checkpoints: loading', 'checkpoints: resume'], measureCheckpoints);
 

@@ -13,6 +13,7 @@ import { type DamagedRecord, isStillIn, RECORD_DAMAGES } from './storage/damaged
 import { SimulatedStore } from './storage/store.ts';
 import { allOf, commitNow, storeWith } from './storage/records.ts';
 import { CHECK_MARK_FILE } from '../../src/storage/integrity/check-mark.ts';
+import type { Volume } from './storage/volume.ts';
 import type { Process } from './process.ts';
 
 /** In so many of a hundred crashes, the machine goes on with its page cache. */
@@ -48,6 +49,8 @@ export class Directory {
   /** What its slave reads wrong of the tables, though they hold it right (`storage/damaged-record.ts`). */
   damagedRecord: DamagedRecord | undefined;
   data: SimulatedStore;
+  /** The folder with the cache of search indexes. Only trials of search have one. */
+  indexes: Volume | undefined;
   /** The copy of the coordination server's journal. It lies beside the data, and outlives it unless it is lost itself. */
   journal: JournalDisk;
   /** An old copy is put back anew for each start, until it is let in or turned away: that it was started twice before anybody saw it cannot be told (I2). */
@@ -122,7 +125,8 @@ export class Directory {
   crash(): void {
     const world = this.#world;
     if (this.isHeld) this.data.volume.losePower(0);
-    else if (!world.chance(KILL_PERCENT)) this.data.volume.losePower();
+    else if (!world.chance(KILL_PERCENT))
+      for (const one of [this.data.volume, this.indexes]) one?.losePower();
     this.journal.crash(world, this.isHeld);
     this.isHeld = false;
     this.boots = this.#bootsWhenCopied ?? this.boots;

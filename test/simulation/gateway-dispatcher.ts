@@ -247,6 +247,12 @@ export class GatewayDispatcher {
         this.process.to(() => this.#lose(link));
   }
 
+  /** A link that a cut has silenced while it had no command would cost the next one its request timeout. */
+  breakSilentLinks(): void {
+    for (const link of this.#links.values())
+      if (link.connection?.isStuck === true) this.process.to(() => this.#lose(link));
+  }
+
   #fresh(): Runner<State, Input, Effect> {
     const { partitions, requestTimeoutMs } = this.#settings;
     const state = init({

@@ -9,14 +9,23 @@
  *   3. An author's own search finds the version before it in the pipeline or transaction, and none behind it.
  *   4. What has expired for a search has expired for every later command, and the other way round.
  *   5. FT.INFO and a cursor show all documents, or an error. FT.DROPINDEX DD leaves none.
+ *   6. A vector is found where it was last written, whether a graph has it, an older version of it, or none.
+ *   7. An index that does not fit in memory unloads no older one.
+ *
+ * All of this also holds for indexes that a start has loaded from the simulated disk.
  */
 import { invariant } from '../../src/common/invariant.ts';
 import type { Replication } from '../../src/common/replication.ts';
 import { Failure, isList, type Reply } from '../../src/common/reply.ts';
 import { decodeReply } from '../../src/redis/resp/decoder.ts';
 import { encodeReply } from '../../src/redis/resp/writer.ts';
+import { OVER_LIMIT } from '../../src/redis/search/index/index-manager.ts';
+import type { Config } from '../../src/slave/state.ts';
 import type { Cluster } from './cluster.ts';
 import { MACHINES } from './machines.ts';
+import type { SlaveProcess } from './slave.ts';
+import { indexCacheOn, writeBack } from './storage/index-cache.ts';
+import { Volume } from './storage/volume.ts';
 import { type Caller, FAULTS, ThreeMachines } from './three-machines.ts';
 import type { World } from './world.ts';
 
@@ -39,6 +48,20 @@ const QUERIES: readonly (readonly [text: string, matches: (document: Document) =
   ['wal*|@place:[1\t0\t150\tkm]', ({ word, n }) => word === 'walking' || n <= 2],
 ];
 
+const INDEX_MEMORY_BYTES = 1 << 20;
+
+/** One document of a kilobyte makes this index larger than the memory. */
+const GREEDY_FIELDS = Array.from({ length: 300 }, (_, n) => `t AS t${n} TAG SORTABLE`).join(' ');
+
+/** Only the greedy index and newer ones may be unloaded. */
+const MAY_BE_UNLOADED = /greedy|DROPINDEX/;
+
+/** A vector of one dimension. Its lowest bits change so that it has no blank, which would end the argument. */
+const blobOf = (x: number): string =>
+  Buffer.from(Float32Array.of(x).buffer)
+    .toString('latin1')
+    .replace(/^(..) /s, '\xff\xff\x1f');
+
 const FIELDS = { tag: 'TAG', n: 'NUMERIC', word: 'TEXT', place: 'GEO', version: 'NUMERIC' };
 
 interface Author {
@@ -55,7 +78,19 @@ const EXCUSED =
 
 export class SearchTrial {
   readonly cluster: Cluster;
-  readonly counts = { searches: 0, own: 0, expired: 0, counted: 0, cursors: 0, drops: 0, errors: 0 };
+  readonly counts = {
+    searches: 0,
+    own: 0,
+    expired: 0,
+    counted: 0,
+    cursors: 0,
+    drops: 0,
+    errors: 0,
+    nearest: 0,
+    byGraphs: 0,
+    loaded: 0,
+    unloaded: 0,
+  };
   readonly #machines: ThreeMachines;
   readonly #world: World;
   readonly #isJson: boolean;
@@ -65,7 +100,7 @@ export class SearchTrial {
   #names = 0;
 
   constructor(seed: number, replication: Replication) {
-    this.#machines = new ThreeMachines(seed, replication);
+    this.#machines = new ThreeMachines(seed, replication, (slave) => this.#configOf(slave));
     this.cluster = this.#machines.cluster;
     this.#world = this.cluster.world;
     this.#isJson = this.#world.pick([false, true]);
@@ -91,7 +126,25 @@ export class SearchTrial {
       const { line, check } = this.#search(QUERIES[0]);
       check(plain(machines.ask(line)));
     }
+    for (const { state } of this.cluster.slaves.values())
+      this.counts.loaded += state.indexCache?.saved?.loads ?? 0;
     return this;
+  }
+
+  #configOf({ directory, process }: SlaveProcess): Partial<Config> {
+    const { world } = process;
+    const volume = (directory.indexes ??= new Volume(world));
+    const indexCache = indexCacheOn(volume, {
+      later(then) {
+        if (world.chance(5)) writeBack(volume);
+        process.in(world.between(1, 20) / 100, then);
+      },
+      isFull: () => directory.isFull,
+      errorOf: () => (world.between(0, 2_000) === 0 ? 'EIO' : undefined),
+      warn: (text) => this.cluster.say(text),
+      onGraphSearch: () => void (this.counts.byGraphs += 1),
+    });
+    return { indexCache, indexMemoryBytes: INDEX_MEMORY_BYTES };
   }
 
   #define(): void {
@@ -100,7 +153,9 @@ export class SearchTrial {
     ask(`FT.CREATE docs ON ${this.#isJson ? 'JSON' : 'HASH'} PREFIX 1 d: SCHEMA ${schema.join(' ')}`);
     ask('FT.CREATE brief PREFIX 1 b: SCHEMA tag TAG');
     ask('FT.CREATE fixed PREFIX 1 f: SCHEMA n NUMERIC');
-    for (let n = 0; n < FIXED; n += 1) ask(`HSET f:${n} n ${n}`);
+    ask('FT.CREATE near PREFIX 2 f: m: SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2');
+    ask(`FT.CREATE greedy PREFIX 1 g: SCHEMA ${GREEDY_FIELDS}`);
+    for (let n = 0; n < FIXED; n += 1) ask(`HSET f:${n} n ${n} v ${blobOf(n)}`);
     ask('FT.SEARCH fixed *');
   }
 
@@ -116,8 +171,10 @@ export class SearchTrial {
       this.#start(place, 150, () => this.#writing(author));
       this.#start(place, 150, () => this.#searching());
     }
-    for (const work of [this.#expiring, this.#counting, this.#paging, this.#rebuilding, this.#dropping])
-      this.#start(this.#world.pick(MACHINES), work === this.#counting ? 150 : 900, work.bind(this));
+    for (const work of [this.#counting, this.#moving])
+      this.#start(this.#world.pick(MACHINES), 150, work.bind(this));
+    for (const work of [this.#expiring, this.#paging, this.#rebuilding, this.#dropping, this.#overflowing])
+      this.#start(this.#world.pick(MACHINES), 900, work.bind(this));
   }
 
   #strike(): void {
@@ -142,7 +199,13 @@ export class SearchTrial {
       );
     const go = (talk: ReturnType<typeof conversation>, replies: Reply[]): void => {
       const failure = replies.flat().find((reply) => reply instanceof Failure);
-      invariant(failure === undefined || EXCUSED.test(failure.text), () => `a client hears ${failure.text}`);
+      const isUnloaded =
+        failure?.text === OVER_LIMIT.failure.text && MAY_BE_UNLOADED.test(caller.sent.join());
+      this.counts.unloaded += Number(isUnloaded);
+      invariant(
+        failure === undefined || isUnloaded || EXCUSED.test(failure.text),
+        () => `a client hears ${failure.text}`,
+      );
       if (failure !== undefined) return void (this.counts.errors += 1);
       const { done, value } = talk.next(replies);
       if (done) again();
@@ -250,6 +313,28 @@ export class SearchTrial {
     const count = info[info.findIndex((one) => one?.text === 'num_docs' || String(one) === 'num_docs') + 1];
     invariant(count === FIXED, () => `FT.INFO counts ${count} documents`);
     this.counts.counted += 1;
+  }
+
+  *#moving() {
+    const n = this.#world.between(0, FIXED - 1);
+    const isHere = this.#world.chance(70);
+    const move = isHere ? `HSET m:1 v ${blobOf(n + 0.25)}` : 'DEL m:1';
+    const query = `*=>[KNN\t2\t@v\t$q] PARAMS 2 q ${blobOf(n + 0.125)} NOCONTENT DIALECT 2`;
+    yield [move];
+    const [[, ...found]] = yield [`FT.SEARCH near ${query}`];
+    const second = isHere ? 'm:1' : `f:${n === FIXED - 1 ? n - 1 : n + 1}`;
+    invariant(
+      found.map(String).sort().join() === [`f:${n}`, second].sort().join(),
+      () => `the nearest of ${n} are ${found.join()}, and not ${second}`,
+    );
+    this.counts.nearest += 1;
+  }
+
+  *#overflowing() {
+    const isThere = this.#world.chance(50);
+    const write = isThere ? `HSET g:1 t ${'x'.repeat(1_000)}` : 'DEL g:1';
+    const [, [count]] = yield [write, 'FT.SEARCH greedy * LIMIT 0 0'];
+    invariant(count === Number(isThere), () => `the greedy index has ${count} documents`);
   }
 
   *#paging() {

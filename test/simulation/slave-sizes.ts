@@ -40,7 +40,13 @@ export const SLAVE_LIMITS: readonly Limits[] = [
     recordBytes: 0,
     stepBytes: 400,
     answer: { wholeElements: 1, elements: 1, bytes: 1 },
-    search: { sliceSteps: 2, garbageBytes: 1 },
+    search: {
+      sliceSteps: 2,
+      garbageBytes: 1,
+      reviewMs: 100,
+      savedChanges: 20,
+      graph: { vectorsMin: 4, blockVectors: 64, addedMin: 2 },
+    },
   },
 ];
 

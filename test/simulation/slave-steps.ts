@@ -6,7 +6,8 @@ import type { Change } from '../../src/common/store/ordered-store.ts';
 import type { View } from '../../src/common/view.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { checkInvariants, step } from '../../src/slave/slave.ts';
-import type { Effect, Input, State } from '../../src/slave/state.ts';
+import type { Config, Effect, Input, State } from '../../src/slave/state.ts';
+import type { SlaveProcess } from './slave.ts';
 import { checkUncounted, staleVotesIn } from './ballot-invariants.ts';
 import type { Delays } from './delays.ts';
 import type { Given } from './lease-invariants.ts';
@@ -54,6 +55,8 @@ export interface SlaveStepsDeps {
   readonly delays: Delays;
   readonly counts: StorageCounts;
   readonly writes: WriteInvariants;
+  /** Further settings for each start. */
+  readonly configOf: ((slave: SlaveProcess) => Partial<Config>) | undefined;
   send(to: SlaveId, message: PeerMessage): void;
   tell(message: FromSlave): void;
   viewChanged(view: View): void;

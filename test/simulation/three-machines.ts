@@ -3,7 +3,7 @@ import { invariant } from '../../src/common/invariant.ts';
 import type { Replication } from '../../src/common/replication.ts';
 import { Failure, type Reply } from '../../src/common/reply.ts';
 import { QUIET_POLICY } from '../../src/coordination/membership/grace.ts';
-import { Cluster } from './cluster.ts';
+import { type Arrangement, Cluster } from './cluster.ts';
 import type { Connection } from './connection.ts';
 import { strike } from './faults.ts';
 import { crashMachine, MACHINES, slaveAt, startMachine } from './machines.ts';
@@ -78,9 +78,9 @@ export class ThreeMachines {
   readonly cluster: Cluster;
   readonly #world: World;
 
-  constructor(seed: number, replication: Replication) {
+  constructor(seed: number, replication: Replication, configOf?: Arrangement['configOf']) {
     this.#world = new World(seed);
-    this.cluster = new Cluster(this.#world, { ...SETTINGS, replication }, ARRANGEMENT);
+    this.cluster = new Cluster(this.#world, { ...SETTINGS, replication }, { ...ARRANGEMENT, configOf });
     for (const place of MACHINES) this.cluster.addSlave(slaveAt(place));
   }
 
@@ -109,6 +109,7 @@ export class ThreeMachines {
 
   ask(line: string): Reply {
     const heard: Reply[] = [];
+    this.cluster.slaves.get(slaveAt(0)).gateway.breakSilentLinks();
     this.callerAt(0).send([line], (reply) => heard.push(reply));
     this.pass(SETTLED_MS, () => heard.length > 0);
     invariant(heard.length > 0 && !(heard[0] instanceof Failure), () => `${line}: ${heard[0]?.text}`);

@@ -23,7 +23,7 @@ const { httpPort, replication, minCopies, allowFlush, rejoinGraceMs } = coordina
 const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
 const { scriptErrors } = coordinationSettings;
 const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage } = slaveSettings;
-const { compact, logKeepBytes, backlogSizeBytes, indexMemoryBytes } = slaveSettings;
+const { compact, logKeepBytes, backlogSizeBytes, indexMemoryBytes, vectorGraphs } = slaveSettings;
 
 export const serverSettings = {
   bind: {
@@ -142,6 +142,7 @@ export const serverSettings = {
   logKeepBytes,
   backlogSizeBytes,
   indexMemoryBytes,
+  vectorGraphs,
   ...pipelineSettings,
   ...translationSettings,
   ...socketsSettings,

@@ -194,6 +194,15 @@ export const slaveSettings = {
     what: 'memory for all search indexes, such as 500mb or 2gb; 0: a quarter of the memory',
     why: 'An index that outgrows it answers `LIMIT`, and writes go on.',
   },
+  vectorGraphs: {
+    kind: 'choice',
+    option: 'vector-graphs',
+    group: 'Advanced',
+    choices: ['no', 'yes'],
+    preset: 'yes',
+    what: 'whether large `HNSW` fields get graphs',
+    why: 'Without them, vector queries are exact and slower.',
+  },
   backlogSizeBytes: {
     kind: 'integer',
     option: 'backlog-size',

@@ -4,6 +4,9 @@ import type { Bug } from '../bug.ts';
 const SEARCH = 'src/redis/search';
 const SIMULATION = 'test/simulation/searches.test.ts';
 const COMMANDS = 'test/slave/search/search-host.test.ts';
+const CACHE = 'src/slave/search/cache';
+const SAVED = 'test/slave/search/cache/saved-indexes.test.ts';
+const GRAPHS = 'test/slave/search/cache/graph-keeper.test.ts';
 const INDEXING = 'test/slave/search/indexing.test.ts';
 
 export const search: readonly Bug[] = [
@@ -131,5 +134,92 @@ export const search: readonly Bug[] = [
     leavesOut: 'A read of a cursor that is evaluated twice loses a page.',
     test: COMMANDS,
     edits: [{ file: `${SEARCH}/commands/cursors.ts`, find: 'spans.get(token)', replace: 'undefined' }],
+  },
+  {
+    name: 'graph-hides-newer-vectors',
+    rule: 'Q19',
+    leavesOut: 'A query misses the vectors that were written since its graph was built.',
+    test: GRAPHS,
+    edits: [
+      {
+        file: `${SEARCH}/vectors/vector-index.ts`,
+        find: '      from = graph.to;\n',
+        replace: '      from = task.docIds.length;\n',
+      },
+    ],
+  },
+  {
+    name: 'graph-filters-last',
+    rule: 'Q19',
+    leavesOut: 'A query takes the first neighbours, although few of them pass its filter.',
+    test: GRAPHS,
+    edits: [
+      {
+        file: `${SEARCH}/vectors/graph-search.ts`,
+        find: 'if (candidates.isComplete(wanted / 2)) return',
+        replace: 'return',
+      },
+    ],
+  },
+  {
+    name: 'damaged-graph-is-searched',
+    rule: 'Q19',
+    leavesOut: 'The library gets a file that is not as it was written.',
+    test: GRAPHS,
+    edits: [
+      { file: `${CACHE}/graph-keeper.ts`, find: '      yield* verify(files, graph.file);\n', replace: '' },
+    ],
+  },
+  {
+    name: 'saved-index-of-another-history',
+    rule: 'Q20',
+    leavesOut: 'An index is loaded whose log had other entries at the same positions.',
+    test: SAVED,
+    edits: [
+      {
+        file: `${CACHE}/log-origin.ts`,
+        find: ' || JSON.stringify(originAt(found)) !== JSON.stringify(origin)',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'saved-index-misses-writes-during-its-load',
+    rule: 'Q20',
+    leavesOut: 'A loaded index still has a document that was deleted while its file was read.',
+    test: SAVED,
+    edits: [
+      {
+        file: `${SEARCH}/index/search-index.ts`,
+        find: ' || !this.segment.isFilled) this.onChange',
+        replace: ') this.onChange',
+      },
+    ],
+  },
+  {
+    name: 'manifest-without-its-lists',
+    rule: 'Q20',
+    leavesOut: 'The origin moves on, and the keys that have changed before it are forgotten.',
+    test: SAVED,
+    edits: [
+      {
+        file: `${CACHE}/saved-indexes.ts`,
+        find: 'if (list !== undefined) yield* saved.write(files, list);',
+        replace: 'void [saved, list];',
+      },
+    ],
+  },
+  {
+    name: 'damaged-index-is-loaded',
+    rule: 'Q20',
+    leavesOut: 'A saved index is believed although its checksum is wrong.',
+    test: SAVED,
+    edits: [
+      {
+        file: `${CACHE}/image-file.ts`,
+        find: 'if (found[0] !== expected) throw',
+        replace: 'if (found[0] !== expected && arrays.length < 2) throw',
+      },
+    ],
   },
 ];

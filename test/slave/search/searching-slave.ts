@@ -11,7 +11,11 @@ export class SearchingSlave {
 
   constructor({ sliceSteps = 1, indexMemoryBytes = Infinity, recordBytes = 4_096 } = {}) {
     const { host, config } = this.state;
-    host.limits = { ...host.limits, recordBytes, search: { sliceSteps, garbageBytes: 1 } };
+    host.limits = {
+      ...host.limits,
+      recordBytes,
+      search: { ...host.limits.search, sliceSteps, garbageBytes: 1 },
+    };
     config.indexMemoryBytes = indexMemoryBytes;
   }
 

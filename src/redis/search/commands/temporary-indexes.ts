@@ -26,7 +26,7 @@ export class TemporaryIndexes {
   }
 
   delete(name: string): void {
-    this.#byName.get(name)?.segment.memory.close();
+    this.#byName.get(name)?.segment.close();
     this.#byName.delete(name);
   }
 

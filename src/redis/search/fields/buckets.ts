@@ -7,6 +7,7 @@
  */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 
 const BUCKET_LENGTH_MAX = 1024;
 /** The heap overhead of one bucket. */
@@ -30,9 +31,9 @@ export const isInRange = (value: number, range: Range): boolean =>
 
 export class NumericBuckets {
   readonly #memory: MemoryAccount;
-  readonly #buckets: Bucket[] = [];
+  #buckets: Bucket[] = [];
   /** The boundary value between each bucket and the next. Both buckets may contain that value. */
-  readonly #bounds: number[] = [];
+  #bounds: number[] = [];
 
   constructor(memory: MemoryAccount) {
     this.#memory = memory;
@@ -49,6 +50,22 @@ export class NumericBuckets {
   /** The buckets that overlap the range. Only the first and the last can contain numbers outside it. */
   covering({ min, max, includesMin, includesMax }: Range): readonly Bucket[] {
     return this.#buckets.slice(this.#boundsBelow(min, !includesMin), this.#boundsBelow(max, includesMax) + 1);
+  }
+
+  save(image: ImageWriter): void {
+    image.list(this.#buckets, ({ numbers, docIds }) => {
+      numbers.share(image);
+      docIds.share(image);
+    });
+    image.list(this.#bounds, (bound) => image.number(bound));
+  }
+
+  load(image: ImageReader): void {
+    this.#buckets = image.list(() => {
+      const { numbers, docIds } = this.#newBucket(0);
+      return { numbers: numbers.load(image), docIds: docIds.load(image) };
+    });
+    this.#bounds = image.list(() => image.number());
   }
 
   #boundsBelow(value: number, countsEqual: boolean): number {

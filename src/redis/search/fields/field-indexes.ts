@@ -11,8 +11,10 @@ import type {
 import type { DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { PostingLists } from '../structures/posting-lists.ts';
 import { type FieldText, TextIndex } from '../text/text-index.ts';
+import type { FieldGraphs } from '../vectors/field-graphs.ts';
 import { VectorIndex } from '../vectors/vector-index.ts';
 import { GeoIndex } from './geo-index.ts';
 import type { FieldValues, IndexedValues } from './indexed-values.ts';
@@ -27,6 +29,8 @@ const RECORD_WEIGHT = 12;
 
 export class FieldIndexes {
   readonly text: TextIndex;
+  /** The graphs of each HNSW field. */
+  readonly graphs: readonly FieldGraphs[];
   readonly #schema: IndexSchema;
   readonly #memory: MemoryAccount;
   /** The next three members are indexed by `Field.place`. */
@@ -49,6 +53,7 @@ export class FieldIndexes {
     this.#schema = schema;
     this.#memory = memory;
     this.#indexes = fields.map((field) => this.#newIndex(field));
+    this.graphs = this.#indexes.flatMap((index) => (index instanceof VectorIndex && index.graphs) || []);
     this.#sortValues = fields.map((field) =>
       field.kind === 'NUMERIC' || field.flags.has('SORTABLE') ? new SortValues(field, memory) : undefined,
     );
@@ -69,8 +74,7 @@ export class FieldIndexes {
 
   /** Docs must be added in ascending order, and one at a time. @throws CommandError if the memory is exhausted. */
   *add(docId: number, { fields, missing, language, score, bytes }: IndexedValues): Work {
-    if (this.#isEmpty) this.#memory.take(this.#indexes.length * FIELD_BYTES);
-    this.#isEmpty = false;
+    if (this.#isEmpty) this.#chargeFields();
     const texts: FieldText[] = [];
     for (const one of fields) {
       if (one.kind !== 'VECTOR') this.#sortValues[one.field.place]?.add(docId, one.values);
@@ -120,6 +124,29 @@ export class FieldIndexes {
   /** The value by which a doc sorts. The index keeps it only for SORTABLE and NUMERIC fields. */
   sortValueOf({ place }: Field, docId: number): number | string | undefined {
     return this.#sortValues[place]?.of(docId);
+  }
+
+  save(image: ImageWriter): void {
+    for (const value of [this.#records, this.#valueBytes, Number(this.#isEmpty)]) image.number(value);
+    this.#scores.share(image);
+    for (const part of this.#parts) part?.save(image);
+  }
+
+  load(image: ImageReader): void {
+    this.#records = image.number();
+    this.#valueBytes = image.number();
+    if (image.number() === 0) this.#chargeFields();
+    this.#scores.load(image);
+    for (const part of this.#parts) part?.load(image);
+  }
+
+  get #parts(): readonly (Pick<TextIndex, 'save' | 'load'> | undefined)[] {
+    return [this.text, this.#missing, ...this.#indexes, ...this.#sortValues];
+  }
+
+  #chargeFields(): void {
+    this.#memory.take(this.#indexes.length * FIELD_BYTES);
+    this.#isEmpty = false;
   }
 
   #newIndex(field: Field): TagIndex | NumericIndex | GeoIndex | VectorIndex | undefined {

@@ -10,6 +10,7 @@ import type { DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { GeoRadius } from '../query/query.ts';
 import type { Scope } from '../structures/doc-id-lists.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import type { Work } from '../work.ts';
 import type { Range } from './buckets.ts';
 import { NumericIndex, type Selection } from './numeric-index.ts';
@@ -36,6 +37,14 @@ export class GeoIndex {
 
   match(query: Circle, among: DocIdList | undefined, snapshot: Scope): Work<DocIdList> {
     return this.#geohashes.select(selectionOf(query), among, snapshot);
+  }
+
+  save(image: ImageWriter): void {
+    this.#geohashes.save(image);
+  }
+
+  load(image: ImageReader): void {
+    this.#geohashes.load(image);
   }
 }
 

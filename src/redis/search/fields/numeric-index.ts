@@ -6,6 +6,7 @@
 import type { DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { filtered, ordered, restricted, type Scope } from '../structures/doc-id-lists.ts';
 import { DOCS_PER_STEP, VALUES_PER_STEP, type Work } from '../work.ts';
 import { type Bucket, NumericBuckets, isInRange, type Range } from './buckets.ts';
@@ -65,6 +66,18 @@ export class NumericIndex {
     }
     const parts = yield* this.#partsOf(selection, snapshot);
     return yield* restricted(yield* ordered(parts, snapshot), among, snapshot);
+  }
+
+  save(image: ImageWriter): void {
+    this.#buckets.save(image);
+    this.#numbers.share(image);
+    this.#ends.share(image);
+  }
+
+  load(image: ImageReader): void {
+    this.#buckets.load(image);
+    this.#numbers.load(image);
+    this.#ends.load(image);
   }
 
   *#partsOf({ ranges, test }: Selection, { memory }: Scope): Work<Uint32Array[]> {

@@ -2,6 +2,7 @@
 import type { Field } from '../schema/index-schema.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { StringArena } from '../structures/string-arena.ts';
 import type { Values } from './values.ts';
 
@@ -44,17 +45,31 @@ export class SortValues {
     return this.#arena.size === 0 ? cell : (this.#sharedTexts[cell] ?? this.#arena.textOf(cell));
   }
 
+  save(image: ImageWriter): void {
+    this.#cells.share(image);
+    this.#arena.save(image);
+  }
+
+  load(image: ImageReader): void {
+    this.#cells.load(image);
+    this.#arena.load(image);
+    for (let id = 0; id < Math.min(this.#arena.size, SHARED.countMax); id += 1)
+      if (this.#arena.bytesOf(id).length <= SHARED.lengthMax) this.#share(id, this.#arena.textOf(id));
+  }
+
   #idOf(bytes: Buffer): number {
     const text = bytes.length <= SHARED.lengthMax ? bytes.toString('latin1') : undefined;
     const known = text === undefined ? undefined : this.#sharedIds.get(text);
     if (known !== undefined) return known;
     const id = this.#arena.add({ bytes, from: 0, to: bytes.length });
-    if (text !== undefined && id < SHARED.countMax) {
-      this.#memory.take(SHARED.bytesEach);
-      this.#sharedIds.set(text, id);
-      this.#sharedTexts[id] = text;
-    }
+    if (text !== undefined && id < SHARED.countMax) this.#share(id, text);
     return id;
+  }
+
+  #share(id: number, text: string): void {
+    this.#memory.take(SHARED.bytesEach);
+    this.#sharedIds.set(text, id);
+    this.#sharedTexts[id] = text;
   }
 }
 

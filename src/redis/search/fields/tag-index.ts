@@ -5,6 +5,7 @@ import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Pattern } from '../query/query.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { expand, withPrefix } from '../structures/expansion.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { PostingLists } from '../structures/posting-lists.ts';
 import { hasVisibleDoc, type Scope } from '../structures/doc-id-lists.ts';
 import { lowerCaseOf } from '../text/case.ts';
@@ -75,6 +76,16 @@ export class TagIndex {
     };
     yield* withPrefix(this.#tags, '', take, Infinity);
     return values;
+  }
+
+  save(image: ImageWriter): void {
+    this.#tags.save(image);
+    this.#docIds.save(image);
+  }
+
+  load(image: ImageReader): void {
+    this.#tags.load(image);
+    this.#docIds.load(image);
   }
 
   /** Adds the tag that begins at `start`, and returns the offset of the separator behind it. */

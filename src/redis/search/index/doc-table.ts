@@ -1,6 +1,7 @@
 /** The docs of a segment, each with its key and weight. */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import type { LiveDocs } from './live-docs.ts';
 
 export class DocTable {
@@ -45,5 +46,15 @@ export class DocTable {
     this.#lastDocIds.set(keyId, this.end + 1);
     this.#weights.push(weight);
     this.#keyIds.push(keyId);
+  }
+
+  save(image: ImageWriter): void {
+    for (const column of [this.#keyIds, this.#weights, this.#earlierDocIds]) column.share(image);
+    this.#lastDocIds.copy(image);
+  }
+
+  load(image: ImageReader): void {
+    for (const column of [this.#keyIds, this.#weights, this.#earlierDocIds, this.#lastDocIds])
+      column.load(image);
   }
 }

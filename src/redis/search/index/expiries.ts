@@ -7,6 +7,7 @@ import { lifetimeOf } from '../../keyspace/field-times.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import type { LiveDocs } from './live-docs.ts';
 
 const BLOCK_DOCS = 256;
@@ -85,6 +86,16 @@ export class Expiries {
       this.#next = sooner(this.#next, this.#blocks.at(block));
     }
     return { gone, changed };
+  }
+
+  save(image: ImageWriter): void {
+    image.number(this.#next);
+    for (const column of [this.#firsts, this.#ends, this.#blocks]) column.copy(image);
+  }
+
+  load(image: ImageReader): void {
+    this.#next = image.number();
+    for (const column of [this.#firsts, this.#ends, this.#blocks]) column.load(image);
   }
 
   /** Visits the live docs of a block, and recomputes the block's earliest expiry time. */

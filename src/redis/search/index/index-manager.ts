@@ -1,6 +1,5 @@
 /**
- * All search indexes of one table. Every replica derives them in memory from committed data, and never persists them
- * (protocol, Q5 to Q8).
+ * All search indexes of one table. Every replica derives them in memory from committed data (protocol, Q5 to Q8).
  *
  *     a commit ─► `mark`, `define` ─► `work`, a slice in each tick ─► `catchUp`, before each search
  *
@@ -24,6 +23,7 @@ import { type GuardedView, QuarantinedDocument, refusalWithout } from './guarded
 import { IndexMemory } from './index-memory.ts';
 import type { BackfillScan } from './backfill-scan.ts';
 import { covers, PrefixTree } from './prefix-tree.ts';
+import type { Segment } from './segment.ts';
 import { SearchIndex } from './search-index.ts';
 import { BackfillScheduler } from './backfill-scheduler.ts';
 
@@ -102,6 +102,14 @@ export class IndexManager {
 
   get isBuilding(): boolean {
     return !this.#unbuilt.isEmpty;
+  }
+
+  get freeBytes(): number {
+    return this.#memory.freeBytes;
+  }
+
+  get oldestFirst(): readonly SearchIndex[] {
+    return this.#memory.byAge;
   }
 
   /** Creates or replaces an index from its stored schema. Drops the index if `record` is undefined. */
@@ -188,6 +196,24 @@ export class IndexManager {
     checkLoaded(index);
     index.isAwaited = !index.isCurrent;
     return index.isCurrent;
+  }
+
+  /** Ends the build of an index with a loaded segment, in which all keys are marked that have changed since. */
+  adopt(index: SearchIndex, loaded: Segment): void {
+    this.#unbuilt.delete(index);
+    index.adopt(loaded);
+    this.#reviewAt = -Infinity;
+    this.resume(index);
+  }
+
+  /** Must be called when the graphs of an index have changed, since its compaction may be waiting for that. */
+  resume(index: SearchIndex): void {
+    if (index.segment.isFilled) this.#busy.add(index);
+  }
+
+  /** Must be called when the indexes are no longer used, since the garbage collector does not see the size of graphs. */
+  dropGraphs(): void {
+    for (const index of [...this.byName.values(), ...this.#replacements.keys()]) index.dropGraphs();
   }
 
   /** The progress of the index's build, from 0 to 1. Undefined if the index is not being built. */
@@ -301,6 +327,11 @@ export class IndexManager {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
     for (const spare of [this.#memory.retried, ...this.#replacements.keys()])
       if (spare !== undefined && this.#memory.freeBytes < 0) this.#shrink(spare);
+    for (const index of this.#memory.byAge.toReversed()) {
+      if (this.#memory.freeBytes >= 0) return;
+      index.dropGraphs();
+      if (index.isCompacting) this.resume(index);
+    }
     if (this.#memory.isOutgrown) for (const index of this.#memory.wasteful) this.#reset(index, undefined);
     for (const victim of this.#memory.victims()) this.#shrink(victim);
   }

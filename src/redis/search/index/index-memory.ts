@@ -1,7 +1,7 @@
 /**
  * Decides which indexes are loaded when `--index-memory` is too small for all (protocol, Q8).
  *
- * Over the limit, garbage is reclaimed, and then the newest index is unloaded. One unloaded index at a time is built
+ * Over the limit, graphs and garbage are given up, and then the newest index is unloaded. One unloaded index at a time is built
  * again in free memory, after a pause that doubles, or as soon as more is free than its last build took. An index's age
  * is in the catalog, so every start admits the oldest first.
  */

@@ -3,6 +3,7 @@ import type { Key } from '../../../common/ids.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Deque } from '../../../common/util/deque.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 
 const STALE_BYTES = 16;
@@ -24,6 +25,8 @@ export class KeyTable {
   readonly #digests: Column<Float64Array>;
   readonly #weights: Column<Uint32Array>;
   readonly #marks: Column<Uint32Array>;
+  /** 1 for a key whose document has counted as an indexing failure. */
+  readonly #failures: Column<Uint8Array>;
   readonly #stale = new Deque<number>();
 
   constructor(memory: MemoryAccount) {
@@ -33,6 +36,7 @@ export class KeyTable {
     this.#digests = new Column(Float64Array, memory);
     this.#weights = new Column(Uint32Array, memory);
     this.#marks = new Column(Uint32Array, memory);
+    this.#failures = new Column(Uint8Array, memory);
   }
 
   get size(): number {
@@ -74,6 +78,10 @@ export class KeyTable {
     this.#weights.set(id, weight);
   }
 
+  noteFailure(id: number, hasFailed: boolean): void {
+    if (this.#failures.at(id) !== Number(hasFailed)) this.#failures.set(id, Number(hasFailed));
+  }
+
   mark(id: number): void {
     this.#memory.take(STALE_BYTES);
     this.#marks.set(id, this.#marks.at(id) + 1);
@@ -87,5 +95,20 @@ export class KeyTable {
     this.#memory.release(STALE_BYTES);
     this.#marks.set(id, this.#marks.at(id) - 1);
     return this.isStale(id) ? undefined : id;
+  }
+
+  save(image: ImageWriter): void {
+    this.names.save(image);
+    for (const column of [this.#docIds, this.#digests, this.#weights, this.#failures]) column.copy(image);
+    image.list([...this.#stale], (id) => image.number(id));
+  }
+
+  /** Documents that have failed are read again, as in a build: they are counted, and may fit this server. */
+  load(image: ImageReader): void {
+    this.names.load(image);
+    for (const column of [this.#docIds, this.#digests, this.#weights, this.#failures]) column.load(image);
+    const { values } = this.#failures;
+    for (let id = values.indexOf(1); id >= 0; id = values.indexOf(1, id + 1)) this.mark(id);
+    image.list(() => this.mark(image.number()));
   }
 }

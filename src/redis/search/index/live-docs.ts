@@ -1,8 +1,9 @@
 /** A set of index docs, stored as a copy-on-write bitmap. */
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { isVisible } from './visible-docs.ts';
 
 export class LiveDocs {
-  bits = new Uint32Array(0);
+  bits: Uint32Array = new Uint32Array(0);
   count = 0;
   /** The total text length of the docs, which BM25 needs. */
   totalLength = 0;
@@ -42,6 +43,18 @@ export class LiveDocs {
   /** Keeps borrowed copies valid, by copy-on-write. Most queries end before the next write, and so cause no copying. */
   preserve(): void {
     this.#isShared = true;
+  }
+
+  save(image: ImageWriter): void {
+    image.number(this.count);
+    image.number(this.totalLength);
+    image.copy(this.bits);
+  }
+
+  load(image: ImageReader): void {
+    this.count = image.number();
+    this.totalLength = image.number();
+    this.bits = image.array(Uint32Array).values;
   }
 
   #flip(docId: number): void {

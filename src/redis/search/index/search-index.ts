@@ -77,6 +77,10 @@ export class SearchIndex {
   readonly dialects = new Set<number>();
   failures: Failures | undefined;
   readonly fieldFailures = new Map<number, Failures>();
+  /** Hears of each write that concerns the index, for its saved image. A reset ends that. */
+  onChange: ((name: Key, isCollection: boolean) => void) | undefined;
+  /** The segment into which a saved image is being read. It replaces `segment`, unless the build ends first. */
+  loading: Segment | undefined;
   readonly #pool: MemoryPool;
   #compaction: Compaction | undefined;
 
@@ -88,7 +92,9 @@ export class SearchIndex {
   }
 
   get bytes(): number {
-    return this.segment.memory.bytes + (this.#compaction?.next.memory.bytes ?? 0);
+    const next = this.#compaction?.next.memory.bytes ?? 0;
+    const loading = this.loading?.memory.bytes ?? 0;
+    return this.segment.memory.bytes + next + loading;
   }
 
   /** An estimate of `bytes` without the garbage. */
@@ -111,7 +117,23 @@ export class SearchIndex {
   }
 
   get hasWork(): boolean {
-    return this.segment.isFilled && (this.segment.backlog > 0 || this.#compaction !== undefined);
+    return this.segment.isFilled && (this.segment.backlog > 0 || (this.isCompacting && !this.#awaitsGraphs));
+  }
+
+  /** The segment that should get graphs. During a compaction that is the new one, once it has all documents. */
+  get graphedSegment(): Segment | undefined {
+    const segment = this.#compaction?.next ?? this.segment;
+    return segment.isFilled && this.isEstablished ? segment : undefined;
+  }
+
+  /** The segments that may have graphs. */
+  get segments(): readonly Segment[] {
+    return this.#compaction === undefined ? [this.segment] : [this.segment, this.#compaction.next];
+  }
+
+  get #awaitsGraphs(): boolean {
+    const next = this.#compaction?.next;
+    return next?.isFilled === true && next.backlog === 0 && this.#lacksGraphs(next);
   }
 
   /** The built index that can answer queries while this one is replaced by one of the given schema. */
@@ -122,7 +144,8 @@ export class SearchIndex {
 
   mark(name: Key, isCollection: boolean): void {
     if (this.isDropped) return;
-    this.segment.mark(name, isCollection);
+    // An image that is still being loaded may have keys that this segment does not know.
+    if (this.segment.mark(name, isCollection) || !this.segment.isFilled) this.onChange?.(name, isCollection);
     this.#compaction?.next.mark(name, isCollection);
     this.newMarks += 1;
   }
@@ -151,10 +174,34 @@ export class SearchIndex {
     this.#compaction = { next, ids: keyIdsOf(this.segment) };
   }
 
+  dropGraphs(): void {
+    for (const segment of this.segments) segment.dropGraphs();
+  }
+
+  beginLoad(): Segment {
+    this.endLoad();
+    return (this.loading = new Segment(this.schema, this.#pool));
+  }
+
+  endLoad(): void {
+    this.loading?.close();
+    this.loading = undefined;
+  }
+
+  /** Replaces the unfinished build by the loaded segment. */
+  adopt(loaded: Segment): void {
+    this.segment.close();
+    this.segment = this.#counting(loaded);
+    this.loading = undefined;
+    this.failures = undefined;
+    this.fieldFailures.clear();
+  }
+
   /** Starts again with an empty segment. */
   reset(): void {
-    this.segment.memory.close();
-    this.#compaction?.next.memory.close();
+    for (const segment of this.segments) segment.close();
+    this.endLoad();
+    this.onChange = undefined;
     this.#compaction = undefined;
     this.isNew = false;
     this.isEstablished = false;
@@ -178,10 +225,18 @@ export class SearchIndex {
     next.isFilled = true;
     if (next.backlog > this.segment.backlog) return next.refreshNext(committed);
     if (this.broken !== undefined) return;
+    if (this.#lacksGraphs(next)) return next.refreshNext(committed);
     for (const name of this.segment.overtaken) next.overtaken.add(name);
-    this.segment.memory.close();
+    this.segment.close();
     this.segment = this.#counting(next);
     this.#compaction = undefined;
+  }
+
+  /** A compaction does not end while queries would have to scan more vectors in the new segment than in the old. */
+  #lacksGraphs({ fields }: Segment): boolean {
+    return this.segment.fields.graphs.some(
+      (old, place) => old.all.length > 0 && (fields.graphs[place]?.uncovered ?? 0) > old.uncovered,
+    );
   }
 
   #counting(segment: Segment): Segment {

@@ -26,6 +26,7 @@ import { DocumentReader } from '../fields/document-reader.ts';
 import { FieldIndexes } from '../fields/field-indexes.ts';
 import { digestOf, type IndexedValues, type IndexingFailure } from '../fields/indexed-values.ts';
 import { MemoryAccount, type MemoryPool } from '../../../common/memory/account.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { DocTable } from './doc-table.ts';
 import { type Addition, DocWriter } from './doc-writer.ts';
 import { documentOf, entryAt, isOfKeyType } from './documents.ts';
@@ -136,12 +137,17 @@ export class Segment {
     return this.keys.weightOf(id) > 0 || this.keys.isStale(id) || this.#writer.unfinished?.keyId === id;
   }
 
-  /** Marks a key as stale after a committed write. `isCollection`: the key may now hold a document. */
-  mark(name: Key, isCollection: boolean): void {
-    this.#change(() => {
+  /**
+   * Marks a key as stale after a committed write. `isCollection`: the key may now hold a document. Returns false if the
+   * write does not concern this segment.
+   */
+  mark(name: Key, isCollection: boolean): boolean {
+    const isMarked = this.#change(() => {
       const id = isCollection || this.listsKeys ? this.#idOf(name) : this.keys.names.idOf(name);
       if (id !== undefined) this.keys.mark(id);
+      return id !== undefined;
     });
+    return isMarked !== false;
   }
 
   /** Indexes a key that existed before this segment was created, unless it is already indexed or marked stale. */
@@ -181,11 +187,43 @@ export class Segment {
     return docId;
   }
 
+  /** Must not be called while a large document is being added. */
+  save(image: ImageWriter): void {
+    for (const weight of [this.liveWeight, this.#keysWeight, this.#writer.weight]) image.number(weight);
+    for (const part of this.#parts) part.save(image);
+  }
+
+  /** Fills a new segment. The keys that have changed since the image was taken must be marked afterwards. */
+  load(image: ImageReader): void {
+    this.#change(() => {
+      this.liveWeight = image.number();
+      this.#keysWeight = image.number();
+      this.#writer.weight = image.number();
+      for (const part of this.#parts) part.load(image);
+      this.isFilled = true;
+    });
+  }
+
+  /** A paused query may still read the segment afterwards, but its graphs are gone. */
+  close(): void {
+    this.dropGraphs();
+    this.memory.close();
+  }
+
+  dropGraphs(): void {
+    for (const graphs of this.fields.graphs) graphs.drop();
+  }
+
+  get #parts(): readonly Pick<KeyTable, 'save' | 'load'>[] {
+    return [this.keys, this.docs, this.live, this.expiries, this.rejectedExpiries, this.fields];
+  }
+
   *#complete(addition: Addition | undefined): Work {
-    while (addition !== undefined && this.broken === undefined) {
+    const isUnfinished = (): boolean =>
+      addition !== undefined && this.#writer.unfinished === addition && this.broken === undefined;
+    while (isUnfinished()) {
       yield;
-      if (this.#writer.unfinished === addition) this.#change(() => this.#writer.step());
-      if (this.#writer.unfinished !== addition) return;
+      if (isUnfinished()) this.#change(() => this.#writer.step());
     }
   }
 
@@ -193,7 +231,8 @@ export class Segment {
     const values = this.#read(name, entry, view);
     if (values === undefined || 'message' in values) return undefined;
     const { end } = this;
-    const [version, digest] = [versionOf(entry), digestOf(values)];
+    const version = versionOf(entry);
+    const digest = digestOf(values);
     const onAdded = (docId: number): void => {
       if (version !== undefined) this.#provisional.set(name, { docId, digest, version });
     };
@@ -225,6 +264,7 @@ export class Segment {
     const entry = entryAt(name, committed);
     const wasOvertaken = this.overtaken.size > 0 && this.overtaken.delete(name);
     this.rejectedExpiries.delete(id);
+    this.keys.noteFailure(id, false);
     if (isOfKeyType(entry, this.schema)) this.#refreshDocument(id, name, entry, committed);
     else this.#setKey(id, entry === undefined ? ABSENT : withoutDoc(name));
     this.#provisional.delete(name);
@@ -239,6 +279,7 @@ export class Segment {
     const values = this.#read(name, entry, committed);
     const failure = values === undefined || 'message' in values ? values : values.warning;
     if (failure !== undefined) this.onFailure?.(name, failure);
+    this.keys.noteFailure(id, failure !== undefined);
     if (values === undefined || 'message' in values) {
       if (isTimed(entry)) this.rejectedExpiries.set(id, times);
       return this.#setKey(id, withoutDoc(name));

@@ -1,6 +1,6 @@
 /**
- * The options of KNN and VECTOR_RANGE, validated as in RediSearch. EPSILON and BATCH_SIZE have no effect: they tune the
- * search of an HNSW graph, which Piazza does not build.
+ * The options of KNN and VECTOR_RANGE, validated as in RediSearch. EPSILON and BATCH_SIZE have no effect, since a range
+ * is always scanned, and a filtered search chooses its own batches.
  */
 import type { VectorField } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';

@@ -1,7 +1,6 @@
 /** A growable typed array that charges its memory to an account. */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
-
-type Numbers = Uint8Array | Uint32Array | Float32Array | Float64Array;
+import type { ImageReader, ImageWriter, Numbers } from './image.ts';
 
 const CAPACITY_MIN = 16;
 
@@ -38,6 +37,21 @@ export class Column<A extends Numbers> {
     this.reserve(length + 1);
     this.values.fill(value, this.length, length);
     this.length = length;
+  }
+
+  /** Saves a column that is only appended to. */
+  share(image: ImageWriter): void {
+    image.share(this.values, this.length);
+  }
+
+  /** Saves a column that changes in place. */
+  copy(image: ImageWriter): void {
+    image.copy(this.values, this.length);
+  }
+
+  load(image: ImageReader): this {
+    ({ values: this.values, length: this.length } = image.array(this.#type));
+    return this;
   }
 
   /** Grows `values` to at least `capacity`, for a loop that writes to it directly and sets `length` itself. */

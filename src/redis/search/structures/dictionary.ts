@@ -7,12 +7,13 @@
 import { finalise, fnv1aOfBytes } from '../../../common/util/hash.ts';
 import { bytesOfText, type Part } from '../../../common/util/short-copy.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
+import type { ImageReader, ImageWriter } from './image.ts';
 import { StringArena } from './string-arena.ts';
 
 const PAGE_LENGTH = 512;
 const ID_BYTES = 4;
-/** The memory of one page, including its heap overhead. */
-const PAGE_BYTES = PAGE_LENGTH * ID_BYTES + 250;
+const PAGE_HEAP_BYTES = 250;
+const CACHE_LENGTH_MIN = 16;
 const CACHE_LENGTH_MAX = 1 << 20;
 
 interface Page {
@@ -34,15 +35,15 @@ const hashOf = ({ bytes, from, to }: Part): number => finalise(fnv1aOfBytes(byte
 export class Dictionary {
   readonly #memory: MemoryAccount;
   readonly #arena: StringArena;
-  readonly #pages: Page[] = [];
+  #pages: Page[] = [];
   /**
    * The separator keys: a copy of the lowest text of every page after page 0. They are stored contiguously to stay in
    * the CPU cache.
    */
   readonly #boundTexts: StringArena;
-  readonly #bounds: number[] = [];
+  #bounds: number[] = [];
   /** The hash table. Each slot holds an id + 1, or 0 if empty. */
-  #cache = new Uint32Array(16);
+  #cache = new Uint32Array(CACHE_LENGTH_MIN);
   /**
    * During a binary search: the length of the prefix that the sought text shares with the current lower and upper
    * bound. Comparisons skip the shared bytes.
@@ -101,6 +102,32 @@ export class Dictionary {
       if (this.size !== size) ({ page, at } = this.#placeOf(partOf(this.bytesOf(id))));
       at += 1;
     }
+  }
+
+  /** The hash table is not saved, since it may name texts that are added later. */
+  save(image: ImageWriter): void {
+    const ids = new Uint32Array(this.#pages.length * PAGE_LENGTH);
+    for (const [index, page] of this.#pages.entries()) ids.set(page.ids, index * PAGE_LENGTH);
+    image.share(ids);
+    image.list(this.#pages, ({ length }) => image.number(length));
+    image.list(this.#bounds, (bound) => image.number(bound));
+    image.number(this.#cache.length);
+    this.#arena.save(image);
+    this.#boundTexts.save(image);
+  }
+
+  load(image: ImageReader): void {
+    const { values: ids } = image.array(Uint32Array);
+    this.#pages = image.list((index) => ({
+      ids: ids.subarray(index * PAGE_LENGTH, (index + 1) * PAGE_LENGTH),
+      length: image.number(),
+    }));
+    this.#bounds = image.list(() => image.number());
+    const cacheLength = image.number();
+    this.#memory.take(this.#pages.length * PAGE_HEAP_BYTES + (cacheLength - CACHE_LENGTH_MIN) * ID_BYTES);
+    this.#cache = new Uint32Array(cacheLength);
+    this.#arena.load(image);
+    this.#boundTexts.load(image);
   }
 
   /** Returns the id of a text, or its insertion point if the text is absent. */
@@ -181,7 +208,7 @@ export class Dictionary {
   }
 
   #addPage(index: number): Page {
-    this.#memory.take(PAGE_BYTES);
+    this.#memory.take(PAGE_LENGTH * ID_BYTES + PAGE_HEAP_BYTES);
     const page = { ids: new Uint32Array(PAGE_LENGTH), length: 0 };
     this.#pages.splice(index, 0, page);
     return page;

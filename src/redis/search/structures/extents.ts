@@ -3,6 +3,7 @@
  * copies at most one page.
  */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
+import type { ImageReader, ImageWriter } from './image.ts';
 
 const PAGE_BITS = 14;
 const PAGE_MASK = (1 << PAGE_BITS) - 1;
@@ -11,7 +12,7 @@ const NO_PAGE = new Uint32Array(0);
 
 export class Extents {
   readonly #memory: MemoryAccount;
-  readonly #pages: Uint32Array[] = [];
+  #pages: Uint32Array[] = [];
 
   constructor(memory: MemoryAccount) {
     this.#memory = memory;
@@ -36,6 +37,19 @@ export class Extents {
     page[at] = chunk;
     page[at + 1] = offset;
     page[at + 2] = length;
+  }
+
+  /** `how`: extents that are set only once can be shared. */
+  save(image: ImageWriter, how: 'share' | 'copy'): void {
+    // The list may have gaps, which `Array.from` visits too.
+    image.list(
+      Array.from(this.#pages, (page?: Uint32Array) => page ?? NO_PAGE),
+      (page) => image[how](page),
+    );
+  }
+
+  load(image: ImageReader): void {
+    this.#pages = image.list(() => image.array(Uint32Array).values);
   }
 
   #pageOf(id: number): Uint32Array {

@@ -5,6 +5,7 @@
  */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Extents } from './extents.ts';
+import type { ImageReader, ImageWriter } from './image.ts';
 
 const SHARED_LENGTH_MAX = 128;
 const CHUNK_LENGTH_MAX = 1 << 16;
@@ -16,7 +17,7 @@ const NONE = new Uint32Array(0);
 export class PostingLists {
   readonly #memory: MemoryAccount;
   readonly #extents: Extents;
-  readonly #chunks: Uint32Array[] = [NONE];
+  #chunks: Uint32Array[] = [NONE];
   /** The chunk from which blocks are taken, and how much of it is used. */
   #shared = 0;
   #used = 0;
@@ -52,6 +53,21 @@ export class PostingLists {
     const offset = extents.offsetOf(list);
     this.#chunkOf(list)[offset + length] = value;
     extents.set(list, extents.chunkOf(list), offset, length + 1);
+  }
+
+  save(image: ImageWriter): void {
+    image.number(this.#shared);
+    image.number(this.#used);
+    image.list(this.#chunks, (chunk) => image.share(chunk));
+    this.#extents.save(image, 'copy');
+  }
+
+  load(image: ImageReader): void {
+    this.#shared = image.number();
+    this.#used = image.number();
+    this.#chunks = image.list(() => image.array(Uint32Array).values);
+    this.#memory.take((this.#chunks.length - 1) * ARRAY_BYTES);
+    this.#extents.load(image);
   }
 
   #chunkOf(list: number): Uint32Array {

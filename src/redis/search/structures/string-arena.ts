@@ -6,6 +6,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { putPart, type Part } from '../../../common/util/short-copy.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Extents } from './extents.ts';
+import type { ImageReader, ImageWriter } from './image.ts';
 
 const CHUNK_BYTES_MIN = 256;
 const CHUNK_BYTES_MAX = 1 << 20;
@@ -14,7 +15,7 @@ export class StringArena {
   size = 0;
   readonly #memory: MemoryAccount;
   readonly #extents: Extents;
-  readonly #chunks: Buffer[] = [EMPTY];
+  #chunks: Buffer[] = [EMPTY];
   /** How much of the last chunk is used. */
   #used = 0;
 
@@ -56,6 +57,20 @@ export class StringArena {
     const order = at < end ? (chunk[offset + at] ?? 0) - (bytes[from + at] ?? 0) : length - (to - from);
     if (order === 0) return 0;
     return order < 0 ? -at - 1 : at + 1;
+  }
+
+  save(image: ImageWriter): void {
+    image.number(this.size);
+    image.number(this.#used);
+    image.list(this.#chunks, (chunk) => image.share(chunk));
+    this.#extents.save(image, 'share');
+  }
+
+  load(image: ImageReader): void {
+    this.size = image.number();
+    this.#used = image.number();
+    this.#chunks = image.list(() => Buffer.from(image.array(Uint8Array).values.buffer));
+    this.#extents.load(image);
   }
 
   #chunkOf(id: number): Buffer {

@@ -6,6 +6,7 @@
  */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 
 /** An index has at most 128 text fields. */
 const FIELD_BITS = 7;
@@ -65,6 +66,14 @@ export class Occurrences {
   copyPositions(posting: number, target: Uint32Array, from: number): void {
     const count = this.countOf(posting);
     for (let index = 0; index < count; index++) target[from + index] = positionOf(this.#at(posting, index));
+  }
+
+  save(image: ImageWriter): void {
+    this.#store.share(image);
+  }
+
+  load(image: ImageReader): void {
+    this.#store.load(image);
   }
 
   #at(posting: number, index: number): number {

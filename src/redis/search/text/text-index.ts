@@ -7,6 +7,7 @@ import { type IndexSchema, type TextField, isIndexedText } from '../schema/index
 import { isVisible, type DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { PostingLists } from '../structures/posting-lists.ts';
 import { VALUES_PER_STEP, type Work } from '../work.ts';
 import { DocumentFrequencies } from './document-frequencies.ts';
@@ -132,6 +133,22 @@ export class TextIndex {
         return true;
     }
     return false;
+  }
+
+  save(image: ImageWriter): void {
+    image.number(this.terms);
+    image.number(this.records);
+    for (const part of [this.vocabulary, this.occurrences, this.#docIds, this.#postings]) part.save(image);
+    this.#fieldBits.copy(image);
+    this.#lengths.share(image);
+    this.#topFrequencies.share(image);
+  }
+
+  load(image: ImageReader): void {
+    this.terms = image.number();
+    this.records = image.number();
+    for (const part of [this.vocabulary, this.occurrences, this.#docIds, this.#postings]) part.load(image);
+    for (const column of [this.#fieldBits, this.#lengths, this.#topFrequencies]) column.load(image);
   }
 
   /** Tokenizes a field, and returns its weighted word count. */

@@ -4,6 +4,7 @@
  */
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { Dictionary } from '../structures/dictionary.ts';
 import { STEMMED_LENGTH_MIN, type Stemmer, stemmerOf } from './stemmer.ts';
 
@@ -79,6 +80,21 @@ export class Vocabulary {
     const stem = word === undefined ? -1 : stems.ids.at(word) - 1;
     if (stem < 0) return stems.stemmer(text);
     return stem === word ? text : this.dictionary.textOf(stem).slice(STEM_PREFIX.length);
+  }
+
+  save(image: ImageWriter): void {
+    this.dictionary.save(image);
+    this.#kinds.share(image);
+    image.list([...this.#stems], ([language, { ids }]) => {
+      image.text(language);
+      ids.copy(image);
+    });
+  }
+
+  load(image: ImageReader): void {
+    this.dictionary.load(image);
+    this.#kinds.load(image);
+    image.list(() => this.stemsIn(image.text()).ids.load(image));
   }
 
   #classified(term: number): number {

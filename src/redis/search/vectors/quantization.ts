@@ -1,4 +1,4 @@
-/** Quantizes a vector to small integers and to sign bits. */
+/** Quantizes a vector to small integers. */
 import type { VectorField } from '../schema/index-schema.ts';
 import { ALIGNMENT } from './loops.ts';
 
@@ -12,7 +12,7 @@ export interface Rounding {
 }
 
 /** The smallest quantization step, which keeps `1 / step` finite. */
-const STEP_MIN = 1e-100;
+export const STEP_MIN = 1e-100;
 
 export const aligned = (bytes: number): number => Math.ceil(bytes / ALIGNMENT) * ALIGNMENT;
 
@@ -25,7 +25,7 @@ export const isBounded = (square: number, { type }: VectorField): boolean =>
 
 /**
  * Writes a fixed rotation of the vector to `target`: pseudo-random sign flips, then Hadamard transforms over
- * interleaved elements. The rotation preserves distances and evens out the elements, so that each quantized byte or bit
+ * interleaved elements. The rotation preserves distances and evens out the elements, so that each quantized byte
  * carries about the same information.
  */
 export function rotate(vector: Float64Array, target: Float64Array): Float64Array {
@@ -58,14 +58,19 @@ export function addMultiple(target: Float64Array, vector: Float64Array, factor: 
   return target;
 }
 
-/** Writes integers from `-codeMax` to `codeMax`. */
-export function quantize(vector: Float64Array, codes: Uint8Array | Int16Array, codeMax: number): Rounding {
+/** The greatest absolute value of an element. */
+export function largestOf(vector: Float64Array): number {
   let largest = 0;
   for (let at = 0; at < vector.length; at += 1) {
     const size = Math.abs(vector[at] ?? 0);
     if (size > largest) largest = size;
   }
-  const step = Math.max(largest / codeMax, STEP_MIN);
+  return largest;
+}
+
+/** Writes integers from `-codeMax` to `codeMax`. */
+export function quantize(vector: Float64Array, codes: Uint8Array | Int16Array, codeMax: number): Rounding {
+  const step = Math.max(largestOf(vector) / codeMax, STEP_MIN);
   const inverse = 1 / step;
   let squares = 0;
   let errors = 0;
@@ -77,12 +82,4 @@ export function quantize(vector: Float64Array, codes: Uint8Array | Int16Array, c
     errors += (exact - code) * (exact - code);
   }
   return { step, length: step * Math.sqrt(squares), error: step * Math.sqrt(errors) };
-}
-
-export function writeSigns(vector: Float64Array, bits: Uint8Array): void {
-  for (let at = 0; at < vector.length; at += 8) {
-    let byte = 0;
-    for (let bit = 0; bit < 8; bit += 1) byte |= Number((vector[at + bit] ?? 0) > 0) << bit;
-    bits[at >> 3] = byte;
-  }
 }

@@ -1,7 +1,6 @@
 /**
  * The quantized vectors of a field, numbered from 0 and stored in pages. Each vector is rotated, has its page's centre
- * subtracted, and is rounded to one byte per dimension. High-dimensional HNSW fields also store one sign bit per
- * dimension.
+ * subtracted, and is rounded to one byte per dimension.
  *
  * A page's centre is the mean of earlier vectors, so no vector is ever re-encoded. The centre of the first page is the
  * origin.
@@ -10,14 +9,15 @@ import { invariant } from '../../../common/invariant.ts';
 import type { VectorField } from '../schema/index-schema.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { dotOf } from './distance.ts';
 import { PAGE_BYTES_MAX, PAGE_VECTORS_MAX } from './loops.ts';
-import { addMultiple, aligned, isBounded, quantize, rotate, writeSigns } from './quantization.ts';
+import { addCentre, spreadOver } from './sampling.ts';
+import { addMultiple, aligned, isBounded, quantize, rotate } from './quantization.ts';
 
 export interface VectorBlock {
   readonly centre: Float64Array;
   readonly bytes: Column<Uint8Array>;
-  readonly bits: Column<Uint8Array>;
   readonly figures: Column<Float64Array>;
 }
 
@@ -40,18 +40,12 @@ export const CODE_MAX = 127;
 /** An upper bound on the relative rounding error of all double-precision arithmetic on one vector. */
 export const DOUBLE_ERROR = 1e-11;
 
-/** With fewer dimensions, sign bits estimate a distance too poorly. */
-const BITS_DIMENSIONS_MIN = 256;
 const CENTRE_SAMPLES = 128;
-/** A centre leaves out the vectors whose squared length is above this multiple of the median. */
-const OUTLIER_FACTOR = 16;
 
 export class QuantizedVectors {
   readonly field: VectorField;
   /** The number of dimensions after padding and rotation. */
   readonly width: number;
-  /** The size of one vector's sign bits, or 0 if the field stores no sign bits. */
-  readonly bitBytes: number;
   readonly vectorsPerPage: number;
   readonly #memory: MemoryAccount;
   readonly #pages: VectorBlock[] = [];
@@ -59,12 +53,14 @@ export class QuantizedVectors {
   #count = 0;
 
   constructor(field: VectorField, memory: MemoryAccount) {
-    const hasBits = field.algorithm === 'HNSW' && field.dimensions >= BITS_DIMENSIONS_MIN;
     this.field = field;
     this.width = aligned(field.dimensions);
-    this.bitBytes = hasBits ? aligned(this.width / 8) : 0;
     this.vectorsPerPage = Math.min(Math.floor(PAGE_BYTES_MAX / this.width), PAGE_VECTORS_MAX);
     this.#memory = memory;
+  }
+
+  get count(): number {
+    return this.#count;
   }
 
   pageOf(id: number): VectorBlock {
@@ -75,24 +71,56 @@ export class QuantizedVectors {
 
   push(vector: Float64Array): void {
     const place = this.#count % this.vectorsPerPage;
-    if (place === 0) this.#addPage();
+    if (place === 0) this.#addPage(() => this.#newCentre());
     const page = this.pageOf(this.#count);
     // The first page grows gradually, so that a small index stays small.
     const capacity = this.#pages.length === 1 ? place + 1 : this.vectorsPerPage;
     page.bytes.reserve(capacity * this.width);
-    page.bits.reserve(capacity * this.bitBytes);
     page.figures.reserve(capacity * FIGURES);
     page.figures.values.set(this.#encode(vector, page, place), place * FIGURES);
+    page.bytes.length += this.width;
+    page.figures.length += FIGURES;
     this.#count += 1;
   }
 
-  /** Writes a vector's bytes and sign bits into the page, and returns its STEP, LENGTH, ERROR and PRODUCT. */
-  #encode(vector: Float64Array, { centre, bytes, bits }: VectorBlock, place: number): number[] {
+  /** Returns the rotated vector as it was rounded. */
+  decode(id: number, target: Float64Array = new Float64Array(this.width)): Float64Array {
+    const { centre, bytes } = this.pageOf(id);
+    const codes = new Int8Array(bytes.values.buffer, (id % this.vectorsPerPage) * this.width, this.width);
+    const step = this.figureOf(id, STEP);
+    for (let at = 0; at < target.length; at += 1) target[at] = (centre[at] ?? 0) + step * (codes[at] ?? 0);
+    return target;
+  }
+
+  figureOf(id: number, figure: number): number {
+    return this.pageOf(id).figures.at((id % this.vectorsPerPage) * FIGURES + figure);
+  }
+
+  save(image: ImageWriter): void {
+    let last: Float64Array | undefined;
+    image.number(this.#count);
+    image.list(this.#pages, ({ centre, bytes, figures }) => {
+      if (centre !== last) image.share((last = centre));
+      bytes.share(image);
+      figures.share(image);
+    });
+  }
+
+  load(image: ImageReader): void {
+    this.#count = image.number();
+    image.list(() => {
+      const { bytes, figures } = this.#addPage(() => image.array(Float64Array).values);
+      bytes.load(image);
+      figures.load(image);
+    });
+  }
+
+  /** Writes a vector's bytes into the page, and returns its STEP, LENGTH, ERROR and PRODUCT. */
+  #encode(vector: Float64Array, { centre, bytes }: VectorBlock, place: number): number[] {
     const square = dotOf(vector, vector);
     if (!isBounded(square, this.field)) return [0, 0, Number.isNaN(square) ? NaN : Infinity, 0];
     const centred = addMultiple(rotate(vector, (this.#rotated ??= this.#newVector())), centre, -1);
     const { step, length, error } = quantize(centred, bytes.values.subarray(place * this.width), CODE_MAX);
-    if (this.bitBytes > 0) writeSigns(centred, bits.values.subarray(place * this.bitBytes));
     const product = this.field.metric === 'IP' ? dotOf(centred, centre) : square;
     return [step, length, error + DOUBLE_ERROR * Math.sqrt(square), product];
   }
@@ -101,37 +129,22 @@ export class QuantizedVectors {
    * Adds a page. It gets a new centre only when the number of pages has doubled. This keeps the centres few, since a
    * query vector must be encoded once for each.
    */
-  #addPage(): void {
+  #addPage(newCentre: () => Float64Array): VectorBlock {
     const { length } = this.#pages;
-    const hasDoubled = (length & (length - 1)) === 0;
-    this.#pages.push({
-      centre: hasDoubled ? this.#newCentre() : this.pageOf(this.#count - 1).centre,
+    const page = {
+      centre:
+        (length & (length - 1)) === 0 ? newCentre() : this.pageOf((length - 1) * this.vectorsPerPage).centre,
       bytes: new Column(Uint8Array, this.#memory),
-      bits: new Column(Uint8Array, this.#memory),
       figures: new Column(Float64Array, this.#memory),
-    });
+    };
+    this.#pages.push(page);
+    return page;
   }
 
-  /**
-   * The mean of a sample without outliers. One huge vector would pull a plain mean far from all others, and their byte
-   * codes would lose all precision.
-   */
   #newCentre(): Float64Array {
     const length = Math.min(CENTRE_SAMPLES, this.vectorsPerPage, this.#count);
-    // An irrational stride keeps the sample from aligning with any period in the data.
-    const samples = Array.from({ length }, (_, at) =>
-      this.#decode(Math.floor(((at * Math.SQRT2) % 1) * this.#count)),
-    );
-    const median = Float64Array.from(samples, (sample) => dotOf(sample, sample)).sort()[length >> 1] ?? 0;
-    const usual = samples.filter((sample) => dotOf(sample, sample) <= OUTLIER_FACTOR * median);
-    return usual.reduce((sum, sample) => addMultiple(sum, sample, 1 / usual.length), this.#newVector());
-  }
-
-  #decode(id: number): Float64Array {
-    const { centre, bytes, figures } = this.pageOf(id);
-    const place = id % this.vectorsPerPage;
-    const codes = new Float64Array(new Int8Array(bytes.values.buffer, place * this.width, this.width));
-    return addMultiple(centre.slice(), codes, figures.values[place * FIGURES + STEP] ?? 0);
+    const samples = spreadOver(0, this.#count, length).map((id) => this.decode(id));
+    return addCentre(this.#newVector(), samples);
   }
 
   #newVector(): Float64Array {

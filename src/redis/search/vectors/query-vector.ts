@@ -2,7 +2,7 @@
  * A query vector, encoded for comparison with pages of quantized vectors. Each stored vector is relative to its page's
  * *centre*, a mean of earlier vectors (`quantized-vectors.ts`), so an encoded query serves only the pages with one
  * centre. A stored vector's codes (one byte per dimension) give lower and upper bounds on its exact distance (protocol,
- * Q18). Its sign bits give only an estimate.
+ * Q18).
  *
  * L2 and COSINE are derived from the Euclidean distance, which quantization changes by at most the sum of both vectors'
  * quantization errors. For IP, the query's component along the centre is multiplied exactly, and the Cauchy-Schwarz
@@ -20,8 +20,8 @@ import {
   STEP,
 } from './quantized-vectors.ts';
 import { dotOf } from './distance.ts';
-import { differingBits, dotProducts } from './loops.ts';
-import { addMultiple, isBounded, quantize, type Rounding, writeSigns } from './quantization.ts';
+import { dotProducts } from './loops.ts';
+import { addMultiple, isBounded, quantize, type Rounding } from './quantization.ts';
 
 /**
  * Output buffers, with one element for each compared vector of a page (the `places` argument). Both bounds are infinite
@@ -39,17 +39,9 @@ export interface Bounds {
 const FLOAT_ERROR = 2e-6;
 const UNDERFLOW = 1e-40;
 
-/**
- * The resolution of the cosine table. The angle between two vectors is estimated from the fraction of sign bits in
- * which they differ.
- */
-const ANGLES = 2048;
-const COSINES = Float64Array.from({ length: ANGLES + 1 }, (_, at) => Math.cos((Math.PI * at) / ANGLES));
-
 export class QueryVector {
   readonly centre: Float64Array;
   readonly #codes: Int16Array;
-  readonly #bits: Uint8Array;
   readonly #rounding: Rounding;
   readonly #isIp: boolean;
   /**
@@ -68,7 +60,7 @@ export class QueryVector {
     rotated: Float64Array,
     square: number,
     centre: Float64Array,
-    { field, width, bitBytes }: QuantizedVectors,
+    { field, width }: QuantizedVectors,
   ) {
     const along = dotOf(rotated, centre);
     const centreSquare = dotOf(centre, centre);
@@ -77,8 +69,6 @@ export class QueryVector {
     this.centre = centre;
     this.#isIp = field.metric === 'IP';
     this.#codes = new Int16Array(width);
-    this.#bits = new Uint8Array(bitBytes);
-    if (bitBytes > 0) writeSigns(centred, this.#bits);
     // Limit the size of the codes, so that the whole dot product fits into 32 bits.
     const { step, length, error } = quantize(
       centred,
@@ -107,7 +97,7 @@ export class QueryVector {
     }
   }
 
-  boundByBytes(page: VectorBlock, places: Uint32Array, bounds: Bounds): void {
+  bound(page: VectorBlock, places: Uint32Array, bounds: Bounds): void {
     const { sums, lower, upper } = bounds;
     const { constant, productFactor, factor } = this.#terms;
     const figures = page.figures.values;
@@ -125,24 +115,6 @@ export class QueryVector {
       lower[index] = middle - margin;
       upper[index] = middle + margin;
       widenIfUnbounded(bounds, index, error + this.#rounding.error);
-    }
-  }
-
-  /** Estimates distances from the sign bits, and writes each estimate as both the lower and the upper bound. */
-  estimateByBits(page: VectorBlock, places: Uint32Array, bounds: Bounds): void {
-    const { sums, lower, upper } = bounds;
-    const { constant, productFactor, factor } = this.#terms;
-    const figures = page.figures.values;
-    const anglesPerBit = ANGLES / this.#codes.length;
-    differingBits(this.#bits, page.bits.values, places, sums);
-    for (let index = 0; index < places.length; index += 1) {
-      const at = (places[index] ?? 0) * FIGURES;
-      const length = figures[at + LENGTH] ?? 0;
-      const cosine = COSINES[((sums[index] ?? 0) * anglesPerBit) | 0] ?? 0;
-      const measure = this.#measureOf(cosine * length * this.#rounding.length, length);
-      lower[index] = upper[index] =
-        constant + productFactor * (figures[at + PRODUCT] ?? 0) + factor * measure;
-      widenIfUnbounded(bounds, index, (figures[at + ERROR] ?? 0) + this.#rounding.error);
     }
   }
 

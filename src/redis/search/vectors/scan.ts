@@ -8,7 +8,6 @@ import type { Work } from '../work.ts';
 import type { QuantizedVectors } from './quantized-vectors.ts';
 import { dotOf } from './distance.ts';
 import { type Bounds, QueryVector } from './query-vector.ts';
-import { rotate } from './quantization.ts';
 import { type Distances, retain } from './doc-distances.ts';
 import type { Threshold } from './threshold.ts';
 
@@ -17,6 +16,7 @@ export interface ScanTask {
   /** The doc to which each vector of the index belongs. */
   readonly docIds: Uint32Array;
   readonly target: Float64Array;
+  readonly rotated: Float64Array;
   readonly memory: MemoryAccount;
 }
 
@@ -24,14 +24,8 @@ export interface ScanTask {
  * Scans the vectors with these ids, which must be ascending. Returns the candidate docs, each with a lower bound on its
  * distance.
  */
-export function* scan(
-  task: ScanTask,
-  ids: Uint32Array,
-  by: 'bytes' | 'bits',
-  threshold: Threshold,
-): Work<Distances> {
-  const { quantized, target } = task;
-  const rotated = rotate(target, new Float64Array(quantized.width));
+export function* scan(task: ScanTask, ids: Uint32Array, threshold: Threshold): Work<Distances> {
+  const { quantized, target, rotated } = task;
   const square = dotOf(target, target);
   const size = Math.min(ids.length, quantized.vectorsPerPage);
   const room = new Uint32Array(size);
@@ -44,10 +38,7 @@ export function* scan(
     const places = placesOf(ids, at, quantized.vectorsPerPage, room);
     if (queryVector?.centre !== page.centre)
       queryVector = new QueryVector(rotated, square, page.centre, quantized);
-    // A scan by `bits` compares only the signs of the components. That is unreliable for the first page, whose vectors
-    // are not mean-centred, so that page is always scanned by `bytes`.
-    if (by === 'bytes' || id < quantized.vectorsPerPage) queryVector.boundByBytes(page, places, bounds);
-    else queryVector.estimateByBits(page, places, bounds);
+    queryVector.bound(page, places, bounds);
     candidates.add(ids.subarray(at, at + places.length), bounds);
     at += places.length;
     yield;

@@ -1,24 +1,29 @@
 /**
- * The index of one vector field. No HNSW graph is built: a search scans quantized vectors, and then computes exact
- * distances from the documents for all docs that might be results (protocol, Q18). Results are therefore exact, except
- * in large searches on HNSW fields, which first preselect candidates by their sign bits (Q19).
+ * The index of one vector field. A search scans quantized vectors, and then computes exact distances from the documents
+ * for all docs that might be results (protocol, Q18). Results are therefore exact, unless the graphs of an HNSW field
+ * choose which vectors are scanned (Q19).
  */
 import { invariant } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { VectorField } from '../schema/index-schema.ts';
 import type { SearchDocument } from '../document.ts';
-import { isVisible, type DocIdList, type VisibleDocs } from '../index/visible-docs.ts';
+import type { DocIdList, VisibleDocs } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Nearest, VectorRange } from '../query/query.ts';
 import { sortedPlaces } from '../results/sorting.ts';
 import { Column } from '../structures/column.ts';
+import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { NO_DOC_IDS, seek } from '../structures/doc-id-lists.ts';
 import type { Work } from '../work.ts';
 import { QuantizedVectors } from './quantized-vectors.ts';
 import { distanceOf, normalize } from './distance.ts';
 import { decodeVector } from './elements.ts';
+import { FieldGraphs } from './field-graphs.ts';
+import { searchGraph } from './graph-search.ts';
+import { rotate } from './quantization.ts';
+import { VectorIds } from './vector-ids.ts';
 import { VectorReader, type Vectors } from './reading.ts';
-import { type Distances, inSteps, retain, retainNearest } from './doc-distances.ts';
+import { type Distances, retain, retainNearest } from './doc-distances.ts';
 import { scan, type ScanTask } from './scan.ts';
 import { fixedThreshold, KthSmallest, type Threshold } from './threshold.ts';
 
@@ -26,20 +31,11 @@ export type { Distances, Vectors };
 
 export type VectorScope = Pick<VisibleDocs, 'memory' | 'visible' | 'end' | 'documentOf'>;
 
-/** The minimum number of vectors, after the filter, for which candidates are preselected by their sign bits. */
-const BITS_VECTORS_MIN = 50_000;
-/**
- * The preselection keeps this fraction of the docs for K = 10, and at least `CHOSEN_PER_RESULT_MIN` docs per requested
- * result.
- */
-const SHARE_FOR_TEN = 0.02;
-const CHOSEN_PER_RESULT_MIN = 20;
-/** A preselection that keeps more than this fraction of the docs saves no time. */
-const SHARE_MAX = 0.2;
-
 const COPIES_PER_STEP = 512;
 
 export class VectorIndex {
+  /** Undefined for a FLAT field. */
+  readonly graphs: FieldGraphs | undefined;
   readonly #field: VectorField;
   readonly #reader: VectorReader;
   readonly #quantized: QuantizedVectors;
@@ -51,6 +47,7 @@ export class VectorIndex {
     this.#field = field;
     this.#reader = new VectorReader(field);
     this.#quantized = new QuantizedVectors(field, memory);
+    this.graphs = field.algorithm === 'HNSW' ? new FieldGraphs(this.#quantized, memory) : undefined;
     this.#docIds = new Column(Uint32Array, memory);
     this.#checksums = new Column(Uint32Array, memory);
   }
@@ -69,15 +66,10 @@ export class VectorIndex {
   *nearest(query: Nearest, among: DocIdList | undefined, snapshot: VectorScope): Work<Distances> {
     const { memory } = snapshot;
     const task = this.#taskOf(query.vector, snapshot);
-    let ids = yield* idsOf(task.docIds, among, snapshot);
+    const ids = yield* this.#candidatesOf(query, task, new VectorIds(task.docIds, among, snapshot));
     const count = Math.min(query.count, ids.length);
     if (count === 0) return { docIds: NO_DOC_IDS, distances: new Float64Array(0) };
-    const chosen = chosenCountOf(query, ids.length);
-    if (this.#quantized.bitBytes > 0 && ids.length >= BITS_VECTORS_MIN && chosen <= SHARE_MAX * ids.length) {
-      const { docIds } = yield* scan(task, ids, 'bits', new KthSmallest(chosen, memory));
-      ids = yield* idsOf(task.docIds, docIds, snapshot);
-    }
-    const candidates = yield* scan(task, ids, 'bytes', new KthSmallest(count, memory));
+    const candidates = yield* scan(task, ids, new KthSmallest(count, memory));
     const last = new KthSmallest(count, memory);
     yield* this.#measure(candidates, task, last, snapshot);
     return yield* retainNearest(candidates, count, last.value);
@@ -87,9 +79,44 @@ export class VectorIndex {
     const task = this.#taskOf(query.vector, snapshot);
     // Round the radius like the distances, so that using a returned distance as the radius matches that document.
     const radius = fixedThreshold(this.#field.type === 'FLOAT64' ? query.radius : Math.fround(query.radius));
-    const candidates = yield* scan(task, yield* idsOf(task.docIds, among, snapshot), 'bytes', radius);
+    const ids = new VectorIds(task.docIds, among, snapshot);
+    yield* ids.addRange({ from: 0, to: task.docIds.length });
+    const candidates = yield* scan(task, ids.all, radius);
     yield* this.#measure(candidates, task, radius, snapshot);
     return yield* retain(candidates, (distance) => distance <= radius.value);
+  }
+
+  save(image: ImageWriter): void {
+    this.#quantized.save(image);
+    this.#docIds.share(image);
+    this.#checksums.share(image);
+    this.graphs?.save(image);
+  }
+
+  load(image: ImageReader): void {
+    for (const part of [this.#quantized, this.#docIds, this.#checksums, this.graphs]) part?.load(image);
+  }
+
+  /** The vectors that the graphs choose, and all wanted ones that are in no graph. */
+  *#candidatesOf({ count, efRuntime }: Nearest, task: ScanTask, ids: VectorIds): Work<Uint32Array> {
+    const isWanted = (docId: number): boolean => ids.isWanted(docId);
+    let from = 0;
+    for (const graph of this.graphs?.all ?? []) {
+      const chosen = yield* searchGraph(graph, task, {
+        count,
+        efRuntime,
+        isWanted,
+        share: ids.shareOf(graph),
+      });
+      if (chosen === undefined) continue;
+      for (const id of graph.outliers) if (isWanted(task.docIds[id] ?? 0)) chosen.push(id);
+      yield* ids.addRange({ from, to: graph.from });
+      ids.add(chosen.sort((one, other) => one - other));
+      from = graph.to;
+      yield;
+    }
+    yield* ids.addRange({ from, to: task.docIds.length });
+    return ids.all;
   }
 
   #taskOf(blob: Buffer, { memory }: VectorScope): ScanTask {
@@ -98,6 +125,7 @@ export class VectorIndex {
       quantized: this.#quantized,
       docIds: this.#docIds.values.subarray(0, this.#docIds.length),
       target,
+      rotated: rotate(target, new Float64Array(this.#quantized.width)),
       memory,
     };
   }
@@ -152,37 +180,6 @@ export class VectorIndex {
       yield normalize(vectors.subarray(at, at + dimensions), this.#field);
     }
   }
-}
-
-function chosenCountOf({ count, efRuntime }: Nearest, vectors: number): number {
-  const asked = Math.max(count, efRuntime, 10);
-  return Math.ceil(Math.max(vectors * SHARE_FOR_TEN * Math.sqrt(asked / 10), asked * CHOSEN_PER_RESULT_MIN));
-}
-
-/**
- * The vector ids of the docs in `among`, or of all visible docs if `among` is undefined. `docIds` maps each vector id
- * to its doc.
- */
-function* idsOf(
-  docIds: Uint32Array,
-  among: DocIdList | undefined,
-  { memory, visible, end }: VectorScope,
-): Work<Uint32Array> {
-  const ids = new Column(Uint32Array, memory);
-  const length = among?.length ?? seek(docIds, end, 0);
-  ids.reserve(length);
-  yield* inSteps(length, (from, to) => {
-    if (among !== undefined) return addIdsOf(among.subarray(from, to), docIds, ids);
-    const { values } = ids;
-    for (let id = from; id < to; id += 1) if (isVisible(visible, docIds[id] ?? 0)) values[ids.length++] = id;
-  });
-  return ids.values.subarray(0, ids.length);
-}
-
-function addIdsOf(among: DocIdList, docIds: Uint32Array, ids: Column<Uint32Array>): void {
-  let id = 0;
-  for (const docId of among)
-    for (id = seek(docIds, docId, id); id < docIds.length && docIds[id] === docId; id += 1) ids.push(id);
 }
 
 function checksumOf({ buffer, byteOffset, length }: Vectors): number {

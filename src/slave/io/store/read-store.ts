@@ -14,6 +14,7 @@ import { recover } from '../../replication/recovery.ts';
 import { beginGuarded } from '../../serving/requests/evaluation.ts';
 import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';
+import { indexCacheOf } from '../search/index-cache.ts';
 import { type Taken, takeIdentity } from '../store-identity.ts';
 import { BacklogOnDisk } from './backlog-files.ts';
 import { quoted } from '../../../common/text/quoted.ts';
@@ -47,6 +48,7 @@ export async function readStore(
         backlogFiles,
         backlogSizeBytes,
         indexMemoryBytes: indexMemoryOf(config.indexMemoryBytes, log),
+        indexCache: config.storage === 'memory' ? undefined : indexCacheOf(config, log),
         onIndexLoadChange: indexChangesTo(log),
         copyRate,
         scrubIntervalMs,

@@ -14,6 +14,7 @@ import { openingFailureOf } from '../../../storage/store-failures.ts';
 import { setAsideAdvice } from '../../../common/text/set-aside.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { State } from '../../state.ts';
+import { removeCacheIfFull } from '../search/cache-folder.ts';
 import { removeEarlierBacklog } from './backlog-files.ts';
 import { checkOneHistory } from './other-history-mark.ts';
 import { readStore } from './read-store.ts';
@@ -71,6 +72,7 @@ function cleanUp({ config: { dir }, log }: SlaveOptions): void {
     finishSettingAside(dir);
     removeUnfinishedCopy(dir);
     removeEarlierBacklog(dir, log);
+    removeCacheIfFull(dir);
   } catch (error) {
     throw openingFailureOf(error, dir);
   }

@@ -9,12 +9,10 @@ import * as plain from '../../../../src/redis/search/vectors/loops.ts';
 const random = prng(1);
 const page = new Uint8Array(plain.PAGE_BYTES_MAX).map(() => below(random, 256));
 
-function resultsOf(loops: ReturnType<typeof loopsOf>, width: number, places: Uint32Array): Int32Array[] {
+function resultsOf(loops: ReturnType<typeof loopsOf>, width: number, places: Uint32Array): Int32Array {
   const products = new Int32Array(places.length);
-  const bits = new Int32Array(places.length);
   loops.dotProducts(new Int16Array(page.buffer, 6, width), page, places, products);
-  loops.differingBits(page.subarray(7, 7 + width), page, places, bits);
-  return [products, bits];
+  return products;
 }
 
 describe('the vector loops in WebAssembly', () => {

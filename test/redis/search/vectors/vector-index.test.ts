@@ -126,7 +126,7 @@ describe('a vector index', () => {
     }
   });
 
-  it('finds near vectors among many by their bits', () => {
+  it('finds near vectors among many without a graph', () => {
     const blobs = blobsOf(50_000, 256);
     const scene = new Scene(fieldOf({ algorithm: 'HNSW', dimensions: 256 }), blobs.map(hashOf));
     const docIds = [5, 2000, 20_000, 49_999];

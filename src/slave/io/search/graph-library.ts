@@ -1,0 +1,99 @@
+/** HNSW graphs by `usearch`: a thread builds each file, and the serving thread maps and searches it. */
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+
+import { messageOf } from '../../../common/util/thrown.ts';
+import type { OpenGraph } from '../../../redis/search/vectors/field-graphs.ts';
+import { awaited } from '../../../storage/io/promises.ts';
+import { type Task, until } from '../../../storage/task.ts';
+import {
+  CacheFailure,
+  type GraphBatch,
+  type GraphBuild,
+  type GraphLibrary,
+  type GraphOptions,
+} from '../../search/cache/cache-files.ts';
+import { makeFolder } from './cache-folder.ts';
+import { loadUsearch, type NativeIndex, newIndex } from './usearch.ts';
+
+export interface GraphWork {
+  readonly options: GraphOptions;
+  readonly path: string;
+  readonly basePath: string | undefined;
+}
+
+export type GraphOrder = GraphBatch | 'save' | 'stop';
+
+/** Measured with 128 and with 784 dimensions. */
+const RESULT_COST = 50;
+
+export class UsearchGraphs implements GraphLibrary {
+  readonly #folder: string;
+  readonly #warn: (text: string) => void;
+  #isPresent: boolean | undefined;
+
+  constructor(folder: string, warn: (text: string) => void) {
+    this.#folder = folder;
+    this.#warn = warn;
+  }
+
+  isPresent(): boolean {
+    return (this.#isPresent ??= this.#load());
+  }
+
+  *build({ options, name, base, nextBatch }: GraphBuild): Task {
+    yield* awaited(() => makeFolder(this.#folder));
+    const path = join(this.#folder, name);
+    const basePath = base && join(this.#folder, base);
+    const workerData: GraphWork = { options, path, basePath };
+    const worker = new Worker(new URL('./graph-worker.js', import.meta.url), { name: 'graph', workerData });
+    const send = (order: GraphOrder): void => worker.postMessage(order);
+    let failure: { readonly error: unknown } | undefined;
+    worker.on('message', () => {
+      try {
+        send(nextBatch() ?? 'save');
+      } catch (error) {
+        failure = { error };
+        send('stop');
+      }
+    });
+    worker.on('error', (error) => (failure ??= { error: new CacheFailure(messageOf(error)) }));
+    worker.unref();
+    yield* until((resolve) => worker.once('exit', () => resolve()));
+    if (failure !== undefined) throw failure.error;
+  }
+
+  open(name: string, options: GraphOptions): OpenGraph {
+    const index = newIndex(options);
+    const failure = failureOfView(index, join(this.#folder, name));
+    if (failure !== undefined) throw failure;
+    return {
+      resultCost: RESULT_COST,
+      search(codes, count) {
+        const { keys, distances } = index.search(codes, count, 1);
+        return { ids: keys, distances };
+      },
+      // The package has no method to close an index, but a view that fails has unmapped the file.
+      close: () => void failureOfView(index, ''),
+    };
+  }
+
+  #load(): boolean {
+    try {
+      loadUsearch();
+      return true;
+    } catch (error) {
+      this.#warn(`vectors are scanned, since usearch does not load: ${messageOf(error).split('\n')[0]}`);
+      return false;
+    }
+  }
+}
+
+function failureOfView(index: NativeIndex, path: string): CacheFailure | undefined {
+  try {
+    index.view(path);
+    return undefined;
+  } catch (error) {
+    return new CacheFailure(messageOf(error));
+  }
+}

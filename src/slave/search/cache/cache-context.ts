@@ -1,0 +1,47 @@
+/** What the parts of the index cache share: the indexes that they work for, new file names, and how failures are handled. */
+import type { PauseLimits } from '../../../common/util/doubling-pause.ts';
+import { codeOf, messageOf } from '../../../common/util/thrown.ts';
+import { type IndexManager, OVER_LIMIT } from '../../../redis/search/index/index-manager.ts';
+import type { Task } from '../../../storage/task.ts';
+import type { Limits } from '../../limits.ts';
+import { type CacheConfig, CacheFailure } from './cache-files.ts';
+import type { Logged } from './log-origin.ts';
+
+/** The indexes of one table and database. */
+export interface Subject {
+  readonly manager: IndexManager;
+  readonly replica: Logged;
+  /** The stored number of database 0. */
+  readonly database: number;
+  /** Whether the replica still has this table and database. */
+  readonly isCurrent: () => boolean;
+}
+
+export interface CacheContext extends CacheConfig {
+  /** Names the store. */
+  readonly store: string;
+  readonly limits: () => Limits['search'];
+  readonly clock: () => number;
+  /** Returns a name that no file has had. */
+  readonly newName: (extension: string) => string;
+  /** Called with an internal error. The cache is never needed, so the slave may go on. */
+  readonly onBug: (error: unknown) => void;
+}
+
+export const FAILURE_PAUSE: PauseLimits = { firstMs: 10_000, maxMs: 1_800_000 };
+
+/** Returns undefined after an error, which is reported with what `consequence` says. */
+export function* attempt<Result>(
+  { warn, onBug }: CacheContext,
+  consequence: string,
+  task: Task<Result>,
+): Task<{ readonly result: Result } | undefined> {
+  try {
+    return { result: yield* task };
+  } catch (error) {
+    if (error instanceof CacheFailure || codeOf(error) !== undefined)
+      warn(`${consequence}: ${messageOf(error)}`);
+    else if (error !== OVER_LIMIT) onBug(error);
+    return undefined;
+  }
+}

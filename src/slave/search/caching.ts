@@ -1,0 +1,43 @@
+/** Gives the cache of search indexes (`cache/index-cache.ts`) its turn in each tick. */
+import { canResume, isMember, type Replica } from '../replication/replica.ts';
+import { unlessBroken } from '../replication/table-damage.ts';
+import type { State } from '../state.ts';
+import type { Subject } from './cache/cache-context.ts';
+import type { CacheConfig } from './cache/cache-files.ts';
+import { IndexCache } from './cache/index-cache.ts';
+import { indexesOf } from './indexing.ts';
+
+export function tendIndexCache(state: State): void {
+  const { config, host, replicas } = state;
+  const [replica] = replicas;
+  if (config.indexCache === undefined) return;
+  const cache = (state.indexCache ??= cacheOf(state, config.indexCache));
+  const isUsable = !host.isLowOnSpace && replica?.table.hasCatalog === true && !replica.table.isDamaged;
+  if (!isUsable) return cache.tend(undefined);
+  // A former member loads its indexes before it catches up, since its log may then move past their origin.
+  cache.tend(isMember(replica) || canResume(replica) ? subjectOf(state, replica) : undefined);
+}
+
+function subjectOf(state: State, replica: Replica): Subject | undefined {
+  const { table } = replica;
+  const manager = unlessBroken(state.host, table, () => indexesOf(state, replica));
+  const { search } = table;
+  if (manager === undefined || search === undefined) return undefined;
+  const isCurrent = (): boolean => replica.table.search === search;
+  return { manager, replica, database: search.database, isCurrent };
+}
+
+function cacheOf({ config, host }: State, cache: CacheConfig): IndexCache {
+  let files = 0;
+  return new IndexCache({
+    ...cache,
+    store: config.self.store,
+    limits: () => host.limits.search,
+    clock: config.scripts.clock,
+    newName: (extension) => `${config.nonce}-${(files += 1)}.${extension}`,
+    onBug(error) {
+      if (config.onBug === undefined) throw error;
+      config.onBug('saving indexes', error);
+    },
+  });
+}
