@@ -1,5 +1,6 @@
 /**
- * Makes Valkey sort an empty element as 0, as Redis 7 and Piazza do, so that every reply to SORT is compared.
+ * Makes Valkey sort an empty element as 0, as Redis 7 and Piazza do, so that every reply to SORT is compared. A number ends at
+ * its first zero byte, so an element that begins with one is empty too.
  *
  * Valkey refuses an empty weight, but takes a missing one for 0. So a refused SORT is repeated by weights in keys, which only the
  * empty element lacks. Valkey still reads all other numbers, orders, limits and stores.
@@ -14,7 +15,7 @@ export const ORACLE_CALL = `local function call(name, ...)
   local key = ...
   local elements = redis.call('SORT', key, 'BY', 'nosort')
   for _, one in ipairs(elements) do
-    if one ~= '' then redis.call('SET', 'weight:' .. one, one) end
+    if (one:byte() or 0) ~= 0 then redis.call('SET', 'weight:' .. one, one) end
   end
   answer = redis.pcall(name, key, 'BY', 'weight:*', select(2, ...))
   for _, one in ipairs(elements) do redis.call('DEL', 'weight:' .. one) end
