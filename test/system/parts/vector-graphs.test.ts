@@ -6,6 +6,7 @@ import { expect } from 'chai';
 
 import { prng } from '../../../src/common/util/prng.ts';
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
+import { newIndex } from '../../../src/slave/io/search/usearch.ts';
 import { Side } from '../../benchmarks/search-side.ts';
 import { type PiazzaServer, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
@@ -25,6 +26,18 @@ function vectorsOf(): readonly Float32Array[] {
     return n % 3 === 1 ? original : original.map((value) => value + random.next() / 1e4);
   });
 }
+
+describe('the graph library', () => {
+  it('compares codes as they are', () => {
+    const codes = new Int8Array(32).fill(-127);
+    const distances = [false, true].map((isIp) => {
+      const index = newIndex({ width: 32, isIp, m: 2, efConstruction: 1 });
+      index.add(BigUint64Array.of(7n), codes, 1);
+      return index.search(new Int8Array(32).fill(3), 1, 1)[1][0];
+    });
+    expect(distances).to.deep.equal([32 * 130 ** 2, 1 + 32 * 127 * 3]);
+  });
+});
 
 describe('vector graphs at a real server', () => {
   const vectors = vectorsOf();

@@ -35,19 +35,18 @@ export function* searchGraph(graph: Graph, task: ScanTask, query: GraphQuery): W
   const isIp = task.quantized.field.metric === 'IP';
   const codes = codesOfQuery(task.rotated, graph.grid, isIp);
   if (codes === undefined) return undefined;
-  const length = isIp ? Math.sqrt(codes.reduce((sum, code) => sum + code * code, 0)) : 0;
-  const stepsOf = (distance = 0): number => (isIp ? distance / length : Math.sqrt(distance));
+  const isClearlyFarther = isIp ? byProducts(codes) : byDistances(codes);
   const wanted = Math.max(efRuntime, 2 * count, count + SPARE_CANDIDATES);
   const scanCost = share * (graph.to - graph.from);
   for (let asked = Math.ceil(wanted / share); asked <= NEIGHBOURS_MAX; asked *= WIDENING) {
     if (graph.open === undefined || asked * graph.open.resultCost > scanCost) break;
     const { ids, distances } = graph.open.search(codes, asked);
-    const candidates = new Candidates(task.docIds, query);
+    const candidates = new Candidates(task.docIds, query, isClearlyFarther);
     for (let at = 0; at < ids.length && !candidates.isComplete(wanted); at += 1) {
       const id = Number(ids[at]);
-      candidates.add(id, stepsOf(distances[at]));
+      candidates.add(id, distances[at] ?? 0);
       for (const duplicate of duplicatesOf(graph.duplicates, id))
-        candidates.add(duplicate, stepsOf(distances[at]));
+        candidates.add(duplicate, distances[at] ?? 0);
     }
     if (candidates.isComplete(wanted / 2)) return candidates.ids;
     yield;
@@ -55,31 +54,47 @@ export function* searchGraph(graph: Graph, task: ScanTask, query: GraphQuery): W
   return undefined;
 }
 
+/** Whether one of the graph's distances is greater than another, also without the errors of rounding. */
+type Comparison = (far: number, near: number) => boolean;
+
+/** Rounding adds up to 1 for each element to the square of a distance, which matters if that is small. */
+const byDistances =
+  ({ length }: Int8Array): Comparison =>
+  (far, near) =>
+    Math.sqrt(far - length) - Math.sqrt(near) >= CLEAR_GAP;
+
+function byProducts(codes: Int8Array): Comparison {
+  const length = Math.sqrt(codes.reduce((sum, code) => sum + code * code, 0));
+  return (far, near) => far - near >= CLEAR_GAP * length;
+}
+
 /** Takes neighbours in the order of their distances, and keeps those whose docs are wanted. */
 class Candidates {
   readonly ids: number[] = [];
   readonly #docIdsOfVectors: Uint32Array;
   readonly #query: GraphQuery;
+  readonly #isClearlyFarther: Comparison;
   readonly #docIds = new Set<number>();
   /** The distances of the last result, and of the last neighbour. */
-  #resultSteps = Infinity;
-  #lastSteps = -Infinity;
+  #resultDistance = Infinity;
+  #lastDistance = -Infinity;
 
-  constructor(docIdsOfVectors: Uint32Array, query: GraphQuery) {
+  constructor(docIdsOfVectors: Uint32Array, query: GraphQuery, isClearlyFarther: Comparison) {
+    this.#isClearlyFarther = isClearlyFarther;
     this.#docIdsOfVectors = docIdsOfVectors;
     this.#query = query;
   }
 
   isComplete(docsMin: number): boolean {
-    return this.#docIds.size >= docsMin && this.#lastSteps - this.#resultSteps >= CLEAR_GAP;
+    return this.#docIds.size >= docsMin && this.#isClearlyFarther(this.#lastDistance, this.#resultDistance);
   }
 
-  add(id: number, steps: number): void {
+  add(id: number, distance: number): void {
     const docId = this.#docIdsOfVectors[id];
-    this.#lastSteps = steps;
+    this.#lastDistance = distance;
     if (docId === undefined || !this.#query.isWanted(docId)) return;
     this.ids.push(id);
     if (this.#docIds.add(docId).size >= this.#query.count)
-      this.#resultSteps = Math.min(this.#resultSteps, steps);
+      this.#resultDistance = Math.min(this.#resultDistance, distance);
   }
 }

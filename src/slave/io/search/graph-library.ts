@@ -70,8 +70,8 @@ export class UsearchGraphs implements GraphLibrary {
     return {
       resultCost: RESULT_COST,
       search(codes, count) {
-        const { keys, distances } = index.search(codes, count, 1);
-        return { ids: keys, distances };
+        const [keys, distances, counts] = index.search(codes, count, 1);
+        return { ids: keys.subarray(0, Number(counts[0])), distances };
       },
       // The package has no method to close an index, but a view that fails has unmapped the file.
       close: () => void failureOfView(index, ''),
