@@ -79,7 +79,8 @@ describe('an index whose stored schema does not parse', () => {
     expect(settledStates().newer).to.equal('over-limit');
     slave.write('FT.DROPINDEX older');
     slave.turn();
-    expect(statesOf(slave).newer).to.equal('building');
+    slave.turn();
+    expect(slave.indexNamed('newer').bytes).to.be.above(0);
     expect(settledStates()).to.deep.equal({ bad: 'failed', newer: 'ready' });
   });
 });

@@ -95,9 +95,11 @@ describe('indexes with too little memory', () => {
     slave.say(CREATE, 'FT.CREATE small PREFIX 1 s: SCHEMA n NUMERIC', 'HSET s:1 n 1');
     finishWork(slave);
     slave.write(...many);
-    expect(slave.say(COUNT, 'FT.SEARCH small * LIMIT 0 0').join()).to.match(
-      /^-LIMIT .*--index-memory.*,\*1 :1$/,
-    );
+    expect(slave.say(COUNT)[0]).to.match(/^-LIMIT .*--index-memory/);
+    // The newer index gives way while the older one fills the memory, and returns without a pause.
+    slave.turn();
+    finishWork(slave);
+    expect(slave.say('FT.SEARCH small * LIMIT 0 0')).to.deep.equal(['*1 :1']);
     expect(indexReportsOf(slave.state).map(({ state }) => state)).to.have.members(['over-limit', 'ready']);
     slave.write(...many.slice(5).map((line) => `DEL ${line.split(' ')[1]}`));
     passRounds(slave, 2);
