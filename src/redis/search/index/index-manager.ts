@@ -108,6 +108,11 @@ export class IndexManager {
     return this.#memory.freeBytes;
   }
 
+  /** Whether an index is unloaded for lack of memory. */
+  get isShortOfMemory(): boolean {
+    return [...this.#unloaded].some(({ unloaded }) => unloaded === OVER_LIMIT);
+  }
+
   get oldestFirst(): readonly SearchIndex[] {
     return this.#memory.byAge;
   }
@@ -213,7 +218,7 @@ export class IndexManager {
 
   /** Must be called when the indexes are no longer used, since the garbage collector does not see the size of graphs. */
   dropGraphs(): void {
-    for (const index of [...this.byName.values(), ...this.#replacements.keys()]) index.dropGraphs();
+    for (const index of [...this.byName.values(), ...this.#replacements.keys()]) this.#dropGraphsOf(index);
   }
 
   /** The progress of the index's build, from 0 to 1. Undefined if the index is not being built. */
@@ -325,15 +330,20 @@ export class IndexManager {
 
   #makeRoom(overdraftShare = 0): void {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
+    const newestFirst = this.#memory.byAge.toReversed();
+    // An image that is being loaded takes memory beside the build of the same index.
+    for (const index of newestFirst) if (this.freeBytes < 0) index.endLoad();
+    for (const index of newestFirst) if (this.freeBytes < 0) this.#dropGraphsOf(index);
     for (const spare of [this.#memory.retried, ...this.#replacements.keys()])
-      if (spare !== undefined && this.#memory.freeBytes < 0) this.#shrink(spare);
-    for (const index of this.#memory.byAge.toReversed()) {
-      if (this.#memory.freeBytes >= 0) return;
-      index.dropGraphs();
-      if (index.isCompacting) this.resume(index);
-    }
+      if (spare !== undefined && this.freeBytes < 0) this.#shrink(spare);
+    if (this.freeBytes >= 0) return;
     if (this.#memory.isOutgrown) for (const index of this.#memory.wasteful) this.#reset(index, undefined);
     for (const victim of this.#memory.victims()) this.#shrink(victim);
+  }
+
+  #dropGraphsOf(index: SearchIndex): void {
+    index.dropGraphs();
+    if (index.isCompacting) this.resume(index);
   }
 
   /** Only a build shows that an index does not fit: one that was in use may be large only by its garbage or backlog. */

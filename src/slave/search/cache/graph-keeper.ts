@@ -66,10 +66,11 @@ export class GraphKeeper {
     return library?.isPresent() === true ? { files, library } : undefined;
   }
 
-  #mayBegin({ isSmall, bytes }: GraphPlan, { freeBytes }: IndexManager): boolean {
+  #mayBegin({ isSmall, bytes }: GraphPlan, manager: IndexManager): boolean {
     const nowMs = this.#context.clock();
     if (nowMs < this.#pausedUntil || (isSmall && this.#smallBuilds.pauseMs(nowMs) > 0)) return false;
-    return (1 + SPARE_SHARE) * bytes <= freeBytes;
+    // Each retry of an unloaded index would drop the graph again.
+    return (1 + SPARE_SHARE) * bytes <= manager.freeBytes && !manager.isShortOfMemory;
   }
 
   *#open(graphs: FieldGraphs, graph: Graph): Task {

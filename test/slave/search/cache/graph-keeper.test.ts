@@ -124,4 +124,17 @@ describe('the graphs of a vector field', () => {
     expect(slave.say('FT.SEARCH other * LIMIT 0 0')).to.deep.equal(['*1 :1']);
     expect([graphsOf(slave), nearestOf(slave)]).to.deep.equal(['', 'd:12,d:13']);
   });
+
+  it('do not take the memory that an unloaded index is waiting for', () => {
+    const { bytes } = graphed(200, 'FLAT').indexNamed('i');
+    const slave = graphed(200, 'HNSW', bytes + 100_000);
+    const put = (length: number): string => `HSET o:1 t ${'x'.repeat(length)}`;
+    slave.write('FT.CREATE other PREFIX 1 o: SCHEMA t TAG SORTABLE NOINDEX', put(110_000));
+    slave.settle();
+    expect(graphsOf(slave)).to.equal('');
+    slave.write(put(88_000));
+    slave.slave.bench.now += 60_000;
+    slave.settle();
+    expect(slave.say('FT.SEARCH other * LIMIT 0 0')).to.deep.equal(['*1 :1']);
+  });
 });

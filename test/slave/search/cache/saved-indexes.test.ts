@@ -226,6 +226,18 @@ describe('the files of indexes', () => {
     expect(restarted(slave).loads).to.equal(1);
   });
 
+  it('give way to the build of their index, if the memory is too small for both', () => {
+    const { bytes } = saved().indexNamed('i');
+    for (let operations = 0; operations < 16; operations += 1) {
+      const slave = new CachingSlave({ sliceSteps: 10, indexMemoryBytes: Math.ceil(1.3 * bytes) });
+      slave.write(CREATE, ...documents(100));
+      slave.settle();
+      slave.restart();
+      slave.operate(operations);
+      expect(slave.say(COUNT), `${operations}`).to.deep.equal(['*1 :100']);
+    }
+  });
+
   it('give way on a full disk, and return', () => {
     const slave = saved();
     slave.isFull = true;
