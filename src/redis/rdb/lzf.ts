@@ -25,23 +25,31 @@ const LOOP_BYTES_MAX = 32;
 
 /** Decompresses `packed`. Returns undefined if it is invalid, or if the result is not exactly `length` bytes long. */
 export function expanded(packed: Buffer, length: number): Buffer | undefined {
-  return expandedInto(isZeroed(length) ? allocate(length) : roomFor(length), packed);
+  const room = isZeroed(length) ? allocate(length) : roomFor(length);
+  const position = { from: 0, to: 0 };
+  return expandUpTo(room, packed, position, length) && position.from === packed.length ? room : undefined;
 }
 
 /** Whether the buffer for a string of this length starts zeroed. Its zeros take no memory until they are written. */
 const isZeroed = (length: number): boolean => length > SLICE_BYTES;
 
-function expandedInto(room: Buffer, packed: Buffer): Buffer | undefined {
+/** The next instruction in the compressed string, and the place of its output. */
+interface Position {
+  from: number;
+  to: number;
+}
+
+/** Runs instructions until the output reaches `until`. Returns false at an invalid one, or if there are too few. */
+function expandUpTo(room: Buffer, packed: Buffer, position: Position, until: number): boolean {
   const { length } = room;
-  let from = 0;
-  let to = 0;
-  while (from < packed.length) {
+  let { from, to } = position;
+  while (to < until) {
     noteWork();
     const head = byteAt(packed, from);
     from += 1;
     if (head <= PLAIN_MAX) {
       const end = from + head + 1;
-      if (end > packed.length || to + head + 1 > length) return undefined;
+      if (end > packed.length || to + head + 1 > length) return false;
       for (; from < end; from += 1, to += 1) room[to] = byteAt(packed, from);
       continue;
     }
@@ -50,11 +58,13 @@ function expandedInto(room: Buffer, packed: Buffer): Buffer | undefined {
     if (isLong) from += 1;
     const start = to - ((head & PLAIN_MAX) << 8) - byteAt(packed, from) - 1;
     from += 1;
-    if (from > packed.length || start < 0 || to + count > length) return undefined;
+    if (from > packed.length || start < 0 || to + count > length) return false;
     repeat(room, start, to, count);
     to += count;
   }
-  return to === length ? room : undefined;
+  position.from = from;
+  position.to = to;
+  return true;
 }
 
 /** Returns 0 past the end. Callers detect an overrun afterwards, by comparing their position with the length. */

@@ -13,7 +13,7 @@ import { CommandError } from '../../redis/keyspace/command-error.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { checkHead, mergeInto } from '../../redis/datatypes/hyperloglog/encoding.ts';
 import { REGISTERS } from '../../redis/datatypes/hyperloglog/registers.ts';
-import { rowsOf } from '../../redis/datatypes/stream/dumps/contents.ts';
+import { rowsOf } from '../../redis/datatypes/sorted-rows.ts';
 import {
   decodeDelivery,
   decodePosition,

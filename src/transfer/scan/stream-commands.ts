@@ -7,7 +7,7 @@
  */
 import type { Args } from '../../client/args.ts';
 import { payloadOf } from '../../redis/dumps/payload.ts';
-import { recordOf, rowsOf } from '../../redis/datatypes/stream/dumps/contents.ts';
+import { recordOf, rowsOf } from '../../redis/datatypes/sorted-rows.ts';
 import { ID_MIN, idText } from '../../redis/datatypes/stream/id.ts';
 import {
   decodeFields,

@@ -6,7 +6,7 @@ import { RefusedError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { slotOf, slotOfKey } from '../../../src/common/slot.ts';
 import { KEY_BYTES_MAX } from '../../../src/common/limits.ts';
-import { recordOf } from '../../../src/redis/datatypes/stream/dumps/contents.ts';
+import { recordOf } from '../../../src/redis/datatypes/sorted-rows.ts';
 import { encodeHead, FIRST_HEAD, HEAD_KEY } from '../../../src/redis/datatypes/stream/layout.ts';
 import { streamType } from '../../../src/redis/datatypes/stream/type.ts';
 import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';

@@ -5,6 +5,7 @@
  * 50 bits, and a register keeps the highest rank that it has seen.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
+import { murmur64 } from '../../../common/util/murmur.ts';
 
 const INDEX_BITS = 14;
 export const REGISTERS = 1 << INDEX_BITS;
@@ -13,27 +14,10 @@ export const REGISTERS = 1 << INDEX_BITS;
 const RANK_MAX = 64 - INDEX_BITS + 1;
 
 const SEED = 0xadc83b19n;
-const FACTOR = 0xc6a4a7935bd1e995n;
-
-const multiplied = (word: bigint): bigint => BigInt.asUintN(64, word * FACTOR);
-const folded = (word: bigint): bigint => word ^ (word >> 47n);
-
-/** MurmurHash64A, by Austin Appleby. */
-function hashOf(element: Buffer): bigint {
-  const tail = element.length - (element.length % 8);
-  let hash = SEED ^ multiplied(BigInt(element.length));
-  for (let at = 0; at < tail; at += 8) {
-    noteWork();
-    hash = multiplied(hash ^ multiplied(folded(multiplied(element.readBigUInt64LE(at)))));
-  }
-  if (tail < element.length)
-    hash = multiplied(hash ^ Buffer.concat([element.subarray(tail)], 8).readBigUInt64LE());
-  return folded(multiplied(folded(hash)));
-}
 
 export function observationOf(element: Buffer): { readonly index: number; readonly rank: number } {
   noteWork();
-  const hash = hashOf(element);
+  const hash = murmur64(element, SEED);
   let rank = 1;
   for (let rest = Number(hash >> BigInt(INDEX_BITS)); rest % 2 === 0 && rank < RANK_MAX; rest /= 2) rank += 1;
   return { index: Number(BigInt.asUintN(INDEX_BITS, hash)), rank };

@@ -1,6 +1,7 @@
 /** Converts a JSON value to native RESP types, for `JSON.RESP` and for `FORMAT EXPAND` in RESP3. */
-import { Encoded, Pairs, type Reply, Simple } from '../../../common/reply.ts';
+import { Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import type { ResultBudget } from '../../keyspace/result-budget.ts';
+import { booleanReply } from '../../resp/booleans.ts';
 import * as nodes from './document/node.ts';
 import type { Node } from './document/node.ts';
 import { detached } from './document/text.ts';
@@ -31,13 +32,10 @@ export interface Expanding {
   readonly indentation?: Indentation;
 }
 
-const TRUE = new Encoded(Buffer.from('#t\r\n'), 3, () => 1);
-const FALSE = new Encoded(Buffer.from('#f\r\n'), 3, () => 0);
-
 /** @throws CommandError if the value is too large for a reply. */
 export function expanded(node: Node, how: Expanding): Reply {
   const { expansion, budget, indentation } = how;
-  if (nodes.isBoolean(node)) return counted(nodes.isTrue(node) ? TRUE : FALSE, budget);
+  if (nodes.isBoolean(node)) return counted(booleanReply(nodes.isTrue(node)), budget);
   if (expansion === 'EXPAND1' && (nodes.isContainer(node) || nodes.isString(node)))
     return countedText(indentation ? indented(nodes.textOf(node), indentation) : nodes.textOf(node), budget);
   if (!nodes.isContainer(node)) return scalarReply(node, budget);

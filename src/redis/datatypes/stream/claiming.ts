@@ -16,7 +16,7 @@ import type { Group } from './group.ts';
 import { type Id, ID_MIN, idText, isBelow, parseId, parseStart } from './id.ts';
 import { countedOnce, type Delivery } from './layout.ts';
 import { noteVisit, nowOf, streamAt } from './opening.ts';
-import { sizeOf } from './sorted-rows.ts';
+import { sizeOf } from '../sorted-rows.ts';
 import type { Stream } from './stream.ts';
 
 type Args = readonly Buffer[];

@@ -33,7 +33,7 @@ import {
   turnIn,
   withId,
 } from './layout.ts';
-import { firstOf, type Range, sizeOf, type SortedRows } from './sorted-rows.ts';
+import { firstOf, type Range, sizeOf, type SortedRows } from '../sorted-rows.ts';
 
 /** A range of pending ids, including both ends. Without `consumer`, it covers all consumers. */
 export interface Selection {

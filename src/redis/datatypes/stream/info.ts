@@ -14,7 +14,7 @@ import { lagOf, type Summary } from './lag.ts';
 import { type Consumer, GROUPS, NEVER_ACTIVE, type StreamRow, UNKNOWN } from './layout.ts';
 import { nodeCountOf } from './nodes.ts';
 import { nowOf, streamAt } from './opening.ts';
-import { firstOf, type Range, sizeOf } from './sorted-rows.ts';
+import { firstOf, type Range, sizeOf } from '../sorted-rows.ts';
 import type { Stream } from './stream.ts';
 
 type Facts = Pairs['entries'];

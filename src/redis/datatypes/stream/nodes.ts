@@ -15,7 +15,7 @@ import { EMPTY_LISTPACK_BYTES, packedIntegerBytes, packedTextBytes } from '../..
 import { type Id, ID_BYTES, PART_BYTES, partAbove } from './id.ts';
 import { decodeFields, idIn } from './layout.ts';
 import { hasNames, namesOf } from './node-names.ts';
-import { firstOf, sizeOf } from './sorted-rows.ts';
+import { firstOf, sizeOf } from '../sorted-rows.ts';
 import type { Stream } from './stream.ts';
 
 export type NodeLimits = EncodingLimits['streamNode'];

@@ -12,7 +12,7 @@ import { type Group, isDense, type Selection } from './group.ts';
 import { ID_MAX, ID_MIN, idText, parseEnd, parseStart } from './id.ts';
 import { deliveredAtIn, isDeliveredTo, type StreamRow } from './layout.ts';
 import { nowOf, streamAt } from './opening.ts';
-import { firstOf, sizeOf } from './sorted-rows.ts';
+import { firstOf, sizeOf } from '../sorted-rows.ts';
 import type { Stream } from './stream.ts';
 
 interface Query extends Selection {

@@ -27,7 +27,7 @@ import {
   rememberedAt,
   SETTINGS_KEY,
 } from './producer-layout.ts';
-import { sizeOf, type SortedRows } from './sorted-rows.ts';
+import { sizeOf, type SortedRows } from '../sorted-rows.ts';
 
 const MESSAGES = producerKey(PRODUCER_ROW.message);
 const ORDER = producerKey(PRODUCER_ROW.order);

@@ -16,7 +16,7 @@ import { advanced } from './lag.ts';
 import { countedOnce, decodeFields, idIn, type StreamRow } from './layout.ts';
 import { noteVisit, nowOf } from './opening.ts';
 import { type ReadOptions, readOptionsOf } from './read-options.ts';
-import { firstOf } from './sorted-rows.ts';
+import { firstOf } from '../sorted-rows.ts';
 import { Stream } from './stream.ts';
 
 /**

@@ -29,7 +29,7 @@ import {
   withId,
 } from './layout.ts';
 import { Producers } from './producers.ts';
-import { type Range, sizeOf, SortedRows } from './sorted-rows.ts';
+import { type Range, sizeOf, SortedRows } from '../sorted-rows.ts';
 import { streamType } from './type.ts';
 
 /** What XADD would otherwise look up each time. It holds until `putRow`, which follows each removal of entries. */

@@ -11,7 +11,7 @@ import type { Group } from './group.ts';
 import { type Id, parseId } from './id.ts';
 import { idIn } from './layout.ts';
 import { inWholeNodes, type NodeLimits } from './nodes.ts';
-import { firstOf, type Range, sizeOf } from './sorted-rows.ts';
+import { firstOf, type Range, sizeOf } from '../sorted-rows.ts';
 import type { Stream } from './stream.ts';
 
 /**

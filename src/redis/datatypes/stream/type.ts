@@ -2,7 +2,8 @@
 import { PAIRS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { runsOf } from '../restore-commands.ts';
-import { contentsOf, hasNacked, hasProducers, recordOf, rowsOf, shiftedValue } from './dumps/contents.ts';
+import { contentsOf, recordOf, ROW_PAGES, rowsOf } from '../sorted-rows.ts';
+import { hasNacked, hasProducers, shiftedValue } from './dumps/contents.ts';
 import { streamJson } from './dumps/json.ts';
 import { ROW } from './layout.ts';
 import { isProducerRow, PRODUCER_ROW } from './producer-layout.ts';
@@ -28,13 +29,7 @@ export const streamType: TypeDescriptor<'stream'> = {
   name: 'stream',
   keepsEmpty: true,
   encodings: ['stream', 'stream'],
-  pages: {
-    elements: { width: 2, isSorted: true, elementsOf: (record) => record.elements() },
-    index: undefined,
-    isListedByIndex: false,
-    copies: 1,
-    decode: (page, place, texts) => texts.push(page.textAt(place), page.valueAt(place)),
-  },
+  pages: ROW_PAGES,
   rdb: { readers: streamReaders, ...streamWriters },
   restore: {
     count: 'XLEN',

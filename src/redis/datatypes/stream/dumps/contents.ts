@@ -1,16 +1,10 @@
 /** Converts between a stream's stored rows (`../layout.ts`) and plain objects, for dumps and exports. */
 import { noteWork } from '../../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
-import {
-  type RecordContents,
-  decodeContents,
-  encodeContents,
-  PAIRS,
-  type RecordForm,
-} from '../../../keyspace/record.ts';
-import { invariant } from '../../../../common/invariant.ts';
+import { type RecordContents, PAIRS } from '../../../keyspace/record.ts';
 import { withSpare } from '../../../../common/limits.ts';
 import type { ItemCollector } from '../../../rdb/values/items.ts';
+import { rowsOf } from '../../sorted-rows.ts';
 import { higherOf, type Id, ID_MIN, isBelow } from '../id.ts';
 import type { Summary } from '../lag.ts';
 import {
@@ -87,19 +81,6 @@ export interface WholeStream {
   readonly groups: readonly WholeGroup[];
 }
 
-export function rowsOf({ texts }: RecordContents): StreamRow[] {
-  return Array.from({ length: texts.length / 2 }, (_, row) => [
-    texts[2 * row] ?? EMPTY,
-    texts[2 * row + 1] ?? EMPTY,
-  ]);
-}
-
-export function contentsOf(record: Buffer): RecordContents {
-  const contents = decodeContents(PAIRS, record);
-  invariant(contents !== undefined, 'a record is whole');
-  return contents;
-}
-
 /** Whether a stream has idempotent producers. If so, their settings are its second row. */
 export const hasProducers = (record: Buffer): boolean => {
   const rows = PackedElements.of(record, PAIRS);
@@ -116,9 +97,6 @@ export function hasNacked(record: Buffer): boolean {
     if (isNacked(rows.valueAt(place))) return true;
   return false;
 }
-
-export const recordOf = (type: RecordForm, rows: readonly StreamRow[]): Buffer =>
-  encodeContents(type, false, { texts: rows.flat(), scores: [] });
 
 export function wholeStreamOf(contents: RecordContents): WholeStream {
   const outline = new StreamOutline();

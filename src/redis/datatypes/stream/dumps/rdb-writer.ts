@@ -11,11 +11,10 @@ import { addTo } from '../../../../common/util/add-to.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 import { exactLengthOf, lengthOf, type PartsWriter, type RdbWriter, textOf } from '../../../rdb/plain.ts';
+import { contentsOf, rowsOf } from '../../sorted-rows.ts';
 import {
-  contentsOf,
   hasNacked,
   hasProducers,
-  rowsOf,
   StreamOutline,
   type WholeGroup,
   type WholeProducers,

@@ -1,13 +1,48 @@
 /**
- * Accesses a stream's sorted key-value rows (`layout.ts`) by key or by position ("place"), whether they are stored in a
- * single record or in B+ tree pages.
+ * Accesses the sorted key-value rows of a value, such as a stream (`stream/layout.ts`), by key or by position ("place"),
+ * whether they are stored in a single record or in B+ tree pages.
  */
-import { EMPTY } from '../../../common/util/empty.ts';
-import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
-import { PackedElements } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, PagedItems, type Visited } from '../../keyspace/pages/items.ts';
-import { countBelow } from '../../keyspace/pages/path.ts';
-import type { StreamRow } from './layout.ts';
+import { invariant } from '../../common/invariant.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import type { CollectionStorage } from '../keyspace/collection-storage.ts';
+import { PackedElements } from '../keyspace/packed.ts';
+import { asOnePage, type ItemAt, PagedItems, type Visited } from '../keyspace/pages/items.ts';
+import { countBelow } from '../keyspace/pages/path.ts';
+import {
+  decodeContents,
+  encodeContents,
+  PAIRS,
+  type RecordContents,
+  type RecordForm,
+} from '../keyspace/record.ts';
+import type { PagedForm } from '../keyspace/stored-type.ts';
+
+export type SortedRow = readonly [key: Buffer, value: Buffer];
+
+/** The paged form of a type that is stored as sorted rows. */
+export const ROW_PAGES: PagedForm = {
+  elements: { width: 2, isSorted: true, elementsOf: (record) => record.elements() },
+  index: undefined,
+  isListedByIndex: false,
+  copies: 1,
+  decode: (page, place, texts) => texts.push(page.textAt(place), page.valueAt(place)),
+};
+
+export function rowsOf({ texts }: RecordContents): SortedRow[] {
+  return Array.from({ length: texts.length / 2 }, (_, row) => [
+    texts[2 * row] ?? EMPTY,
+    texts[2 * row + 1] ?? EMPTY,
+  ]);
+}
+
+export function contentsOf(record: Buffer): RecordContents {
+  const contents = decodeContents(PAIRS, record);
+  invariant(contents !== undefined, 'a record is whole');
+  return contents;
+}
+
+export const recordOf = (type: RecordForm, rows: readonly SortedRow[]): Buffer =>
+  encodeContents(type, false, { texts: rows.flat(), scores: [] });
 
 /** A range of row positions; `to` is exclusive. */
 export interface Range {
@@ -23,7 +58,7 @@ export const firstOf = ({ from, to }: Range, count: number): Range => ({
   to: Math.min(to, from + count),
 });
 
-const rowAt: ItemAt<StreamRow> = (page, place) => [page.textAt(place), page.valueAt(place)];
+const rowAt: ItemAt<SortedRow> = (page, place) => [page.textAt(place), page.valueAt(place)];
 
 const isAt = (record: PackedElements, place: number, key: Buffer): boolean =>
   place < record.size && record.isAt(place, key);
@@ -44,12 +79,12 @@ export class SortedRows {
     return form instanceof PackedElements ? asOnePage(form) : form.elements;
   }
 
-  get items(): PagedItems<StreamRow> {
+  get items(): PagedItems<SortedRow> {
     return new PagedItems(this.pages, rowAt);
   }
 
   /** @throws CommandError if the rows are too large for a reply. */
-  slice({ from, to }: Range): readonly StreamRow[] {
+  slice({ from, to }: Range): readonly SortedRow[] {
     return this.items.slice(from, to);
   }
 
@@ -72,7 +107,7 @@ export class SortedRows {
 
   /**
    * The rows whose keys start with `prefix`: the code of a kind of row, optionally followed by encoded names, such as a
-   * group's and a consumer's (`layout.ts`).
+   * group's and a consumer's in a stream.
    */
   rangeOf(prefix: Buffer): Range {
     const above = Buffer.from(prefix);

@@ -1,0 +1,20 @@
+/** MurmurHash2, by Austin Appleby, with which Redis hashes the elements of its probabilistic types. */
+import { noteWork } from '../memory/drawing.ts';
+
+const FACTOR_64 = 0xc6a4a7935bd1e995n;
+
+const multiplied = (word: bigint): bigint => BigInt.asUintN(64, word * FACTOR_64);
+const folded = (word: bigint): bigint => word ^ (word >> 47n);
+
+/** MurmurHash64A. */
+export function murmur64(bytes: Buffer, seed: bigint): bigint {
+  const tail = bytes.length - (bytes.length % 8);
+  let hash = seed ^ multiplied(BigInt(bytes.length));
+  for (let at = 0; at < tail; at += 8) {
+    noteWork();
+    hash = multiplied(hash ^ multiplied(folded(multiplied(bytes.readBigUInt64LE(at)))));
+  }
+  if (tail < bytes.length)
+    hash = multiplied(hash ^ Buffer.concat([bytes.subarray(tail)], 8).readBigUInt64LE());
+  return folded(multiplied(folded(hash)));
+}
