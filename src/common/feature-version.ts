@@ -11,7 +11,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** The highest feature version that this build supports. */
-export const FEATURE_VERSION = 14;
+export const FEATURE_VERSION = 15;
 
 /** The feature version that introduces each feature. At version 0, the metadata log (journal) is not replicated. */
 const FEATURE_VERSIONS = {
@@ -125,6 +125,8 @@ const FEATURE_VERSIONS = {
   'cross-partition-transactions': 14,
   /** A new ring may have rules that give several keys one slot, as a hash tag does. */
   'slot-rules': 14,
+
+  'bloom-filters': 15,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -18,3 +18,19 @@ export function murmur64(bytes: Buffer, seed: bigint): bigint {
     hash = multiplied(hash ^ Buffer.concat([bytes.subarray(tail)], 8).readBigUInt64LE());
   return folded(multiplied(folded(hash)));
 }
+
+const FACTOR_32 = 0x5bd1e995;
+
+/** The original MurmurHash2, of 32 bits. */
+export function murmur32(bytes: Buffer, seed: number): number {
+  const tail = bytes.length - (bytes.length % 4);
+  let hash = seed ^ bytes.length;
+  for (let at = 0; at < tail; at += 4) {
+    noteWork();
+    const word = Math.imul(bytes.readInt32LE(at), FACTOR_32);
+    hash = Math.imul(hash, FACTOR_32) ^ Math.imul(word ^ (word >>> 24), FACTOR_32);
+  }
+  if (tail < bytes.length) hash = Math.imul(hash ^ bytes.readUIntLE(tail, bytes.length - tail), FACTOR_32);
+  hash = Math.imul(hash ^ (hash >>> 13), FACTOR_32);
+  return (hash ^ (hash >>> 15)) >>> 0;
+}

@@ -45,11 +45,13 @@ const advices: ReadonlyMap<string, string> = new Map(
   GROUPS.flatMap(([names, advice]) => names.split(/\s+/).map((name) => [name, advice] as const)),
 );
 
-/** The command prefixes of the modules that come with Redis 8, except JSON, which Piazza fully supports. */
+/** The command prefixes of the modules that come with Redis 8, except JSON. ACL rules may name any such command. */
 const OF_MODULE = /^(?:bf|cf|cms|topk|tdigest|ts|ft)\./;
 export const isOfModule = (name: string): boolean => OF_MODULE.test(name);
 
-const NO_MODULE = 'time series and probabilistic types other than HyperLogLog are not supported';
+const OF_MISSING_TYPE = /^(?:cf|cms|topk|tdigest|ts)\./;
+
+const NO_TYPE = 'cuckoo filters, count-min sketches, top-k, t-digests and time series are not supported';
 
 const NO_SEARCH = 'this search command is not supported';
 
@@ -60,5 +62,5 @@ const NO_SEARCH = 'this search command is not supported';
 export function adviceFor(name: string): string | undefined {
   const lower = name.toLowerCase();
   if (lower.startsWith('ft.')) return commandMetadata.has(lower) ? undefined : NO_SEARCH;
-  return advices.get(lower) ?? (isOfModule(lower) ? NO_MODULE : undefined);
+  return advices.get(lower) ?? (OF_MISSING_TYPE.test(lower) ? NO_TYPE : undefined);
 }

@@ -1,6 +1,7 @@
 /** The table of data types (`data-type.ts`), and the lookup of their descriptors by name or by record. */
 import { invariant } from '../../common/invariant.ts';
 import { hasTimes } from '../keyspace/record.ts';
+import { bloomFilters } from './bloom/registration.ts';
 import type { Module } from './data-type.ts';
 import type { TypeDescriptor } from './descriptor.ts';
 import { geoIndexes } from './geo/registration.ts';
@@ -26,6 +27,7 @@ export const DATA_TYPES = [
   geoIndexes,
   hyperLogLogs,
   jsonDocuments,
+  bloomFilters,
 ] as const;
 
 export type CollectionType = NonNullable<(typeof DATA_TYPES)[number]['descriptor']>['name'];

@@ -5,6 +5,8 @@ import { type Family, VERSIONS } from '../rdb/header.ts';
 import { type PartsWriter, plainBytesMax, putText, type RdbWriter } from '../rdb/plain.ts';
 
 export interface ValueToDump {
+  /** Omitted for a DUMP payload, which may be restored under any key. */
+  readonly key?: Buffer;
   readonly value: Buffer;
   /** Whether `value` is the record of a collection rather than a string. */
   readonly isCollection?: boolean;
@@ -25,7 +27,7 @@ function writerOf(
 export function partsWriterOf(first: ValueToDump, family: Family): PartsWriter {
   const writer = writerOf(first, family);
   invariant(writer !== undefined, 'a plain string has one part');
-  return writer.inParts();
+  return writer.inParts(first.key);
 }
 
 /** The type number, which precedes the key in a dump. */
@@ -38,8 +40,8 @@ export const formatFor = (stored: ValueToDump, family?: Family): number =>
 
 /** An upper bound on the value's size in a dump. */
 export const valueBytesMax = (stored: ValueToDump, family?: Family): number =>
-  (writerOf(stored, family)?.bytesMax ?? plainBytesMax)(stored.value);
+  writerOf(stored, family)?.bytesMax(stored.value, stored.key) ?? plainBytesMax(stored.value);
 
 /** Writes the value at `at`, and returns the position after it. */
 export const putValue = (bytes: Buffer, at: number, stored: ValueToDump, family?: Family): number =>
-  (writerOf(stored, family)?.put ?? putText)(bytes, at, stored.value);
+  writerOf(stored, family)?.put(bytes, at, stored.value, stored.key) ?? putText(bytes, at, stored.value);

@@ -7,4 +7,5 @@ export const RECORD_CODES = {
   stream: 5,
   pagedString: 6,
   json: 7,
+  bloom: 8,
 } as const;

@@ -30,6 +30,29 @@ export function expanded(packed: Buffer, length: number): Buffer | undefined {
   return expandUpTo(room, packed, position, length) && position.from === packed.length ? room : undefined;
 }
 
+/** A repeat reaches back at most this far. */
+const WINDOW_BYTES = 8_192;
+
+/** The length of the pieces in which a long string is read, and a long run of zeros is written. */
+export const PIECE_BYTES = 64 << 10;
+
+/** Receives a piece of a string, which begins at `offset`. The piece must not be kept. */
+export type TakePiece = (piece: Buffer, offset: number) => void;
+
+/** Like `expanded`, without ever holding the whole result. Returns whether `packed` was valid. */
+export function expandInPieces(packed: Buffer, length: number, take: TakePiece): boolean {
+  const room = roomFor(Math.min(length, WINDOW_BYTES + PIECE_BYTES + RUN_MAX));
+  const position = { from: 0, to: 0 };
+  for (let offset = 0, start = 0; ; offset += PIECE_BYTES, start = WINDOW_BYTES) {
+    const end = start + Math.min(PIECE_BYTES, length - offset);
+    if (!expandUpTo(room, packed, position, end)) return false;
+    take(room.subarray(start, end), offset);
+    if (offset + PIECE_BYTES >= length) return position.to === end && position.from === packed.length;
+    room.copyWithin(0, end - WINDOW_BYTES, position.to);
+    position.to -= end - WINDOW_BYTES;
+  }
+}
+
 /** Whether the buffer for a string of this length starts zeroed. Its zeros take no memory until they are written. */
 const isZeroed = (length: number): boolean => length > SLICE_BYTES;
 
@@ -117,4 +140,28 @@ export class RunPacker {
     }
     this.addPlain(Buffer.alloc(left, byte));
   }
+}
+
+/** The instructions that spell out `bytes`. */
+export function literalsOf(bytes: Buffer): Buffer {
+  const packer = new RunPacker(bytes.length);
+  packer.addPlain(bytes);
+  return packer.packed;
+}
+
+export const literalBytesOf = ({ length }: Buffer): number => length + Math.ceil(length / (PLAIN_MAX + 1));
+
+function zeroRunOf(count: number): Buffer {
+  const packer = new RunPacker(Math.ceil(count / (PLAIN_MAX + 1)));
+  packer.addRun(0, count);
+  return packer.packed;
+}
+
+const ZERO_PIECE = zeroRunOf(PIECE_BYTES);
+
+/** The instructions for `count` zeros, in pieces that share their memory. */
+export function packedZerosOf(count: number): readonly Buffer[] {
+  const pieces = new Array<Buffer>(Math.floor(count / PIECE_BYTES)).fill(ZERO_PIECE);
+  if (count % PIECE_BYTES > 0) pieces.push(zeroRunOf(count % PIECE_BYTES));
+  return pieces;
 }

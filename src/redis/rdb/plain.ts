@@ -15,18 +15,18 @@ import { invariant } from '../../common/invariant.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 
-/** Writes the records of one collection type. */
+/** Writes the records of one collection type. `key` is the value's key, if it has one: a time series repeats it. */
 export interface RdbWriter {
   /** The RDB type number, which precedes the key in a dump. */
   readonly numberOf: (record: Buffer) => number;
   /** The first format version that has this encoding. Absent if every version that we write has it. */
   readonly formatOf?: (record: Buffer) => number;
   /** An upper bound on the encoded size. */
-  readonly bytesMax: (record: Buffer) => number;
+  readonly bytesMax: (record: Buffer, key?: Buffer) => number;
   /** Writes the record at `at`, and returns the position after it. */
-  readonly put: (bytes: Buffer, at: number, record: Buffer) => number;
+  readonly put: (bytes: Buffer, at: number, record: Buffer, key?: Buffer) => number;
   /** Makes a writer for a value that comes in several records. */
-  readonly inParts: () => PartsWriter;
+  readonly inParts: (key?: Buffer) => PartsWriter;
 }
 
 /**

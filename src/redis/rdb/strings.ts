@@ -11,7 +11,7 @@
 import { noteWork } from '../../common/memory/drawing.ts';
 import type { DumpInput, Reading } from './dump-input.ts';
 import { damaged, type DumpError } from './dump-error.ts';
-import { expanded } from './lzf.ts';
+import { expanded, expandInPieces, PIECE_BYTES, type TakePiece } from './lzf.ts';
 
 /** A length below this takes one byte. */
 export const SHORT = 0x40;
@@ -97,6 +97,26 @@ function* readPacked(bytes: DumpInput, bytesMax: number): Reading<Buffer | numbe
   const string = expanded(yield* bytes.take(packedLength), length);
   if (string === undefined) throw nonsense(bytes);
   return string;
+}
+
+/** Reads a string that must have `length` bytes, in pieces of `PIECE_BYTES`, so that it is never expanded as a whole. */
+export function* readStringInPieces(bytes: DumpInput, length: number, take: TakePiece): Reading<void> {
+  if (length <= PIECE_BYTES) {
+    const string = yield* readString(bytes, length);
+    if (typeof string === 'number' || string.length !== length) throw nonsense(bytes);
+    return take(string, 0);
+  }
+  const head = yield* bytes.byte();
+  if (head === PACKED) return yield* readPackedInPieces(bytes, length, take);
+  if ((yield* lengthAfter(head, bytes)) !== length) throw nonsense(bytes);
+  for (let offset = 0; offset < length; offset += PIECE_BYTES)
+    take(yield* bytes.take(Math.min(PIECE_BYTES, length - offset)), offset);
+}
+
+function* readPackedInPieces(bytes: DumpInput, length: number, take: TakePiece): Reading<void> {
+  const packedLength = yield* readLength(bytes);
+  if ((yield* readLength(bytes)) !== length || packedLength > length) throw nonsense(bytes);
+  if (!expandInPieces(yield* bytes.take(packedLength), length, take)) throw nonsense(bytes);
 }
 
 /** Skips a string of any length. */

@@ -6,7 +6,15 @@
  * Each part is tagged with its kind, so a value can be skipped without the module.
  */
 import type { DumpInput, Reading } from '../dump-input.ts';
-import { nonsense, readExactLength, readLength, readString, skipString } from '../strings.ts';
+import type { TakePiece } from '../lzf.ts';
+import {
+  nonsense,
+  readExactLength,
+  readLength,
+  readString,
+  readStringInPieces,
+  skipString,
+} from '../strings.ts';
 import { fixed, many, row, type Skip, skipLength } from './encoding.ts';
 import { invariant } from '../../../common/invariant.ts';
 
@@ -83,11 +91,24 @@ export function* readStringPart(bytes: DumpInput, bytesMax: number): Reading<Buf
   return yield* readString(bytes, bytesMax);
 }
 
+/** Reads a string part like `readStringInPieces`. */
+export function* readStringPartInPieces(bytes: DumpInput, length: number, take: TakePiece): Reading<void> {
+  if ((yield* readLength(bytes)) !== PART_KIND.string) throw nonsense(bytes);
+  yield* readStringInPieces(bytes, length, take);
+}
+
 /** Reads a signed integer. Either tag is accepted, because Redis also tags signed integers as unsigned. */
 export function* readIntegerPart(bytes: DumpInput): Reading<bigint> {
   const kind = yield* readLength(bytes);
   if (kind !== PART_KIND.signed && kind !== PART_KIND.unsigned) throw nonsense(bytes);
   return BigInt.asIntN(64, yield* readExactLength(bytes));
+}
+
+/** Reads an integer that must be from 0 to 2^53 - 1. */
+export function* readCountPart(bytes: DumpInput): Reading<number> {
+  const count = Number(yield* readIntegerPart(bytes));
+  if (count < 0 || !Number.isSafeInteger(count)) throw nonsense(bytes);
+  return count;
 }
 
 export function* readDoublePart(bytes: DumpInput): Reading<number> {
