@@ -127,6 +127,8 @@ const FEATURE_VERSIONS = {
   'slot-rules': 14,
 
   'bloom-filters': 15,
+  /** Time series, and the hidden notes of their labels. */
+  'time-series': 15,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -15,6 +15,7 @@ import {
   type Partition,
   databaseOf,
   INDEXES,
+  LABELS,
   TRANSACTIONS,
 } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
@@ -31,7 +32,11 @@ export function checkPages(partition: Partition, records: ReadonlyMap<Key, Store
   for (const [key, stored] of records)
     if (!isHidden(key)) ways.push(...rootsAt(stored));
     else if (pageKey(nameOf(key)) === key) left.set(key, stored);
-    else if (!isFieldNote(key) && !isAppliedOffset(key) && ![INDEXES, TRANSACTIONS].includes(databaseOf(key)))
+    else if (
+      !isFieldNote(key) &&
+      !isAppliedOffset(key) &&
+      ![INDEXES, TRANSACTIONS, LABELS].includes(databaseOf(key))
+    )
       ways.push(nameOf(key));
   for (let id = ways.pop(); id !== undefined; id = ways.pop()) {
     const page = left.get(pageKey(id));

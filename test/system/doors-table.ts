@@ -180,7 +180,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?:
   ...each<[string]>('help', ['NOAUTH in in in']),
   ...each<[string]>('gateway reader relay', ['internal internal internal internal']),
   ...each<[string]>(
-    'resume again heard transact steps watch three as at script part scanpart keyspart cursorpart databases flush deliver blocked changes',
+    'resume again heard transact steps watch three as at script part scanpart keyspart cursorpart seriespart databases flush deliver blocked changes',
     ['NOAUTH NOPERM NOPERM internal'],
   ),
   ...each<[string]>('unwatch block unblock delivered unblockall served', ['NOAUTH NOPERM NOPERM internal']),

@@ -46,7 +46,11 @@ export function commandOf(
   const { database } = question;
   if (question.kind === 'delete')
     return { partition, write: true, bytes: carrying(database, encodeCommand(['DEL', ...question.keys])) };
-  return { partition, bytes: carrying(database, encodeCommand(argsOf(question))), ...aboutRing };
+  const args =
+    question.kind === 'series'
+      ? ['PIAZZA', 'SERIESPART', `${partition}`, ...question.args]
+      : argsOf(question);
+  return { partition, bytes: carrying(database, encodeCommand(args)), ...aboutRing };
 }
 
 function argsOf(question: KeysQuestion | CursorQuestion): readonly (string | Buffer)[] {

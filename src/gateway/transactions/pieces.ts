@@ -63,6 +63,13 @@ const PAIRS: Splitting = {
   fits: (args, count) => args.length === 1 + 2 * count,
 };
 
+const TRIPLES: Splitting = {
+  argsFor: (args, places) =>
+    args.slice(0, 1).concat(flat(places.map((place) => args.slice(1 + 3 * place, 4 + 3 * place)))),
+  join: joinValues,
+  fits: (args, count) => args.length === 1 + 3 * count,
+};
+
 const STREAMS: Splitting = {
   argsFor: (args, places, count) =>
     args
@@ -84,6 +91,7 @@ const SPLITTINGS: ReadonlyMap<string, Splitting> = new Map([
   ...['del', 'unlink', 'exists', 'touch'].map((name) => [name, leadingKeys(joinCounts)] as const),
   ...['mget', 'json.mget'].map((name) => [name, leadingKeys(joinValues)] as const),
   ['mset', PAIRS],
+  ['ts.madd', TRIPLES],
   ['migrate', MIGRATED],
   ['xread', STREAMS],
   ['xreadgroup', STREAMS],
@@ -141,7 +149,7 @@ const LF = 0x0a;
 
 const lineEndAfter = (raw: Buffer, at: number): number => raw.indexOf(LF, at) + 1;
 
-/** Each piece's reply is a list of bulk strings and nulls. */
+/** Each piece's reply is a list of bulk strings, nulls, integers and errors. */
 function joinValues({ pieces, places }: Split): Buffer {
   const values = new Array<Buffer>(totalLength(places));
   pieces.forEach(({ reply }, index) => {

@@ -167,6 +167,6 @@ function troubleWith(rule: string): Trouble | undefined {
 }
 
 /** Further categories that rules written for Redis 8 may name. */
-const OF_REDIS_8 = 'array cms cuckoo tdigest timeseries topk'.split(' ');
+const OF_REDIS_8 = 'array cms cuckoo tdigest topk'.split(' ');
 
 const isCategory = (name: string): boolean => [...CATEGORIES, ...OF_REDIS_8].includes(name);

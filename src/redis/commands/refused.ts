@@ -26,7 +26,7 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
   ['clusterscan', 'use SCAN, which covers all keys at the gateway and at piazza-server'],
   [
     'module|load module|loadex module|unload',
-    'JSON and search are built in, and no other module can be loaded: use scripts or functions instead',
+    'JSON, search, time series and Bloom filters are built in, and no other module can be loaded: use scripts or functions instead',
   ],
   ['debug pfdebug pfselftest memory|malloc-stats', 'it is about the internals of Redis: use INFO instead'],
   ['hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
@@ -49,9 +49,9 @@ const advices: ReadonlyMap<string, string> = new Map(
 const OF_MODULE = /^(?:bf|cf|cms|topk|tdigest|ts|ft)\./;
 export const isOfModule = (name: string): boolean => OF_MODULE.test(name);
 
-const OF_MISSING_TYPE = /^(?:cf|cms|topk|tdigest|ts)\./;
+const OF_MISSING_TYPE = /^(?:cf|cms|topk|tdigest)\./;
 
-const NO_TYPE = 'cuckoo filters, count-min sketches, top-k, t-digests and time series are not supported';
+const NO_TYPE = 'cuckoo filters, count-min sketches, top-k and t-digests are not supported';
 
 const NO_SEARCH = 'this search command is not supported';
 

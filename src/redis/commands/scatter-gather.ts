@@ -1,6 +1,7 @@
 /**
  * Scatter-gather commands need several subrequests ("questions") to partitions for one reply. They are SCAN, KEYS and
- * RANDOMKEY (`key-listing.ts`), and FLUSHALL (`generic/flush-command.ts`). This file defines the subrequests.
+ * RANDOMKEY (`key-listing.ts`), FLUSHALL (`generic/flush-command.ts`), and the label queries of time series
+ * (`label-queries.ts`). This file defines the subrequests.
  *
  *     SCAN 0 ─► keys of partition 0? ─► of partition 1? ─► … ─► [cursor, keys]
  *
@@ -20,7 +21,7 @@ import { type ScanPosition, slotOfCursor } from '../keyspace/cursor-table.ts';
  * A request to one partition. `keys`: a page of its keys, from a given position. `cursor`: a page from one of the
  * owner's cursors, plus the next cursor. `delete`: delete these keys. `databases`: which databases have keys in the
  * partition, and how many. `flush`: empty the partition at once and reply 1, or reply 0 if a database other than the
- * named one has keys.
+ * named one has keys. `series`: the time series that match the label query in `args`.
  */
 export type Question =
   | KeysQuestion
@@ -32,6 +33,12 @@ export type Question =
       readonly keys: readonly Buffer[];
     }
   | FlushQuestion
+  | {
+      readonly kind: 'series';
+      readonly partition: Partition;
+      readonly database: number;
+      readonly args: readonly Buffer[];
+    }
   | { readonly kind: 'databases'; readonly partition: Partition };
 
 interface PageQuestion {

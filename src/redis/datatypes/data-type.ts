@@ -2,6 +2,8 @@
  * Everything that a data type adds to a server. Each type declares it in `registration.ts` of its folder, and `table.ts`
  * lists the types.
  */
+import type { Key } from '../../common/ids.ts';
+import type { WriteSet } from '../keyspace/write-set.ts';
 import type { TypeDescriptor } from './descriptor.ts';
 import type { Row } from './row.ts';
 
@@ -20,6 +22,8 @@ export interface DataType<Name extends string = never> {
   readonly events: EventClass;
   /** Set for a type that Redis has in a module. */
   readonly module?: Module;
+  /** Called before RENAME moves a value, for a type whose values name each other's keys. It may throw a `CommandError`. */
+  readonly beforeRename?: (from: Key, to: Key, writeSet: WriteSet) => void;
 }
 
 /** The keyspace events that one letter of `notify-keyspace-events` selects. */

@@ -14,6 +14,7 @@ import { sets } from './set/registration.ts';
 import { streams } from './stream/registration.ts';
 import { pagedStringType } from './string/paged-type.ts';
 import { strings } from './string/registration.ts';
+import { timeSeries } from './time-series/registration.ts';
 import { sortedSets } from './zset/registration.ts';
 
 /** A new type needs only its entry here. COMMAND and the manual list the commands in this order. */
@@ -28,6 +29,7 @@ export const DATA_TYPES = [
   hyperLogLogs,
   jsonDocuments,
   bloomFilters,
+  timeSeries,
 ] as const;
 
 export type CollectionType = NonNullable<(typeof DATA_TYPES)[number]['descriptor']>['name'];

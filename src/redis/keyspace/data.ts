@@ -44,6 +44,8 @@ export interface Data extends Time {
    * @throws CommandError if the key is in another partition, or if the script time limit is exceeded.
    */
   beside(name: Key): Entry | undefined;
+  /** Whether the cluster has only one partition. */
+  readonly holdsAll: boolean | undefined;
   /** @throws CommandError if the keys are spread over several partitions. */
   allKeys(): AllKeys;
   /** Reports that the command treated a hash field as absent because it expired at `time` (protocol, H1). */

@@ -8,4 +8,5 @@ export const RECORD_CODES = {
   pagedString: 6,
   json: 7,
   bloom: 8,
+  timeSeries: 9,
 } as const;

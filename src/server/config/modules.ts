@@ -1,5 +1,5 @@
 /**
- * The `loadmodule` lines for JSON and search, which are built in. Their arguments become the directives that mean the
+ * The `loadmodule` lines for the modules that are built in. Their arguments become the directives that mean the
  * same, and are then followed, passed over or refused like those.
  */
 import { TYPE_MODULES } from '../../redis/datatypes/table.ts';

@@ -3,11 +3,12 @@
  * only 256 databases, so databases from 256 on come after the internal (hidden) databases.
  *
  *     0 … 255 │ pages │ abandoned │ field notes of 0 … 255 │ marks │ swaps │ 256 … 16,383 │ their field notes │ indexes
- *     │ transactions
+ *     │ transactions │ labels
  *
  * The hidden databases hold: the B+ tree pages of large values (pages), markers for pages to be removed (abandoned),
  * markers for hashes with expiring fields (field notes), the progress of a live migration (marks), the mapping made by
- * SWAPDB (swaps), the definitions of search indexes (indexes), and locks and decisions (transactions).
+ * SWAPDB (swaps), the definitions of search indexes (indexes), locks and decisions (transactions), and the
+ * labels of time series (labels).
  *
  * Invariant: each number below `ALL_DATABASES` is the code of exactly one database.
  */

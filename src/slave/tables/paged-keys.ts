@@ -1,11 +1,12 @@
 /**
- * Tracks which keys of a table hold a paged collection, or a hash with expiring fields. Overwriting such a key requires
- * reading it first, to mark its pages as orphaned (D2) or to remove its hidden expiry record (H2). All other keys are
- * overwritten without a read.
+ * Tracks which keys of a table hold a paged collection, a hash with expiring fields, or a time series. Overwriting such
+ * a key requires reading it first, to mark its pages as orphaned (D2), or to remove its hidden expiry record (H2) or
+ * its label note. All other keys are overwritten without a read.
  *
- * Invariant: `mayHave` is true for every committed key that has pages or expiring fields.
+ * Invariant: `mayHave` is true for every committed key that has pages, expiring fields or labels.
  */
 import type { Key } from '../../common/ids.ts';
+import { isSeriesRecord } from '../../redis/datatypes/time-series/labels/notes.ts';
 import { isLarge } from '../../redis/keyspace/pages/large.ts';
 import { hasTimes } from '../../redis/keyspace/record.ts';
 import { isLongKey } from '../../common/limits.ts';
@@ -20,7 +21,8 @@ const NAME_BYTES = 64;
  */
 const BYTES_MAX = 4 << 20;
 
-export const hasHiddenKeys = (record: Buffer): boolean => isLarge(record) || hasTimes(record);
+export const hasHiddenKeys = (record: Buffer): boolean =>
+  isLarge(record) || hasTimes(record) || isSeriesRecord(record);
 
 export class PagedKeys {
   /** The names, except those of long keys. Undefined once there were too many. */

@@ -21,6 +21,8 @@ import {
   lastIdIn,
   ROW,
 } from '../../redis/datatypes/stream/layout.ts';
+import { RULES_KEY, SOURCE_KEY } from '../../redis/datatypes/time-series/layout.ts';
+import { seriesType } from '../../redis/datatypes/time-series/type.ts';
 import { type Part, unpacked } from '../parts.ts';
 import { documentHashOf } from './document-hash.ts';
 
@@ -82,7 +84,7 @@ export class Digest {
     const { type, texts } = part;
     if (type.name === 'stream') return this.#addRows(part);
     if (type.asText !== undefined) return this.#addDocument(type.name, type.asText.textOf(texts));
-    this.#addElements(part);
+    this.#addElements(type === seriesType ? withoutLinks(part) : part);
   }
 
   #addElements({ type, texts, scores }: Part): void {
@@ -135,6 +137,12 @@ export class Digest {
     }
   }
 }
+
+/** A part of a time series without its source and its rules, which DUMP omits in Redis. */
+const withoutLinks = (part: Part): Part => ({
+  ...part,
+  texts: rowsOf(part).flatMap((row) => (row[0].equals(SOURCE_KEY) || row[0].equals(RULES_KEY) ? [] : row)),
+});
 
 /**
  * Mixes `text` into `hash`. Plain CRCs are not enough: their sum often stays the same when two elements swap their

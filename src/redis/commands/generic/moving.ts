@@ -6,6 +6,8 @@ import { key, type Key, keyElsewhere, keyIn } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../keyspace/database.ts';
 import { type Row, write } from '../../datatypes/row.ts';
+import { DATA_TYPES } from '../../datatypes/table.ts';
+import { isOfType } from '../../keyspace/entry.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
@@ -29,6 +31,10 @@ function renamed(
   if (existing === undefined) return noSuchKey;
   if (from === to) return isNew ? 0 : done;
   if (isNew && writeSet.entry(to) !== undefined) return 0;
+  const type = DATA_TYPES.find(
+    ({ descriptor }) => descriptor !== undefined && isOfType(existing, descriptor),
+  );
+  type?.beforeRename?.(from, to, writeSet);
   writeSet.delete(from);
   writeSet.put(to, existing);
   return done;

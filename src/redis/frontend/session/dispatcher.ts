@@ -18,8 +18,9 @@ import { maySee } from '../../keyspace/rights.ts';
 import { SERVER } from '../../acl/user.ts';
 import { checkCommandAt } from '../../commands/check.ts';
 import { type Listed, scatterGatherOf } from '../../commands/key-listing.ts';
+import { labelQueryOfRing } from '../../commands/label-queries.ts';
 import type { ScatterGather } from '../../commands/scatter-gather.ts';
-import { type CommandSpec, isKeyless, nameOf } from '../../commands/registry.ts';
+import { type CommandSpec, isKeyless, nameOf, isLabelQuery } from '../../commands/registry.ts';
 import { CursorTable } from '../../keyspace/cursor-table.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -233,16 +234,17 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     return standingOf(session, this.#clients.get(session.id), this);
   }
 
-  /** The scatter-gather command for SCAN, KEYS or RANDOMKEY; undefined for other commands. */
+  /** The scatter-gather command for SCAN, KEYS, RANDOMKEY or a label query; undefined for other commands. */
   scatterGatherOf(
     { connection: { user, database } }: C,
-    { name }: CommandSpec,
+    spec: CommandSpec,
     args: readonly Buffer[],
     ring: Listed,
   ): ScatterGather | Failure | undefined {
     const isVisible =
       user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key, database);
-    return scatterGatherOf(name, args, {
+    if (isLabelQuery(spec)) return labelQueryOfRing(args, { database, isVisible, ...ring });
+    return scatterGatherOf(spec.name, args, {
       database,
       isVisible,
       cursorTable: this.cursorTable,

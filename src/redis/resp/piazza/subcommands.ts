@@ -169,6 +169,7 @@ const rows = {
   scanpart: internal('partition after count', 'A page of keys and values'),
   keyspart: internal('partition slot count pattern ...', 'A page of keys'),
   cursorpart: internal('partition cursor count pattern [TYPE type]', 'A page of SCAN, and the next cursor'),
+  seriespart: internal('partition command ...', 'The time series that match a query by labels'),
   databases: internal('partition [COUNTS]', 'The databases in which the partition has keys'),
   flush: internal(
     'partition [database]',

@@ -109,6 +109,7 @@ function lookAgain(looking: Looking, arrived: readonly Question[]): void {
 
 /** Answers a subrequest that reads. Partitions owned by other slaves count as empty. */
 function replyOf(state: State, question: Question, now: Instant, since: Instant): Reply {
+  invariant(question.kind !== 'series', 'a slave does not answer a label query for some partitions');
   const replica = state.replicas[question.partition];
   if (question.kind === 'delete' || question.kind === 'flush' || isElsewhere(state, question.partition))
     return question.kind === 'databases' ? [] : [undefined, 0, []];

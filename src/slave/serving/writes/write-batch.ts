@@ -35,6 +35,7 @@ import { waitersOf, watchedKeysOf } from '../../replication/role.ts';
 import type { State } from '../../state.ts';
 import { notificationsOf } from '../notifications/command-notifications.ts';
 import { notesFor } from './field-notes.ts';
+import { labelNoteFor, labelNotesFor, type PageVersions, putsSeries } from './label-notes.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
 import type { ClientCommand } from '../requests/request.ts';
 import { ReplyCacheAdmission } from './reply-cache-admission.ts';
@@ -161,8 +162,8 @@ export class WriteBatch {
     }
     pendingEntry.isNeeded = true;
     const { partition, configuration, table } = pendingEntry.replica;
-    table.hasPages ||= writeSet.planted.length > 0 || own.some(putsTimes);
-    const effects = table.hasPages ? withHiddenEffects(seen, writeSet.planted, pendingEntry) : seen;
+    table.hasPages ||= writeSet.planted.length > 0 || own.some(putsNoted);
+    const effects = table.hasPages ? withHiddenEffects(seen, writeSet, pendingEntry) : seen;
     const seq = this.seqOf(pendingEntry);
     host.notifications?.proposal(partition, { epoch: configuration.epoch, seq }, [
       ...pendingEntry.readView.databaseMap.selectedChanges(
@@ -370,11 +371,13 @@ const swapBy =
 
 const beginsWithFlush = (effects: readonly Effect[]): boolean => effects[0]?.key === FLUSH_KEY;
 
-const putsTimes = (effect: Effect): boolean => effect.kind === 'put' && isTimed(effect);
+/** Whether an effect puts a value that may need a hidden note. */
+const putsNoted = (effect: Effect): boolean =>
+  effect.kind === 'put' && (isTimed(effect) || putsSeries(effect));
 
 /**
- * A key's current value. May be undefined for a value without pages or expiring fields, which spares most writes a
- * store read.
+ * A key's current value. May be undefined for a value without pages, expiring fields or labels, which spares most
+ * writes a store read.
  */
 const entryBefore = ({ readView, replica: { prepared, table } }: PendingEntry, key: Key): Entry | undefined =>
   prepared.has(key) || table.paged.mayHave(key) ? readView.find(key) : undefined;
@@ -387,28 +390,33 @@ function changesOfRemoval(pendingEntry: PendingEntry, removal: Effect): readonly
 
 function withHiddenEffects(
   effects: readonly Effect[],
-  planted: readonly PageId[],
+  writeSet: WriteSet,
   pendingEntry: PendingEntry,
 ): readonly Effect[] {
-  if (planted.length === 0 && effects.every((effect) => keepsHiddenKeys(effect, pendingEntry)))
+  const { planted } = writeSet;
+  const pages = { before: pendingEntry.readView, after: writeSet };
+  if (planted.length === 0 && effects.every((effect) => keepsHiddenKeys(effect, pendingEntry, pages)))
     return effects;
+  const before = (key: Key): Entry | undefined => entryBefore(pendingEntry, key);
   return [
     ...effects,
     ...abandonedBy(effects, planted, pendingEntry),
-    ...notesFor(effects, (key) => entryBefore(pendingEntry, key)),
+    ...notesFor(effects, before),
+    ...labelNotesFor(effects, before, pages),
   ];
 }
 
 /**
  * Whether an effect needs no change of internal records, as is usual: its key has no expiring fields, and its page
- * trees, if any, stay the same.
+ * trees and labels, if any, stay the same.
  */
-function keepsHiddenKeys(effect: Effect, pendingEntry: PendingEntry): boolean {
+function keepsHiddenKeys(effect: Effect, pendingEntry: PendingEntry, pages: PageVersions): boolean {
   noteProgress();
   if (isHidden(effect.key)) return true;
   const before = entryBefore(pendingEntry, effect.key);
   const after = effect.kind === 'put' ? effect : undefined;
-  return !(before && isTimed(before)) && !(after && isTimed(after)) && haveSameRoots(before, after);
+  if ((before && isTimed(before)) || (after && isTimed(after))) return false;
+  return haveSameRoots(before, after) && labelNoteFor(effect, before, pages) === undefined;
 }
 
 /** Marks as abandoned the page trees, old or newly created, that no key refers to after these effects. */

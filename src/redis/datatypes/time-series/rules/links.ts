@@ -1,0 +1,80 @@
+/**
+ * The links between the source of a compaction rule and its destination.
+ *
+ * Each of the two stores the other's key, and a rule is *live* only while both agree. So DEL, expiry, eviction, COPY and
+ * MOVE need not know about rules, and a restore may bring the two series in any order. A crafted dump cannot make a rule
+ * write to a series whose owner has not agreed to it.
+ *
+ * In a ring both must have one slot, as in Redis Cluster, so that a sample is one write to one partition.
+ */
+import { type Key, key, keyBytes } from '../../../../common/ids.ts';
+import { Failure } from '../../../../common/reply.ts';
+import { slotOf } from '../../../../common/slot.ts';
+import { CommandError } from '../../../keyspace/command-error.ts';
+import type { Data } from '../../../keyspace/data.ts';
+import { isOfType } from '../../../keyspace/entry.ts';
+import type { WriteSet } from '../../../keyspace/write-set.ts';
+import { Series } from '../series.ts';
+import type { Rule } from './rule.ts';
+
+/** A series that exists, with its key and the data that it belongs to. */
+export interface Named<On extends Data = Data> {
+  readonly name: Key;
+  readonly series: Series;
+  readonly data: On;
+}
+
+export const rulesApart = new Failure(
+  'CROSSSLOT the source and the destination of a compaction rule must hash to the same slot: use the same {tag} in both keys',
+  'unsupported',
+);
+
+export const areTogether = (one: Key, other: Key, { holdsAll }: Data): boolean =>
+  holdsAll === true || slotOf(one) === slotOf(other);
+
+function partnerOf({ name, data }: Named, partner: Buffer | undefined): Series | undefined {
+  const other = partner && key(partner);
+  if (other === undefined || other === name || !areTogether(name, other, data)) return undefined;
+  return isOfType(data.beside(other), Series.type) ? data.open(other, Series) : undefined;
+}
+
+/** The destination of a rule, if the rule is live. */
+export function destinationOf(source: Named, { destination }: Rule): Series | undefined {
+  const series = partnerOf(source, destination);
+  return series?.source?.equals(keyBytes(source.name)) === true ? series : undefined;
+}
+
+/** Whether a rule's destination is out of reach. Only a dump of a single Redis brings such a rule into a ring. */
+export const isApart = ({ name, data }: Named, { destination }: Rule): boolean =>
+  !areTogether(name, key(destination), data);
+
+/** The rules that are live, or may be. */
+export const rulesOf = (source: Named): readonly Rule[] =>
+  source.series.rules.filter((rule) => isApart(source, rule) || destinationOf(source, rule) !== undefined);
+
+/** The live rule that writes to this series, and the series that has the rule. */
+export function sourceOf(destination: Named): { readonly series: Series; readonly rule: Rule } | undefined {
+  const series = partnerOf(destination, destination.series.source);
+  const rule = series?.rules.find((one) => key(one.destination) === destination.name);
+  return series && rule && { series, rule };
+}
+
+/**
+ * Points the partners of a series that is about to be renamed at its new key.
+ * @throws CommandError if the new key would part the series from them.
+ */
+export function relink(name: Key, newName: Key, data: WriteSet): void {
+  const named = { name, series: data.open(name, Series), data };
+  const source = sourceOf(named)?.series;
+  const destinations = named.series.rules.flatMap((rule) => destinationOf(named, rule) ?? []);
+  if (source === undefined && destinations.length === 0) return;
+  if (!areTogether(name, newName, data)) throw new CommandError(rulesApart);
+  const renamed = keyBytes(newName);
+  for (const destination of destinations) destination.setSource(renamed);
+  source?.setRules(
+    source.rules.map((rule) => (key(rule.destination) === name ? { ...rule, destination: renamed } : rule)),
+  );
+  // By default, each changed partner would get an event of RENAME, too.
+  data.tell(name, ['rename_from']);
+  data.tell(newName, ['rename_to']);
+}
