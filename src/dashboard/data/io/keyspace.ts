@@ -3,6 +3,7 @@ import { type ConsoleReply, type Command, COMMANDS_MAX } from '../../../common/m
 import { errorIn, isPartial, listOf, textsOf, startOf, argOf } from '../../replies.ts';
 import { type Options, run, runOne } from '../../io/commands.ts';
 import { KINDS } from '../kinds.ts';
+import { fieldsOf, MODULE_TYPES } from '../module-types.ts';
 
 /** The number of keys that are scanned before the list is shown as incomplete. */
 const LOOKED_AT = 20_000;
@@ -61,7 +62,18 @@ export const STRING = 'string';
 export const DOCUMENT = 'ReJSON-RL';
 
 const sizeCommand = (type: string, key: string): Command =>
-  type === DOCUMENT ? ['JSON.DEBUG', 'MEMORY', key] : [KINDS.get(type)?.count ?? 'STRLEN', key];
+  type === DOCUMENT
+    ? ['JSON.DEBUG', 'MEMORY', key]
+    : [KINDS.get(type)?.count ?? MODULE_TYPES.get(type)?.info ?? 'STRLEN', key];
+
+function sizeIn(type: string, reply: ConsoleReply | undefined): number {
+  const field = MODULE_TYPES.get(type)?.count;
+  return Number(argOf(field === undefined ? reply : fieldsOf(reply).get(field)));
+}
+
+/** What the size of a key counts. Undefined for bytes. */
+export const unitsOf = (type: string): readonly [one: string, many: string] | undefined =>
+  (KINDS.get(type) ?? MODULE_TYPES.get(type))?.units;
 
 /** The type, size and TTL of each key; or an error message; or undefined if the key no longer exists. */
 export async function factsOf(
@@ -82,7 +94,7 @@ export async function factsOf(
     const error = errorIn(type) ?? errorIn(size) ?? errorIn(ttlMs);
     if (error !== undefined) return error;
     if (ttlMs === GONE || argOf(type) === 'none') return undefined;
-    return { type: argOf(type), size: Number(argOf(size)), ttlMs: Number(argOf(ttlMs)) };
+    return { type: argOf(type), size: sizeIn(argOf(type), size), ttlMs: Number(argOf(ttlMs)) };
   });
 }
 

@@ -17,8 +17,7 @@ import {
 } from '../../keys.ts';
 import { Headings, ErrorMessage } from '../../parts/widgets.tsx';
 import { amount, grouped } from '../../state-text.ts';
-import { type Facts, factsOf, findKeys, type FoundKeys } from '../io/keyspace.ts';
-import { KINDS } from '../kinds.ts';
+import { type Facts, factsOf, findKeys, type FoundKeys, unitsOf } from '../io/keyspace.ts';
 import { Type } from './fields.tsx';
 
 const SHOWN = 100;
@@ -225,7 +224,7 @@ const FactCells = ({ facts }: { readonly facts: Facts | string | undefined }) =>
       <td>
         <Type type={facts.type} />
       </td>
-      <td>{KINDS.has(facts.type) ? grouped(facts.size) : bytesText(facts.size)}</td>
+      <td>{unitsOf(facts.type) ? grouped(facts.size) : bytesText(facts.size)}</td>
       <td>{expiryText(facts.ttlMs)}</td>
     </>
   ) : (

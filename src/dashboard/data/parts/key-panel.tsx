@@ -9,12 +9,14 @@ import { shown } from '../../keys.ts';
 import { Form, ErrorMessage } from '../../parts/widgets.tsx';
 import type { Scene } from '../../scene.ts';
 import { amount, placeText, slotsText } from '../../state-text.ts';
-import { deleteKey, DOCUMENT, factsOf, type Located, setExpiry } from '../io/keyspace.ts';
+import { deleteKey, DOCUMENT, factsOf, type Located, setExpiry, unitsOf } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
+import { MODULE_TYPES } from '../module-types.ts';
 import { DocumentValue } from './document-value.tsx';
 import { Elements } from './elements.tsx';
 import { Delete, Seconds, Type, type ValueProps } from './fields.tsx';
 import { Groups } from './groups.tsx';
+import { ModuleValue } from './module-value.tsx';
 import { StringValue } from './string-value.tsx';
 import { useKeyPartition } from '../../io/key-partition.ts';
 
@@ -65,6 +67,8 @@ const GONE = 'This key is gone.';
 function Value(props: ValueProps) {
   const { type } = props.facts;
   if (type === DOCUMENT) return <DocumentValue {...props} />;
+  const info = MODULE_TYPES.get(type)?.info;
+  if (info !== undefined) return <ModuleValue {...props} info={info} />;
   const kind = KINDS.get(type);
   return kind === undefined ? <StringValue {...props} /> : <Elements {...props} key={type} kind={kind} />;
 }
@@ -93,7 +97,7 @@ function Lifetime({ located, facts, onChanged, onDeleted }: ValueProps & { reado
 }
 
 function Size({ located: { database, key }, facts }: Omit<ValueProps, 'onChanged'>) {
-  const units = KINDS.get(facts.type)?.units;
+  const units = unitsOf(facts.type);
   // The memory usage is not shown if the user may not query it.
   const { value: bytes } = useAsked(() => runOne(['MEMORY', 'USAGE', key], { database }), [facts]);
   if (units === undefined) return <b>{bytesText(facts.size)}</b>;
