@@ -141,7 +141,7 @@ follow_bitnami() {
 follow_modules() {
   for name in REDISBLOOM_ARGS REDISTIMESERIES_ARGS REDISGEARS_ARGS; do
     read_variable $name
-    [ -z "$value" ] || refuse "$name: not supported: Piazza lacks this module. Remove the variable if no client uses it"
+    [ -z "$value" ] || refuse "$name: not supported: Piazza lacks these settings. Remove the variable if no client needs them"
   done
   [ -z "${REDISEARCH_ARGS-}" ] || directive loadmodule redisearch.so $REDISEARCH_ARGS
   [ -z "${REDISJSON_ARGS-}" ] || directive loadmodule rejson.so $REDISJSON_ARGS
@@ -150,8 +150,8 @@ follow_modules() {
   for module in "$root"/usr/local/lib/redis/modules/*.so "$root"/usr/lib/valkey/*.so; do
     [ -e "$module" ] || continue
     case ${module##*/} in
-      redisearch.so | rejson.so | libsearch.so | libjson.so) ;;
-      *) refuse "$module: not supported: JSON and search are the only modules that Piazza has" ;;
+      redisearch.so | rejson.so | redisbloom.so | redistimeseries.so | libsearch.so | libjson.so | libvalkey_bloom.so) ;;
+      *) refuse "$module: not supported: Piazza has only the modules for JSON, search, time series and Bloom filters" ;;
     esac
   done
   set -f

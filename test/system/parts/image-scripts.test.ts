@@ -219,7 +219,7 @@ describe('the entry point of the image', () => {
   });
 
   it("refuses a module that it lacks, Bitnami's volume without a password, and a directory that hides its data", () => {
-    const module = put('usr/local/lib/redis/modules/redisbloom.so');
+    const module = put('usr/local/lib/redis/modules/redisgears.so');
     expect(refusal()).to.include(module);
     rmSync(module);
     mkdirSync(at('bitnami/valkey'), { recursive: true });
