@@ -81,6 +81,9 @@ const STREAM = `XRANGE big - +; XREAD STREAMS big 0; XINFO STREAM big FULL COUNT
 const STRING = `GET big; GETRANGE big 1 -2; BITOP NOT to big; BITOP XOR to big big string; LCS big big; MGET big big big;
   lua GET big; thrice GET big; copy GETDEL to; ${GENERIC}`;
 
+const SAMPLES = `TS.RANGE big - +; TS.REVRANGE big - + AGGREGATION min,twa 1 EMPTY; lua TS.RANGE big - +;
+  TS.MRANGE - + FILTER size=big GROUPBY size REDUCE sum; ${GENERIC}`;
+
 const SEARCH = `FT.SEARCH many * LIMIT 0 1000000; FT.SEARCH many * SORTBY n LIMIT 0 1000000; FT.TAGVALS many g;
   FT.AGGREGATE many * LOAD * SORTBY 1 @n MAX 1000000; FT.AGGREGATE many * GROUPBY 1 @g REDUCE TOLIST 1 @t;
   FT.AGGREGATE many * LOAD * WITHCURSOR COUNT 1 MAXIDLE 2000; FT.SEARCH many common HIGHLIGHT LIMIT 0 1000000;
@@ -103,6 +106,19 @@ function collectionSeries(linesOf: (commands: string) => readonly string[]): rea
         ['EVAL', `for i = ${from + 1}, ${to} do redis.call("XADD", KEYS[1], i, "a", i) end`, '1', 'big'],
       ],
       linesOf(STREAM),
+    ),
+    growing(
+      { family, name: 'time series', count: ELEMENTS_MAX / 3 },
+      (from, to) => [
+        'TS.ADD big 0 0 ON_DUPLICATE last LABELS size big',
+        ['TS.MADD', ...between(from, to, (at) => ['big', `${2 * at + 1}`, `${at}`]).flat()],
+      ],
+      linesOf(SAMPLES),
+    ),
+    growing(
+      { family, name: 'Bloom filter', count: 32_000 },
+      (from, to) => [['BF.INSERT', 'big', 'CAPACITY', '100000000', 'ITEMS', ...between(from, to, String)]],
+      linesOf(`BF.SCANDUMP big 1; ${GENERIC}`),
     ),
     growing(
       { family: 'long strings', name: 'string', count: 448 },

@@ -21,7 +21,7 @@ describe('a command that Piazza lacks', () => {
   it('is refused with the words on which clients fall back, and is not listed', () => {
     expect(wireOf('PSYNC ? -1')).to.match(/^-ERR unknown command 'PSYNC': .*piazza-client backup/);
     expect(wireOf('cluster Meet a 1')).to.match(/^-ERR unknown subcommand 'Meet': .*piazza-client drain/);
-    expect(wireOf('TS.GET a')).to.match(/^-ERR unknown command 'TS.GET': .*time series/);
+    expect(wireOf('CF.ADD a 1')).to.match(/^-ERR unknown command 'CF.ADD': .*cuckoo filters/);
     expect(wireOf('COMMAND INFO psync cluster|meet')).to.equal('*2 $-1 $-1');
   });
 

@@ -29,7 +29,15 @@ function afterLastPop(keepsEmpty: boolean): readonly Effect[] {
 describe('COLLECTION_TYPES', () => {
   it('keep the codes with which they are stored', () => {
     const codes = Object.fromEntries(COLLECTION_TYPES.map(({ name, code }) => [name, code]));
-    expect(codes).to.include({ hash: 1, list: 2, set: 3, zset: 4, 'ReJSON-RL': 7 });
+    expect(codes).to.include({
+      hash: 1,
+      list: 2,
+      set: 3,
+      zset: 4,
+      'ReJSON-RL': 7,
+      'MBbloom--': 8,
+      'TSDB-TYPE': 9,
+    });
   });
 
   it('lose their key with the last element, unless they keep empty collections', () => {

@@ -158,6 +158,8 @@ describe('the setup of piazza-server', () => {
       for (const file of [
         '/opt/redis-stack/lib/rejson.so',
         './librejson.dylib',
+        '/usr/local/lib/redis/modules/redisbloom.so',
+        'redistimeseries.so',
         '/usr/lib/valkey/libjson.so json.max-path-limit 128',
         'json.so',
         '/opt/redis-stack/lib/redisearch.so MAXSEARCHRESULTS 10000',
@@ -167,7 +169,7 @@ describe('the setup of piazza-server', () => {
       ])
         expect([...setup(`loadmodule ${file}`).passedOver.keys()], file).to.include('loadmodule');
       expect([...setup('', ['--loadmodule', 'rejson.so']).passedOver.keys()]).to.deep.equal(['loadmodule']);
-      expect(complaints('loadmodule rejson.so\nloadmodule redisbloom.so')).to.match(
+      expect(complaints('loadmodule rejson.so\nloadmodule redisgears.so')).to.match(
         /:2: loadmodule: not supported/,
       );
     });
@@ -222,7 +224,7 @@ describe('the setup of piazza-server', () => {
       ['replicaof a 1', /replicaof: not supported: .*--servers/],
       ['SLAVEOF a 1', /slaveof: not supported/],
       ['loadmodule /m.so', /loadmodule: not supported/],
-      ['loadmodule /rejson.so/redisbloom.so', /loadmodule: not supported/],
+      ['loadmodule /rejson.so/redisgears.so', /loadmodule: not supported/],
       ['loadmodule /geojson.so', /loadmodule: not supported/],
       ['loadmodule /m.so json.so', /loadmodule: not supported/],
       ['loadmodule redisearch.so MINSTEMLEN 2', /loadmodule: search-min-stem-len: not supported/],

@@ -7,7 +7,8 @@
  *     N          the number of repetitions
  *     ;          the next command
  *
- * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream`, `hyperloglog` and `json` hold such a value, with the element `1`.
+ * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream`, `hyperloglog`, `json`, `bloom` and `timeseries` hold
+ * such a value, with the element `1`.
  * The search index `index` has one hash. Its fields begin with `_`, before which `@` stands for itself.
  */
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
@@ -23,6 +24,8 @@ export const SEEDS: readonly string[] = [
   'XGROUP CREATE stream 1 0',
   'PFADD hyperloglog 1',
   'JSON.SET json $ {"1":1,"a":[1],"s":"1"}',
+  'BF.ADD bloom 1',
+  'TS.ADD timeseries 1 1 DUPLICATE_POLICY last LABELS 1 1',
   'FT.CREATE index PREFIX 1 indexed SCHEMA _text TEXT _tag TAG _n NUMERIC _v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2',
   'HSET indexed _text 1 _tag 1 _n 1 _v 1111',
 ];
@@ -109,6 +112,24 @@ json.strappend json $.s "@"
 json.arrappend json $.a [#]
 json.arrinsert json $.a 0 [#]
 json.arrindex json $.a 1 0 1
+bf.reserve new 0.01 1000000 NONSCALING
+bf.insert bloom CAPACITY 1 ITEMS [@]
+bf.info bloom @
+bf.loadchunk bloom 1 @
+ts.create new LABELS [@ 1]
+ts.alter timeseries LABELS @ @
+ts.add timeseries 2 1 [ON_DUPLICATE last]
+ts.madd [timeseries # 1]
+ts.createrule timeseries @ AGGREGATION avg 1
+ts.get timeseries LATEST
+ts.info timeseries DEBUG
+ts.range timeseries - + FILTER_BY_TS [#]
+ts.revrange timeseries - + AGGREGATION @ 1
+ts.queryindex 1=1 [@=]
+ts.mget SELECTED_LABELS @ FILTER 1=1
+ts.mrange - + FILTER 1=@
+ts.mrevrange - + FILTER 1=1 GROUPBY @ REDUCE sum
+ts._restore timeseries [@ 1]
 ft.create new SCHEMA [@ TAG]
 ft.create new PREFIX N [@] FILTER 1 SCHEMA 1 TEXT WEIGHT 1
 ft.create new ON JSON STOPWORDS N [@] SCHEMA $.a AS a TEXT

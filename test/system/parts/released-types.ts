@@ -5,14 +5,18 @@ import type { Redis } from 'ioredis';
 /** The keys with the first prefix are in the tables, and those with the second only in the log. */
 const PREFIXES = ['stored', 'logged'];
 
+/** Runs a command in a script, which gets the reply of RESP2 whatever the client speaks, and returns it through JSON. */
+const ask = async (redis: Redis, ...args: readonly (string | number)[]): Promise<unknown> =>
+  JSON.parse(String(await redis.eval('return cjson.encode(redis.call(unpack(ARGV)))', 0, ...args)));
+
 export async function checkBloomFilters(redis: Redis): Promise<void> {
   const items = Array.from({ length: 2_000 }, (_, index) => index);
   await redis.select(5);
   for (const prefix of PREFIXES) {
-    expect(await redis.call('BF.MEXISTS', `${prefix}:small`, 'item', 'other')).to.deep.equal([1, 0]);
-    expect(await redis.call('BF.MADD', `${prefix}:sparse`, 'a', 'b', 'c', 'd')).to.deep.equal([0, 0, 0, 1]);
-    expect(await redis.call('BF.MEXISTS', `${prefix}:scaled`, ...items)).to.deep.equal(items.map(() => 1));
-    expect(await redis.call('BF.INFO', `${prefix}:scaled`, 'FILTERS')).to.deep.equal([3]);
+    expect(await ask(redis, 'BF.MEXISTS', `${prefix}:small`, 'item', 'other')).to.deep.equal([1, 0]);
+    expect(await ask(redis, 'BF.MADD', `${prefix}:sparse`, 'a', 'b', 'c', 'd')).to.deep.equal([0, 0, 0, 1]);
+    expect(await ask(redis, 'BF.MEXISTS', `${prefix}:scaled`, ...items)).to.deep.equal(items.map(() => 1));
+    expect(await ask(redis, 'BF.INFO', `${prefix}:scaled`, 'FILTERS')).to.deep.equal([3]);
   }
 }
 
@@ -21,13 +25,13 @@ export async function checkTimeSeries(redis: Redis): Promise<void> {
   await redis.select(5);
   for (const prefix of PREFIXES) {
     const raw = `${prefix}:raw`;
-    expect(await redis.call('TS.RANGE', raw, '-', '+', 'COUNT', 1)).to.deep.equal([[1_490, '149']]);
-    expect(await redis.call('TS.ADD', raw, 6_491, 649.25)).to.equal(6_490);
-    expect(await redis.call('TS.ADD', raw, 7_000, 700)).to.equal(7_000);
-    expect(await redis.call('TS.MGET', 'FILTER', `place=${prefix}`)).to.deep.equal([
-      [`${prefix}:avg`, [], [6_000, '624.5']],
-      [raw, [], [7_000, '700']],
-      [`${prefix}:twa`, [], [6_000, '650']],
+    expect(await ask(redis, 'TS.RANGE', raw, '-', '+', 'COUNT', 1)).to.deep.equal([[1_490, { ok: '149' }]]);
+    expect(await ask(redis, 'TS.ADD', raw, 6_491, 649.25)).to.equal(6_490);
+    expect(await ask(redis, 'TS.ADD', raw, 7_000, 700)).to.equal(7_000);
+    expect(await ask(redis, 'TS.MGET', 'FILTER', `place=${prefix}`)).to.deep.equal([
+      [`${prefix}:avg`, {}, [6_000, { ok: '624.5' }]],
+      [raw, {}, [7_000, { ok: '700' }]],
+      [`${prefix}:twa`, {}, [6_000, { ok: '650' }]],
     ]);
   }
 }

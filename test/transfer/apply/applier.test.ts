@@ -300,7 +300,7 @@ describe('the applier', () => {
 
     it('leaves out what only changes skipped keys, also if Piazza could not apply it', async () => {
       const huge = encodeCommand(['SET', 'x:huge', Buffer.alloc(17 << 20)]);
-      const lines = streamOf('MSET x:1 1 a 2', 'SUNIONSTORE x:2 a b', 'BF.ADD x:3 1', 'ARSET x:4 0 v');
+      const lines = streamOf('MSET x:1 1 a 2', 'SUNIONSTORE x:2 a b', 'CF.ADD x:3 1', 'ARSET x:4 0 v');
       const scene = new Scene({ stream: Buffer.concat([lines, huge]), chunkBytesMax: 1 << 30 });
       expect(await linesAfter(scene, ['x:*'])).to.deep.equal(['0 MSET a 2']);
     });
@@ -325,7 +325,7 @@ describe('the applier', () => {
       });
 
     const stops: readonly (readonly [readonly string[], RegExp])[] = [
-      [['bf.add doc 1'], /^Piazza cannot apply "BF.ADD" of "doc": .* not supported; --skip leaves keys out$/],
+      [['cf.add doc 1'], /^Piazza cannot apply "CF.ADD" of "doc": .* not supported; --skip leaves keys out$/],
       [['RESTORE-ASKING a 0 x'], /^keys are moving between the masters/],
       [['EVAL x 1 a'], /set lua-replicate-commands to yes/],
       [['SELECT 16384'], /^database "16384" is used/],

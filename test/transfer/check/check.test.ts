@@ -101,11 +101,11 @@ describe('the check of a move', () => {
 
   it('names the commands that Piazza lacks, with its advice, and not those of replicas', async () => {
     const info = {
-      ...used('debug', 'BF.ADD', 'bf.exists', 'json.set', 'get', 'client|id', 'psync', 'replconf'),
+      ...used('debug', 'CF.ADD', 'cf.exists', 'json.set', 'get', 'client|id', 'psync', 'replconf'),
       cmdstat_xnack: 'calls=0',
     };
     expect(await linesOf({ info })).to.deep.equal([
-      'warning: Piazza lacks BF.EXISTS (3 calls), BF.ADD (2 calls): time series and probabilistic types other than HyperLogLog are not supported',
+      'warning: Piazza lacks CF.EXISTS (3 calls), CF.ADD (2 calls): cuckoo filters, count-min sketches, top-k and t-digests are not supported',
       'note: Piazza lacks DEBUG (1 call): it is about the internals of Redis: use INFO instead',
     ]);
   });
@@ -136,7 +136,7 @@ describe('the check of a move', () => {
   it('finds keys that Piazza cannot hold, unless they are skipped', async () => {
     const sides = {
       info: { db0: 'keys=4' },
-      keys: { seen: 'MBbloom--', row: 'array', jobs: 'stream', doc: 'ReJSON-RL' },
+      keys: { seen: 'MBbloomCF', row: 'array', jobs: 'stream', doc: 'ReJSON-RL' },
     };
     expect(await linesOf(sides)).to.deep.equal([
       'obstacle: Piazza cannot hold 1 module value, 1 array: "seen", "row"; --skip leaves keys out',

@@ -107,7 +107,7 @@ describe('a batch of a move', () => {
     for (const failing of [
       "redis.call('set',('k'):rep(70000),1)",
       "error('why:'..redis.pcall('set',('k'):rep(70000),1).err)",
-      "redis.call('bf.add','k',1)",
+      "redis.call('cf.add','k',1)",
       "redis.call('object','nosuch','k')",
       "error(('x'):rep(2^30))",
       '(',
