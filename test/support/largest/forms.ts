@@ -113,7 +113,8 @@ json.arrappend json $.a [#]
 json.arrinsert json $.a 0 [#]
 json.arrindex json $.a 1 0 1
 bf.reserve new 0.01 1000000 NONSCALING
-bf.insert bloom CAPACITY 1 ITEMS [@]
+bf.madd bloom [1]
+bf.insert bloom CAPACITY 1 ITEMS [1]
 bf.info bloom @
 bf.loadchunk bloom 1 @
 ts.create new LABELS [@ 1]

@@ -11,7 +11,7 @@ import { integerOf } from '../../resp/parse/integer.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Addition, BloomFilter } from './bloom-filter.ts';
 import { OPTION, withSubFilter } from './header.ts';
-import { create, filterAt, notFound, TOO_LARGE } from './opening.ts';
+import { create, filterAt, itemsIn, notFound, TOO_LARGE } from './opening.ts';
 
 interface Sizing {
   readonly errorRate: number;
@@ -84,9 +84,10 @@ export const add: Write = (args, writeSet) => added(args, writeSet)[0];
 export const madd: Write = added;
 
 function added(args: readonly Buffer[], writeSet: WriteSet): readonly Reply[] {
+  const items = itemsIn(args, 2);
   const filter = filterAt(args, writeSet);
   if (!filter.exists) createSized(filter, SIZING_PRESET, writeSet);
-  return repliesOf(filter.addAll(args.slice(2)));
+  return repliesOf(filter.addAll(items));
 }
 
 const repliesOf = (additions: readonly Addition[]): readonly Reply[] =>
@@ -136,7 +137,8 @@ function insertionIn(args: readonly Buffer[]): Insertion | Failure {
     else parser.fail(parser.takeOneOf(['error', 'capacity', 'expansion']) ? tooFew : unknownArgument);
   }
   if (!parser.hasMore) parser.fail(tooFew);
-  const items = parser.several(parser.remaining);
+  const items = parser.hasMore ? itemsIn(args, parser.position) : [];
+  parser.several(items.length);
   return parser.finish({ errorRate, capacity, expansion, isNonScaling, creates, items });
 }
 

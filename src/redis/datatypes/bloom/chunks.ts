@@ -1,6 +1,7 @@
 /**
- * BF.SCANDUMP and BF.LOADCHUNK, which copy a filter chunk by chunk, also from and to Redis. The first chunk is the header,
- * and has the iterator 1. Any other has bytes of one sub-filter, and its iterator is 1 plus the offset of its end.
+ * BF.SCANDUMP and BF.LOADCHUNK, which copy a filter chunk by chunk, also from and to Redis. The first chunk is the
+ * header, and has the iterator 1. Any other has bytes of one sub-filter, and its iterator is 1 plus the offset of its
+ * end.
  */
 import { Failure, OK } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';

@@ -40,8 +40,8 @@ export const hasOption = ({ options }: Pick<Header, 'options'>, name: keyof type
 export const FILTER_BYTES_MAX = 2 ** 31;
 
 /**
- * The limit for the hashes of a sub-filter, and for the number of sub-filters. No filter reaches it by scaling, since an
- * error rate can be halved at most 1,074 times.
+ * The limit for the hashes of a sub-filter, and for the number of sub-filters. No filter reaches it by scaling, since
+ * an error rate can be halved at most 1,074 times.
  */
 export const HALVINGS_MAX = 1_100;
 

@@ -9,7 +9,7 @@ import { isKeyword } from '../../resp/parse/keyword.ts';
 import { fieldsReply, openIfOfType } from '../module-commands.ts';
 import { BloomFilter } from './bloom-filter.ts';
 import { hasOption, type Header, totalOf } from './header.ts';
-import { filterAt, notFound } from './opening.ts';
+import { filterAt, itemsIn, notFound } from './opening.ts';
 
 /** `BF.EXISTS key item` */
 export const exists: Read = (args, data) => memberships(args, data)[0];
@@ -20,7 +20,7 @@ export const mexists: Read = memberships;
 /** As in Redis, a key of another type has no items, and gives no error. */
 function memberships(args: readonly Buffer[], data: Data): readonly Reply[] {
   const filter = openIfOfType(data, key(argument(args, 1)), BloomFilter);
-  return args.slice(2).map((item) => booleanReply(filter?.exists === true && filter.has(item)));
+  return itemsIn(args, 2).map((item) => booleanReply(filter?.exists === true && filter.has(item)));
 }
 
 /** `BF.CARD key` */

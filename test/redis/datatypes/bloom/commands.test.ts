@@ -58,6 +58,10 @@ describe('a Bloom filter', () => {
     `);
   });
 
+  it('refuses too many items', () => {
+    expect(new ModuleModel().say(`BF.MADD k ${'a '.repeat(65_537)}`)).to.match(/^LIMIT/);
+  });
+
   it('cannot be made until an upgrade is finished', () => {
     const model = new ModuleModel({ supports: (name: string) => name !== 'bloom-filters' });
     expect(model.say('BF.ADD k a')).to.include('needs a finished upgrade');

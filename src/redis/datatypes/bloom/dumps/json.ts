@@ -1,5 +1,6 @@
 /**
- * A Bloom filter in a line of an export: its header, and each block that is not blank, with its offset (`../layout.ts`).
+ * A Bloom filter in a line of an export: its header, and each block that is not blank, with its offset
+ * (`../layout.ts`).
  *
  *     {"header":"AQAA…","blocks":[[0,"AAAg…"],[1024,"gAAA…"]]}
  */

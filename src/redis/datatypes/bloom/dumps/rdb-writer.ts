@@ -1,6 +1,6 @@
 /**
- * Writes a Bloom filter in RedisBloom's encoding 4 (`rdb-reader.ts`). The blank blocks of a sub-filter are compressed if
- * that makes it shorter, so the dump of an empty filter has about a ninetieth of its size.
+ * Writes a Bloom filter in RedisBloom's encoding 4 (`rdb-reader.ts`). The blank blocks of a sub-filter are compressed
+ * if that makes it shorter, so the dump of an empty filter has about a ninetieth of its size.
  */
 import { noteWork } from '../../../../common/memory/drawing.ts';
 import { joined, totalLength } from '../../../../common/util/slices.ts';
