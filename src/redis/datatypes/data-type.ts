@@ -22,7 +22,9 @@ export interface DataType<Name extends string = never> {
   readonly events: EventClass;
   /** Set for a type that Redis has in a module. */
   readonly module?: Module;
-  /** Called before RENAME moves a value, for a type whose values name each other's keys. It may throw a `CommandError`. */
+  /**
+   * Called before RENAME moves a value, for a type whose values name each other's keys. It may throw a `CommandError`.
+   */
   readonly beforeRename?: (from: Key, to: Key, writeSet: WriteSet) => void;
 }
 

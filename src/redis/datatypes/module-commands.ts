@@ -10,7 +10,9 @@ import type { Elements, Kind } from '../keyspace/elements.ts';
 export const fieldsReply = (fields: readonly (readonly [name: string, value: Reply])[]): Reply =>
   new PerProtocol(flat(fields.map(([name, value]) => [new Simple(name), value])), new Pairs(fields));
 
-/** Like `data.open`, but returns undefined if the key holds another type, to which the modules have their own replies. */
+/**
+ * Like `data.open`, but returns undefined if the key holds another type, to which the modules have their own replies.
+ */
 export function openIfOfType<T extends Elements>(data: Data, name: Key, kind: Kind<T>): T | undefined {
   try {
     return data.open(name, kind);

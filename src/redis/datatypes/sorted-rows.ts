@@ -1,6 +1,6 @@
 /**
- * Accesses the sorted key-value rows of a value, such as a stream (`stream/layout.ts`), by key or by position ("place"),
- * whether they are stored in a single record or in B+ tree pages.
+ * Accesses the sorted key-value rows of a value, such as a stream (`stream/layout.ts`), by key or by position
+ * ("place"), whether they are stored in a single record or in B+ tree pages.
  */
 import { invariant } from '../../common/invariant.ts';
 import { EMPTY } from '../../common/util/empty.ts';

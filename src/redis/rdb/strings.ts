@@ -99,7 +99,9 @@ function* readPacked(bytes: DumpInput, bytesMax: number): Reading<Buffer | numbe
   return string;
 }
 
-/** Reads a string that must have `length` bytes, in pieces of `PIECE_BYTES`, so that it is never expanded as a whole. */
+/**
+ * Reads a string that must have `length` bytes, in pieces of `PIECE_BYTES`, so that it is never expanded as a whole.
+ */
 export function* readStringInPieces(bytes: DumpInput, length: number, take: TakePiece): Reading<void> {
   if (length <= PIECE_BYTES) {
     const string = yield* readString(bytes, length);

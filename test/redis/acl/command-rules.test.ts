@@ -24,7 +24,7 @@ describe('rules about JSON', () => {
 
   it('have a category that is listed', () => {
     const [all, json] = new GuardedDispatcher().connect().say('ACL CAT', 'ACL CAT json');
-    expect(all).to.match(/ \$4 json \$6 search$/);
+    expect(all).to.match(/ \$5 bloom \$4 json \$6 search \$10 timeseries$/);
     expect(json).to.include(' json.set ');
   });
 

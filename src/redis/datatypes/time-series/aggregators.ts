@@ -120,7 +120,9 @@ export class Accumulator {
 
 const countOf = ({ count }: Accumulator): number => count;
 
-/** The terms are arranged as in RedisTimeSeries, so that both round alike. Rounding must not make the result negative. */
+/**
+ * The terms are arranged as in RedisTimeSeries, so that both round alike. Rounding must not make the result negative.
+ */
 const varianceOf = ({ sum, squares, count }: Accumulator): number =>
   Math.max(0, (squares - (2 * sum * sum) / count + (sum / count) ** 2 * count) / count);
 

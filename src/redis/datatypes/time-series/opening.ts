@@ -1,4 +1,6 @@
-/** How commands open time series, and word their errors. Clients match on RedisTimeSeries' texts, so these are exact. */
+/**
+ * How commands open time series, and word their errors. Clients match on RedisTimeSeries' texts, so these are exact.
+ */
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { CommandError, tooEarly } from '../../keyspace/command-error.ts';

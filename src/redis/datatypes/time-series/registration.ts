@@ -4,7 +4,9 @@ import { seriesCommands } from './commands.ts';
 import { relink } from './rules/links.ts';
 import { seriesType } from './type.ts';
 
-/** A rule needs the rights to read and write both its keys when it is created. It then applies to every user's samples. */
+/**
+ * A rule needs the rights to read and write both its keys when it is created. It then applies to every user's samples.
+ */
 const metadata = `
 ts._restore -4 timeseries 0.6.0 write denyoom module @write @timeseries @dangerous 1=RW,update
 ts.add -4 timeseries 1.0.0 write denyoom module @write @timeseries 1=RW,insert

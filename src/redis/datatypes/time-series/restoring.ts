@@ -1,6 +1,7 @@
 /**
- * `TS._RESTORE key row value …`: adds stored rows (`layout.ts`) to a series. `piazza-client` uses the command for series
- * that are too large for RESTORE. TS.MADD cannot serve, since it would apply the rules to the samples a second time.
+ * `TS._RESTORE key row value …`: adds stored rows (`layout.ts`) to a series. `piazza-client` uses the command for
+ * series that are too large for RESTORE. TS.MADD cannot serve, since it would apply the rules to the samples a second
+ * time.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { Failure, OK } from '../../../common/reply.ts';

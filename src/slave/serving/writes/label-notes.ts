@@ -17,7 +17,10 @@ export interface PageVersions {
 
 export const putsSeries = (effect: Effect): boolean => effect.kind === 'put' && isSeries(effect);
 
-/** The write to a key's note that an effect needs, if any. `before` is the key's old value, at least if that was a series. */
+/**
+ * The write to a key's note that an effect needs, if any. `before` is the key's old value, at least if that was a
+ * series.
+ */
 export function labelNoteFor(
   effect: Effect,
   before: Entry | undefined,

@@ -1,6 +1,7 @@
 /**
  * The compression of a chunk of samples, after Pelkonen et al., "Gorilla" (2015), with the widths of RedisTimeSeries.
- * The first sample is kept apart. Each further one is a timestamp and a value, in bits that fill a byte from its lowest:
+ * The first sample is kept apart. Each further one is a timestamp and a value, in bits that fill a byte from its
+ * lowest:
  *
  *     timestamp   n ones │ 0, unless n is 6 │ the change of the distance to the previous one, in `WIDTHS[n]` bits
  *     value       0                                      it is the previous value

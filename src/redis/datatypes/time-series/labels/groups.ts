@@ -49,7 +49,10 @@ export function reduced(
   return list.packed;
 }
 
-/** The offsets of the samples by time. Samples of one time keep their order, so that sums do not depend on the direction. */
+/**
+ * The offsets of the samples by time. Samples of one time keep their order, so that sums do not depend on the
+ * direction.
+ */
 function sortedOffsetsOf(packed: Buffer, sign: 1 | -1): Uint32Array {
   const offsets = new Uint32Array(packed.length / SAMPLE_BYTES).map((_, index) => SAMPLE_BYTES * index);
   const differenceAt = (one: number, other: number): number =>

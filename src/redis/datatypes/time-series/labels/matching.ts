@@ -1,6 +1,7 @@
 /**
  * Evaluates a label query in one partition. The notes (`notes.ts`) cover only what is committed, so the series with
- * uncommitted writes are candidates, too. Each candidate is then read like any key, which checks its expiry and its locks.
+ * uncommitted writes are candidates, too. Each candidate is then read like any key, which checks its expiry and its
+ * locks.
  */
 import { databaseOf, type Key, key, keyBytes, nameOf } from '../../../../common/ids.ts';
 import { noteWork } from '../../../../common/memory/drawing.ts';

@@ -1,4 +1,7 @@
-/** Parses the *label queries*: TS.QUERYINDEX, TS.MGET, TS.MRANGE and TS.MREVRANGE. Every function throws a `CommandError`. */
+/**
+ * Parses the *label queries*: TS.QUERYINDEX, TS.MGET, TS.MRANGE and TS.MREVRANGE. Every function throws a
+ * `CommandError`.
+ */
 import { argument } from '../../../keyspace/data.ts';
 import { isKeyword } from '../../../resp/parse/keyword.ts';
 import { type Aggregator, aggregatorNamed } from '../aggregators.ts';
@@ -53,7 +56,9 @@ function lastQueryIn(args: readonly Buffer[]): LabelQuery {
   return { kind: 'last', shown, isLatest: options.has('latest'), filter: filterOf(args.slice(filterAt + 1)) };
 }
 
-/** `TS.MRANGE from to … FILTER expression … [GROUPBY label REDUCE reducer]`, with the options of TS.RANGE and TS.MGET. */
+/**
+ * `TS.MRANGE from to … FILTER expression … [GROUPBY label REDUCE reducer]`, with the options of TS.RANGE and TS.MGET.
+ */
 function rangesQueryIn(args: readonly Buffer[], isReversed: boolean): LabelQuery {
   const all = new Options(args, 3);
   const filterAt = all.indexOf('filter');

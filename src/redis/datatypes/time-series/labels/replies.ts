@@ -31,7 +31,9 @@ interface Listed {
   readonly resp3: readonly Reply[];
 }
 
-/** TS.QUERYINDEX leaves out the keys that the user may not read, as KEYS does. The other queries fail for such a key. */
+/**
+ * TS.QUERYINDEX leaves out the keys that the user may not read, as KEYS does. The other queries fail for such a key.
+ */
 export function labelReplyOf(
   query: LabelQuery,
   all: readonly Match[],

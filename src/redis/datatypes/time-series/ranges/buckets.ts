@@ -1,8 +1,8 @@
 /**
  * Aggregates the samples of a query, bucket by bucket.
  *
- * A reversed query takes its samples from the latest to the earliest, so `first` is a bucket's latest value, as in Redis.
- * Its accumulators get negated times, which then rise as they expect.
+ * A reversed query takes its samples from the latest to the earliest, so `first` is a bucket's latest value, as in
+ * Redis. Its accumulators get negated times, which then rise as they expect.
  */
 import { checkCount } from '../../../keyspace/result-budget.ts';
 import { INTEGER_MAX } from '../../../resp/parse/integer.ts';
@@ -104,7 +104,9 @@ export class Buckets {
     );
   }
 
-  /** Reports the empty buckets from `first` up to, but excluding, `beyond`. `twa` needs samples on both sides of them. */
+  /**
+   * Reports the empty buckets from `first` up to, but excluding, `beyond`. `twa` needs samples on both sides of them.
+   */
   #fill(first: bigint, beyond: bigint): void {
     const count = Math.min(Number((beyond - first) / this.#step), this.#query.count - this.#list.size);
     if (!this.#aggregation.hasEmpty) return;

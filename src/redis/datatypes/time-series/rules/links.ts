@@ -1,9 +1,9 @@
 /**
  * The links between the source of a compaction rule and its destination.
  *
- * Each of the two stores the other's key, and a rule is *live* only while both agree. So DEL, expiry, eviction, COPY and
- * MOVE need not know about rules, and a restore may bring the two series in any order. A crafted dump cannot make a rule
- * write to a series whose owner has not agreed to it.
+ * Each of the two stores the other's key, and a rule is *live* only while both agree. So DEL, expiry, eviction, COPY
+ * and MOVE need not know about rules, and a restore may bring the two series in any order. A crafted dump cannot make a
+ * rule write to a series whose owner has not agreed to it.
  *
  * In a ring both must have one slot, as in Redis Cluster, so that a sample is one write to one partition.
  */
