@@ -15,8 +15,7 @@ const FORMATS: Readonly<Record<string, object>> = {
   '0.3.0-rc': { featureVersion: 10, protocol: 2, archive: 1, spool: 'piazza spool 2' },
   '0.3': { featureVersion: 11, protocol: 2, archive: 1, spool: 'piazza spool 2' },
   '0.4': { featureVersion: 12, protocol: 2, archive: 1, spool: 'piazza spool 2' },
-  '0.5': { featureVersion: 14, protocol: 2, archive: 1, spool: 'piazza spool 2' },
-  '0.6': { featureVersion: 15, protocol: 2, archive: 1, spool: 'piazza spool 2' },
+  '0.5': { featureVersion: 15, protocol: 2, archive: 1, spool: 'piazza spool 2' },
 };
 
 describe('this release', () => {

@@ -39,7 +39,7 @@ export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string
     'loadmodule',
     {
       instead:
-        'JSON and search are the only modules that Piazza has: remove the line if no client uses the commands of this one',
+        'Piazza has only JSON, search, time series and Bloom filters: remove the line if no client uses the commands of this one',
     },
   ],
   ['sentinel', { instead: 'every piazza-server is a Sentinel already, at its port + 20000' }],

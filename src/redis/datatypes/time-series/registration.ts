@@ -8,7 +8,7 @@ import { seriesType } from './type.ts';
  * A rule needs the rights to read and write both its keys when it is created. It then applies to every user's samples.
  */
 const metadata = `
-ts._restore -4 timeseries 0.6.0 write denyoom module @write @timeseries @dangerous 1=RW,update
+ts._restore -4 timeseries 0.5.0 write denyoom module @write @timeseries @dangerous 1=RW,update
 ts.add -4 timeseries 1.0.0 write denyoom module @write @timeseries 1=RW,insert
 ts.alter -2 timeseries 1.0.0 write denyoom module @write @timeseries 1=RW,update
 ts.create -2 timeseries 1.0.0 write denyoom module @write @fast @timeseries 1=RW,insert
