@@ -26,6 +26,8 @@ export interface DataType<Name extends string = never> {
    * Called before RENAME moves a value, for a type whose values name each other's keys. It may throw a `CommandError`.
    */
   readonly beforeRename?: (from: Key, to: Key, writeSet: WriteSet) => void;
+  /** Called when COPY has made a value of such a type. */
+  readonly afterCopy?: (name: Key, writeSet: WriteSet) => void;
 }
 
 /** The keyspace events that one letter of `notify-keyspace-events` selects. */

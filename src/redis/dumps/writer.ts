@@ -60,6 +60,11 @@ export class DumpWriter {
     return Buffer.concat([this.#select(database), this.#recordsOf(records)]);
   }
 
+  /** An upper bound on the size of a whole value in the dump, which may be far larger than its record. */
+  bytesMaxOf(record: KeyRecord): number {
+    return EXPIRY_BYTES + 1 + textBytes(record.key) + valueBytesMax(record, this.#family);
+  }
+
   /** The writer for a value of several records, given the first of them. */
   partsWriterOf(first: KeyRecord): PartsWriter {
     return partsWriterOf(first, this.#family);
@@ -92,7 +97,7 @@ export class DumpWriter {
 
   #recordsOf(records: readonly KeyRecord[]): Buffer {
     const family = this.#family;
-    const bytes = roomFor(records.reduce((sum, record) => sum + bytesMaxOf(record, family), 0));
+    const bytes = roomFor(records.reduce((sum, record) => sum + this.bytesMaxOf(record), 0));
     let at = 0;
     for (const record of records) {
       at = putValue(bytes, putKey(bytes, at, record, typeNumberOf(record, family)), record, family);
@@ -156,6 +161,3 @@ function putKey(bytes: Buffer, from: number, { key, expiresAtMs }: KeyRecord, nu
 /** Encodes SELECTDB. The database number is written like a length. */
 const selecting = (database: number): Buffer =>
   Buffer.concat([Buffer.from([OPCODE.selectDb]), lengthOf(database)]);
-
-const bytesMaxOf = (record: KeyRecord, family: Family): number =>
-  EXPIRY_BYTES + 1 + textBytes(record.key) + valueBytesMax(record, family);

@@ -29,6 +29,7 @@ const DIVISIBLE: ReadonlyMap<string, { readonly width: number; readonly isCounte
   ['unlink', { width: 1, isCounted: false }],
   ['mset', { width: 2, isCounted: false }],
   ['msetex', { width: 2, isCounted: true }],
+  ['ts.madd', { width: 3, isCounted: false }],
 ]);
 
 /**

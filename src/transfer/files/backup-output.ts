@@ -19,6 +19,9 @@ const HELD_BYTES_MAX = 64 * 1024 * 1024;
 /** The size of one write. Even a slow pipe accepts it well within a snapshot's one-minute idle timeout. */
 const SLICE_BYTES = 256 * 1024;
 
+/** Values are encoded together up to this size. An empty Bloom filter alone can take megabytes in a dump. */
+const GROUP_BYTES = 16 * 1024 * 1024;
+
 const LATEST = { redis: VERSIONS.withFieldTimes, valkey: VERSIONS.valkey };
 
 export interface Made {
@@ -69,13 +72,18 @@ export class BackupOutput implements RecordSink {
 
   async add(records: readonly KeyRecord[]): Promise<void> {
     let whole: KeyRecord[] = [];
+    let bytes = 0;
     for (const record of records) {
-      if (record.goesOn !== true && this.#large === undefined) whole.push(record);
-      else {
-        await this.#addWhole(whole);
-        whole = [];
-        await this.#addPart(record);
+      const isWhole = record.goesOn !== true && this.#large === undefined;
+      if (isWhole) {
+        whole.push(record);
+        bytes += this.#writer.bytesMaxOf(record);
+        if (bytes < GROUP_BYTES) continue;
       }
+      await this.#addWhole(whole);
+      whole = [];
+      bytes = 0;
+      if (!isWhole) await this.#addPart(record);
     }
     await this.#addWhole(whole);
   }

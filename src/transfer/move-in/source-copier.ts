@@ -16,7 +16,7 @@ import { refusalOf } from '../remote/server.ts';
 import { replicationIn, type Source } from '../remote/sources.ts';
 import { batchesOf } from '../remote/database.ts';
 import { ownEndpoints, RemoteStore } from '../remote/store.ts';
-import { valuesOf } from '../remote/values.ts';
+import { copiedValuesOf } from '../remote/copied-values.ts';
 
 const PAUSE_MS = 200;
 
@@ -88,7 +88,7 @@ export class SourceCopier implements KeyCopier {
         number,
         keys.map((name) => ({ key: name, value: undefined })),
       );
-    for await (const group of valuesOf(database, keys, () => this.#deps.context.world.wallMs()))
+    for await (const group of copiedValuesOf(database, keys, () => this.#deps.context.world.wallMs()))
       await to.write(number, group);
   }
 

@@ -6,7 +6,8 @@ import type { Key } from '../../common/ids.ts';
 import type { Keyspace } from '../remote/keyspace.ts';
 import type { RemoteStore } from '../remote/store.ts';
 import { type Listener, RemoteTracking } from '../remote/tracking.ts';
-import { type RemoteKey, valuesOf } from '../remote/values.ts';
+import { copiedValuesOf } from '../remote/copied-values.ts';
+import type { RemoteKey } from '../remote/values.ts';
 import type { Pages, ScanSource } from './endpoints.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped, obstacleIn } from '../indexes/compatibility.ts';
@@ -75,7 +76,7 @@ export class StoreSource implements ScanSource {
     const { store, wallMs } = this.#options;
     const database = await store.database(number);
     if (database === undefined) yield keys.map((key) => ({ key, value: undefined }));
-    else yield* valuesOf(database, keys, wallMs);
+    else yield* copiedValuesOf(database, keys, wallMs);
   }
 
   async catalog(): Promise<readonly CatalogItem[]> {

@@ -298,6 +298,13 @@ describe('the applier', () => {
       expect(scene.applier?.progress).to.include({ commands: 5, divided: 3 });
     });
 
+    it('divides TS.MADD by partition', async () => {
+      expect(await linesAfter(ring('TS.MADD b 1 2 a 3 4 f 5 6'))).to.have.members([
+        '0 TS.MADD b 1 2 f 5 6',
+        '0 TS.MADD a 3 4',
+      ]);
+    });
+
     it('leaves out what only changes skipped keys, also if Piazza could not apply it', async () => {
       const huge = encodeCommand(['SET', 'x:huge', Buffer.alloc(17 << 20)]);
       const lines = streamOf('MSET x:1 1 a 2', 'SUNIONSTORE x:2 a b', 'CF.ADD x:3 1', 'ARSET x:4 0 v');

@@ -6,8 +6,9 @@ import { key, type Key, keyElsewhere, keyIn } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../keyspace/database.ts';
 import { type Row, write } from '../../datatypes/row.ts';
+import type { DataType } from '../../datatypes/data-type.ts';
 import { DATA_TYPES } from '../../datatypes/table.ts';
-import { isOfType } from '../../keyspace/entry.ts';
+import { type Entry, isOfType } from '../../keyspace/entry.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { argument } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
@@ -31,14 +32,16 @@ function renamed(
   if (existing === undefined) return noSuchKey;
   if (from === to) return isNew ? 0 : done;
   if (isNew && writeSet.entry(to) !== undefined) return 0;
-  const type = DATA_TYPES.find(
-    ({ descriptor }) => descriptor !== undefined && isOfType(existing, descriptor),
-  );
-  type?.beforeRename?.(from, to, writeSet);
+  const beforeRename = typeOf(existing)?.beforeRename;
+  beforeRename?.(from, to, writeSet);
+  const moved = (beforeRename && writeSet.entry(from)) ?? existing;
   writeSet.delete(from);
-  writeSet.put(to, existing);
+  writeSet.put(to, moved);
   return done;
 }
+
+const typeOf = (entry: Entry): DataType<string> | undefined =>
+  DATA_TYPES.find(({ descriptor }) => descriptor !== undefined && isOfType(entry, descriptor));
 
 const copy: Write = (args, writeSet) => {
   const options = copyOptionsOf(args.slice(3), writeSet);
@@ -51,6 +54,7 @@ const copy: Write = (args, writeSet) => {
   const existing = writeSet.entry(from);
   if (existing === undefined || (!replaces && writeSet.entry(to) !== undefined)) return 0;
   writeSet.put(to, writeSet.copyOf(existing));
+  typeOf(existing)?.afterCopy?.(to, writeSet);
   return 1;
 };
 

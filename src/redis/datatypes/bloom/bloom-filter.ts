@@ -1,8 +1,9 @@
 /** A Bloom filter as commands read and change it, whether it is one record or on pages (`layout.ts`). */
+import { fault } from '../../../common/fault.ts';
 import { draw, noteWork } from '../../../common/memory/drawing.ts';
 import { copyOfPart } from '../../../common/util/short-copy.ts';
 import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
-import { DAMAGED } from '../../keyspace/command-error.ts';
+import { CommandError, DAMAGED } from '../../keyspace/command-error.ts';
 import { SortedRows } from '../sorted-rows.ts';
 import { everyBit, hashOf, type ItemHash } from './hashing.ts';
 import {
@@ -29,11 +30,19 @@ import { bloomType } from './type.ts';
 /** What has become of an item. `full`: the filter does not scale. `too large`: it cannot scale any further. */
 export type Addition = 'added' | 'known' | 'full' | 'too large';
 
+/** The bits that one command may test, which takes seconds. An item needs a few for each sub-filter. */
+const PROBES_MAX = 2 ** 23;
+
+const TOO_SLOW = new CommandError(
+  fault('LIMIT', 'this Bloom filter has scaled too often for so many items in one command: send fewer'),
+);
+
 export class BloomFilter {
   static readonly type = bloomType;
   readonly #rows: SortedRows;
   #header: Header | undefined;
   #extents: readonly Extent[] | undefined;
+  #probesLeft = 0;
 
   constructor(storage: CollectionStorage) {
     this.#rows = new SortedRows(storage);
@@ -65,14 +74,16 @@ export class BloomFilter {
     this.#rows.put(HEADER_KEY, encodeHeader(header));
   }
 
-  has(item: Buffer): boolean {
-    return this.#has(hashOf(item, this.header));
+  hasEach(items: readonly Buffer[]): readonly boolean[] {
+    this.#probesLeft = PROBES_MAX;
+    return items.map((item) => this.#has(hashOf(item, this.header)));
   }
 
   /** Adds the items in order, and stops after the first that finds the filter full. */
   addAll(items: readonly Buffer[]): readonly Addition[] {
     const before = this.header;
     const additions: Addition[] = [];
+    this.#probesLeft = PROBES_MAX;
     for (const item of items) {
       additions.push(this.#add(hashOf(item, before)));
       if (additions.at(-1) === 'full') break;
@@ -148,6 +159,7 @@ export class BloomFilter {
 
   #isSet(extent: Extent, bit: number): boolean {
     noteWork();
+    if ((this.#probesLeft -= 1) < 0) throw TOO_SLOW;
     const { start, at, mask } = placeOf(extent, bit);
     return ((this.#rows.get(blockKeyOf(extent, start))?.[at] ?? 0) & mask) > 0;
   }

@@ -85,7 +85,11 @@ export const isValid = (header: Header): boolean =>
   header.subFilters.length > 0 &&
   header.subFilters.length <= HALVINGS_MAX &&
   header.subFilters.every(isValidSubFilter) &&
-  Number.isSafeInteger(totalOf(header, 'items') + totalOf(header, 'capacity'));
+  Number.isSafeInteger(itemsMaxOf(header));
+
+/** Adding an item does not change this sum, so it cannot make a header invalid. */
+const itemsMaxOf = ({ subFilters }: Header): number =>
+  subFilters.reduce((sum, { items, capacity }) => sum + Math.max(items, capacity), 0);
 
 const isValidSubFilter = ({ bytes, errorRate, bitsPerItem, hashes, power }: SubFilter): boolean =>
   errorRate > 0 &&

@@ -20,7 +20,9 @@ export const mexists: Read = memberships;
 /** As in Redis, a key of another type has no items, and gives no error. */
 function memberships(args: readonly Buffer[], data: Data): readonly Reply[] {
   const filter = openIfOfType(data, key(argument(args, 1)), BloomFilter);
-  return itemsIn(args, 2).map((item) => booleanReply(filter?.exists === true && filter.has(item)));
+  const items = itemsIn(args, 2);
+  const found = filter?.exists === true ? filter.hasEach(items) : items.map(() => false);
+  return found.map((isKnown) => booleanReply(isKnown));
 }
 
 /** `BF.CARD key` */

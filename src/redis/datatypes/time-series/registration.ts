@@ -1,7 +1,7 @@
 /** Registers time series, which Redis has in the module RedisTimeSeries (`../data-type.ts`). */
 import type { DataType } from '../data-type.ts';
 import { seriesCommands } from './commands.ts';
-import { relink } from './rules/links.ts';
+import { relink, unlink } from './rules/links.ts';
 import { seriesType } from './type.ts';
 
 /**
@@ -36,4 +36,5 @@ export const timeSeries: DataType<'TSDB-TYPE'> = {
   events: { letter: 'd', names: /^ts\.(?!incrby|decrby)/ },
   module: { name: 'timeseries', version: 80_800, group: 'timeseries' },
   beforeRename: relink,
+  afterCopy: unlink,
 };

@@ -68,6 +68,7 @@ export class ItemCollector {
   /** The offset of the last element that `add` wrote, which is where its score or expiry time goes. */
   #last = HEAD_BYTES;
   #scored = 0;
+  #skippedBytes = 0;
   #hasOddScore = false;
 
   /** `bytesMax` limits the record. With `parts`, a record of a single element may exceed it. */
@@ -128,6 +129,12 @@ export class ItemCollector {
     if (isFirst) this.#last = this.#end;
     this.#end = putText(this.#bytes, from, text);
     this.#count += 1;
+  }
+
+  /** Counts an item that is left out against the size limit, since a short dump may unpack to billions of them. */
+  skip(bytes: number): void {
+    this.#skippedBytes += bytes;
+    if (this.#parts === undefined && this.#skippedBytes > this.#bytesMax) this.giveUp();
   }
 
   /** Adds texts without scores, and keeps them in one record even if that exceeds the size limit for a part. */

@@ -62,6 +62,18 @@ describe('a Bloom filter', () => {
     expect(new ModuleModel().say(`BF.MADD k ${'a '.repeat(65_537)}`)).to.match(/^LIMIT/);
   });
 
+  it('stays valid when an item is added to one of the largest capacity', () => {
+    const model = new ModuleModel();
+    const header = withSubFilter({ options: 5, expansion: 2, subFilters: [] }, 20, 0.005);
+    const subFilters = [{ ...header.subFilters[0], capacity: Number.MAX_SAFE_INTEGER }];
+    model.ask('BF.LOADCHUNK', 'k', 1, encodeHeader({ ...header, subFilters }));
+    model.expect(`
+      BF.ADD k a → 1
+      BF.EXISTS k a → 1
+    `);
+    expectToTravel(model, 'k');
+  });
+
   it('cannot be made until an upgrade is finished', () => {
     const model = new ModuleModel({ supports: (name: string) => name !== 'bloom-filters' });
     expect(model.say('BF.ADD k a')).to.include('needs a finished upgrade');

@@ -81,6 +81,18 @@ describe('a compaction rule', () => {
     `);
   });
 
+  it('does not stop the samples of a copy, or of a former source, in another slot of a ring', () => {
+    const model = withRule();
+    model.data.holdsAll = false;
+    model.expect(`
+      COPY a copy → 1
+      TS.ADD copy 1 1 → 1
+      DEL {a}b → 1
+      RENAME a c → OK
+      TS.ADD c 1 1 → 1
+    `);
+  });
+
   it('needs one slot in a ring, and stops the samples of a source that was loaded without it', () => {
     const model = withRule().expect(`
       TS.CREATE c → OK

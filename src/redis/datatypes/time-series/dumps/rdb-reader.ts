@@ -138,7 +138,8 @@ function* readSamples(
     noteWork();
     if (sample.timestamp <= previous || sample.timestamp > INTEGER_MAX) throw nonsense(bytes);
     previous = sample.timestamp;
-    if (sample.timestamp >= oldest) for (const text of sampleRowOf(sample)) items.add(text);
+    if (sample.timestamp < oldest) items.skip(PLAIN_SAMPLE_BYTES);
+    else for (const text of sampleRowOf(sample)) items.add(text);
     return !items.isOver;
   };
   const read = encoding < ENCODING.chunks ? readSample : isCompressed ? readCompressedChunk : readPlainChunk;

@@ -1,8 +1,8 @@
 /**
  * The links between the source of a compaction rule and its destination.
  *
- * Each of the two stores the other's key, and a rule is *live* only while both agree. So DEL, expiry, eviction, COPY
- * and MOVE need not know about rules, and a restore may bring the two series in any order. A crafted dump cannot make a
+ * Each of the two stores the other's key, and a rule is *live* only while both agree. So DEL, expiry, eviction and
+ * MOVE need not know about rules, and a restore may bring the two series in any order. A crafted dump cannot make a
  * rule write to a series whose owner has not agreed to it.
  *
  * In a ring both must have one slot, as in Redis Cluster, so that a sample is one write to one partition.
@@ -67,6 +67,9 @@ export function relink(name: Key, newName: Key, data: WriteSet): void {
   const named = { name, series: data.open(name, Series), data };
   const source = sourceOf(named)?.series;
   const destinations = named.series.rules.flatMap((rule) => destinationOf(named, rule) ?? []);
+  // A dead rule would look like one that is out of reach, once the series has another slot.
+  const rules = rulesOf(named);
+  if (rules.length < named.series.rules.length) named.series.setRules(rules);
   if (source === undefined && destinations.length === 0) return;
   if (!areTogether(name, newName, data)) throw new CommandError(rulesApart);
   const renamed = keyBytes(newName);
@@ -77,4 +80,9 @@ export function relink(name: Key, newName: Key, data: WriteSet): void {
   // By default, each changed partner would get an event of RENAME, too.
   data.tell(name, ['rename_from']);
   data.tell(newName, ['rename_to']);
+}
+
+/** Removes the rules of a series that COPY has made, since their destinations belong to the original. */
+export function unlink(name: Key, data: WriteSet): void {
+  data.open(name, Series).setRules([]);
 }

@@ -22,6 +22,9 @@ export interface Rule extends Bucketing {
 /** Each new sample rewrites the state of all rules of its series. */
 export const RULES_MAX = 128;
 
+/** Adding 1 to this double leaves it as it is. */
+const COUNT_MAX = 2 ** 53;
+
 export const NO_TIME = -1n;
 
 const REALS = ['count', 'sum', 'squares', 'mean', 'min', 'max', 'first', 'area'] as const;
@@ -77,4 +80,5 @@ export const isRule = ({ destination, duration, alignment, gathered: { count } }
   duration > 0n &&
   alignment >= 0n &&
   count >= 0 &&
-  Number.isSafeInteger(count);
+  count <= COUNT_MAX &&
+  Number.isInteger(count);
