@@ -1,6 +1,7 @@
 /** The table of data types (`data-type.ts`), and the lookup of their descriptors by name or by record. */
 import { invariant } from '../../common/invariant.ts';
 import { hasTimes } from '../keyspace/record.ts';
+import { bloomFilters } from './bloom/registration.ts';
 import type { Module } from './data-type.ts';
 import type { TypeDescriptor } from './descriptor.ts';
 import { geoIndexes } from './geo/registration.ts';
@@ -13,6 +14,7 @@ import { sets } from './set/registration.ts';
 import { streams } from './stream/registration.ts';
 import { pagedStringType } from './string/paged-type.ts';
 import { strings } from './string/registration.ts';
+import { timeSeries } from './time-series/registration.ts';
 import { sortedSets } from './zset/registration.ts';
 
 /** A new type needs only its entry here. COMMAND and the manual list the commands in this order. */
@@ -26,6 +28,8 @@ export const DATA_TYPES = [
   geoIndexes,
   hyperLogLogs,
   jsonDocuments,
+  bloomFilters,
+  timeSeries,
 ] as const;
 
 export type CollectionType = NonNullable<(typeof DATA_TYPES)[number]['descriptor']>['name'];

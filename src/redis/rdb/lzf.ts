@@ -25,23 +25,54 @@ const LOOP_BYTES_MAX = 32;
 
 /** Decompresses `packed`. Returns undefined if it is invalid, or if the result is not exactly `length` bytes long. */
 export function expanded(packed: Buffer, length: number): Buffer | undefined {
-  return expandedInto(isZeroed(length) ? allocate(length) : roomFor(length), packed);
+  const room = isZeroed(length) ? allocate(length) : roomFor(length);
+  const position = { from: 0, to: 0 };
+  return expandUpTo(room, packed, position, length) && position.from === packed.length ? room : undefined;
+}
+
+/** A repeat reaches back at most this far. */
+const WINDOW_BYTES = 8_192;
+
+/** The length of the pieces in which a long string is read, and a long run of zeros is written. */
+export const PIECE_BYTES = 64 << 10;
+
+/** Receives a piece of a string, which begins at `offset`. The piece must not be kept. */
+export type TakePiece = (piece: Buffer, offset: number) => void;
+
+/** Like `expanded`, without ever holding the whole result. Returns whether `packed` was valid. */
+export function expandInPieces(packed: Buffer, length: number, take: TakePiece): boolean {
+  const room = roomFor(Math.min(length, WINDOW_BYTES + PIECE_BYTES + RUN_MAX));
+  const position = { from: 0, to: 0 };
+  for (let offset = 0, start = 0; ; offset += PIECE_BYTES, start = WINDOW_BYTES) {
+    const end = start + Math.min(PIECE_BYTES, length - offset);
+    if (!expandUpTo(room, packed, position, end)) return false;
+    take(room.subarray(start, end), offset);
+    if (offset + PIECE_BYTES >= length) return position.to === end && position.from === packed.length;
+    room.copyWithin(0, end - WINDOW_BYTES, position.to);
+    position.to -= end - WINDOW_BYTES;
+  }
 }
 
 /** Whether the buffer for a string of this length starts zeroed. Its zeros take no memory until they are written. */
 const isZeroed = (length: number): boolean => length > SLICE_BYTES;
 
-function expandedInto(room: Buffer, packed: Buffer): Buffer | undefined {
+/** The next instruction in the compressed string, and the place of its output. */
+interface Position {
+  from: number;
+  to: number;
+}
+
+/** Runs instructions until the output reaches `until`. Returns false at an invalid one, or if there are too few. */
+function expandUpTo(room: Buffer, packed: Buffer, position: Position, until: number): boolean {
   const { length } = room;
-  let from = 0;
-  let to = 0;
-  while (from < packed.length) {
+  let { from, to } = position;
+  while (to < until) {
     noteWork();
     const head = byteAt(packed, from);
     from += 1;
     if (head <= PLAIN_MAX) {
       const end = from + head + 1;
-      if (end > packed.length || to + head + 1 > length) return undefined;
+      if (end > packed.length || to + head + 1 > length) return false;
       for (; from < end; from += 1, to += 1) room[to] = byteAt(packed, from);
       continue;
     }
@@ -50,11 +81,13 @@ function expandedInto(room: Buffer, packed: Buffer): Buffer | undefined {
     if (isLong) from += 1;
     const start = to - ((head & PLAIN_MAX) << 8) - byteAt(packed, from) - 1;
     from += 1;
-    if (from > packed.length || start < 0 || to + count > length) return undefined;
+    if (from > packed.length || start < 0 || to + count > length) return false;
     repeat(room, start, to, count);
     to += count;
   }
-  return to === length ? room : undefined;
+  position.from = from;
+  position.to = to;
+  return true;
 }
 
 /** Returns 0 past the end. Callers detect an overrun afterwards, by comparing their position with the length. */
@@ -107,4 +140,28 @@ export class RunPacker {
     }
     this.addPlain(Buffer.alloc(left, byte));
   }
+}
+
+/** The instructions that spell out `bytes`. */
+export function literalsOf(bytes: Buffer): Buffer {
+  const packer = new RunPacker(bytes.length);
+  packer.addPlain(bytes);
+  return packer.packed;
+}
+
+export const literalBytesOf = ({ length }: Buffer): number => length + Math.ceil(length / (PLAIN_MAX + 1));
+
+function zeroRunOf(count: number): Buffer {
+  const packer = new RunPacker(Math.ceil(count / (PLAIN_MAX + 1)));
+  packer.addRun(0, count);
+  return packer.packed;
+}
+
+const ZERO_PIECE = zeroRunOf(PIECE_BYTES);
+
+/** The instructions for `count` zeros, in pieces that share their memory. */
+export function packedZerosOf(count: number): readonly Buffer[] {
+  const pieces = new Array<Buffer>(Math.floor(count / PIECE_BYTES)).fill(ZERO_PIECE);
+  if (count % PIECE_BYTES > 0) pieces.push(zeroRunOf(count % PIECE_BYTES));
+  return pieces;
 }
