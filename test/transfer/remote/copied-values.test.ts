@@ -17,7 +17,8 @@ describe('a move that copies keys one by one', () => {
     `);
     const database = {
       abilities: {},
-      demand: (command, key) => Promise.resolve(decodeReply(encodeReply(model.ask(command, keyBytes(key)), 2))),
+      demand: (command, key) =>
+        Promise.resolve(decodeReply(encodeReply(model.ask(command, keyBytes(key)), 2))),
     };
     return copiedValuesOf(database, [name], () => 0)
       .next()
@@ -32,6 +33,7 @@ describe('a move that copies keys one by one', () => {
   });
 
   it('stops at both series of a compaction rule', async () => {
-    for (const name of ['from', 'to']) expect(await outcomeOf(name)).to.include(`"${name}" has a compaction rule`);
+    for (const name of ['from', 'to'])
+      expect(await outcomeOf(name)).to.include(`"${name}" has a compaction rule`);
   });
 });
