@@ -16,7 +16,7 @@ const required = sources
   .map(textOf)
   .filter((text) => text.includes('createRequire('))
   .flatMap((text) =>
-    [...text.matchAll(/(?:\bload|\brequire|\.url\))\(\s*'([^']+)'/g)].map(([, name]) => name),
+    [...text.matchAll(/(?:\bload|\brequire|\.url\)(?:\.resolve)?)\(\s*'([^']+)'/g)].map(([, name]) => name),
   );
 
 describe('packages', () => {
