@@ -24,7 +24,9 @@ const isSeries = ({ value }: RemoteKey): boolean =>
 
 function fieldIn(info: Reply, name: string): Reply {
   if (!isList(info)) return undefined;
-  const at = info.findIndex((item) => (item instanceof Simple ? item.text : item?.toString()) === name);
+  const at = info.findIndex((item) =>
+    item instanceof Simple ? item.text === name : Buffer.isBuffer(item) && item.toString() === name,
+  );
   return at === -1 ? undefined : info[at + 1];
 }
 

@@ -1,5 +1,4 @@
 /** A function whose run is discarded leaves its library's variables as it found them (protocol, L9). */
-import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -97,14 +96,20 @@ for (const [form, hotRun] of Object.entries({ closures: undefined, 'translated c
   });
 
 describe('a coroutine that a library keeps', () => {
-  it('does not keep the run that has suspended it, with all that the run has overwritten', async () => {
+  let found;
+  let task;
+
+  // A weak reference holds its target until the event loop's turn ends, which it does after this hook.
+  before(() => {
     const body = 'kept = coroutine.wrap(function() coroutine.yield(1) end) return kept()';
-    const found = functionsIn(`local kept redis.register_function('f', function() ${body} end)`);
+    found = functionsIn(`local kept redis.register_function('f', function() ${body} end)`);
     if (found instanceof Failure) throw new Error(found.text);
-    const tasks = [taskOf()];
-    const task = new WeakRef(tasks[0]);
-    found[0].run(tasks.splice(0)[0]);
-    await setImmediate();
+    const first = taskOf();
+    task = new WeakRef(first);
+    found[0].run(first);
+  });
+
+  it('does not keep the run that has suspended it, with all that the run has overwritten', () => {
     setFlagsFromString('--expose-gc');
     runInNewContext('gc()');
     expect(task.deref() === undefined).to.equal(true);

@@ -330,15 +330,20 @@ export class IndexManager {
 
   #makeRoom(overdraftShare = 0): void {
     if (this.#memory.pool.bytes <= (1 + overdraftShare) * this.#source.bytesMax) return;
+    this.#dropSpares();
+    if (this.freeBytes >= 0) return;
+    if (this.#memory.isOutgrown) for (const index of this.#memory.wasteful) this.#reset(index, undefined);
+    for (const victim of this.#memory.victims()) this.#shrink(victim);
+  }
+
+  /** Gives up what no search needs, until the indexes fit. */
+  #dropSpares(): void {
     const newestFirst = this.#memory.byAge.toReversed();
     // An image that is being loaded takes memory beside the build of the same index.
     for (const index of newestFirst) if (this.freeBytes < 0) index.endLoad();
     for (const index of newestFirst) if (this.freeBytes < 0) this.#dropGraphsOf(index);
     for (const spare of [this.#memory.retried, ...this.#replacements.keys()])
       if (spare !== undefined && this.freeBytes < 0) this.#shrink(spare);
-    if (this.freeBytes >= 0) return;
-    if (this.#memory.isOutgrown) for (const index of this.#memory.wasteful) this.#reset(index, undefined);
-    for (const victim of this.#memory.victims()) this.#shrink(victim);
   }
 
   #dropGraphsOf(index: SearchIndex): void {

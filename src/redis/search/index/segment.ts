@@ -265,8 +265,9 @@ export class Segment {
     const wasOvertaken = this.overtaken.size > 0 && this.overtaken.delete(name);
     this.rejectedExpiries.delete(id);
     this.keys.noteFailure(id, false);
-    if (isOfKeyType(entry, this.schema)) this.#refreshDocument(id, name, entry, committed);
-    else this.#setKey(id, entry === undefined ? ABSENT : withoutDoc(name));
+    if (entry === undefined) this.#setKey(id, ABSENT);
+    else if (isOfKeyType(entry, this.schema)) this.#refreshDocument(id, name, entry, committed);
+    else this.#setKey(id, withoutDoc(name));
     this.#provisional.delete(name);
     this.isRepeating = wasOvertaken && this.isAdding;
   }
