@@ -30,11 +30,15 @@ import { bloomType } from './type.ts';
 /** What has become of an item. `full`: the filter does not scale. `too large`: it cannot scale any further. */
 export type Addition = 'added' | 'known' | 'full' | 'too large';
 
-/** The bits that one command may test, which takes seconds. An item needs a few for each sub-filter. */
-const PROBES_MAX = 2 ** 23;
+/** The work that one command may do, which takes seconds. Testing a bit costs 1, and setting one rewrites a block. */
+const WORK_MAX = 2 ** 24;
+const SET_COST = 16;
 
 const TOO_SLOW = new CommandError(
-  fault('LIMIT', 'this Bloom filter has scaled too often for so many items in one command: send fewer'),
+  fault(
+    'LIMIT',
+    'this Bloom filter has too many hash functions for so many items in one command: send fewer',
+  ),
 );
 
 export class BloomFilter {
@@ -42,7 +46,7 @@ export class BloomFilter {
   readonly #rows: SortedRows;
   #header: Header | undefined;
   #extents: readonly Extent[] | undefined;
-  #probesLeft = 0;
+  #workLeft = 0;
 
   constructor(storage: CollectionStorage) {
     this.#rows = new SortedRows(storage);
@@ -75,7 +79,7 @@ export class BloomFilter {
   }
 
   hasEach(items: readonly Buffer[]): readonly boolean[] {
-    this.#probesLeft = PROBES_MAX;
+    this.#workLeft = WORK_MAX;
     return items.map((item) => this.#has(hashOf(item, this.header)));
   }
 
@@ -83,7 +87,7 @@ export class BloomFilter {
   addAll(items: readonly Buffer[]): readonly Addition[] {
     const before = this.header;
     const additions: Addition[] = [];
-    this.#probesLeft = PROBES_MAX;
+    this.#workLeft = WORK_MAX;
     for (const item of items) {
       additions.push(this.#add(hashOf(item, before)));
       if (additions.at(-1) === 'full') break;
@@ -157,15 +161,20 @@ export class BloomFilter {
     return undefined;
   }
 
-  #isSet(extent: Extent, bit: number): boolean {
+  #spend(work: number): void {
     noteWork();
-    if ((this.#probesLeft -= 1) < 0) throw TOO_SLOW;
+    this.#workLeft -= work;
+    if (this.#workLeft < 0) throw TOO_SLOW;
+  }
+
+  #isSet(extent: Extent, bit: number): boolean {
+    this.#spend(1);
     const { start, at, mask } = placeOf(extent, bit);
     return ((this.#rows.get(blockKeyOf(extent, start))?.[at] ?? 0) & mask) > 0;
   }
 
   #set(extent: Extent, bit: number): true {
-    noteWork();
+    this.#spend(SET_COST);
     const { start, at, mask } = placeOf(extent, bit);
     const key = blockKeyOf(extent, start);
     const stored = this.#rows.get(key);

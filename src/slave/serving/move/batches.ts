@@ -13,7 +13,7 @@
  */
 import { key, type Key, keyElsewhere, APPLIED_OFFSETS, keyIn } from '../../../common/ids.ts';
 import { failedInBatch, mismatchText, type MoveStage } from '../../../common/move.ts';
-import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
@@ -116,12 +116,16 @@ function runAll(writeSet: WriteSet, commands: readonly Unchecked[], holdsAll: bo
   for (const [index, command] of commands.entries()) {
     // The sender splits a slow batch and retries. A single command cannot be split, so it has no time limit.
     if (index > 0 && isLate()) throw TOO_SLOW;
-    const reply = run(writeSet, command, holdsAll);
+    const reply = errorIn(run(writeSet, command, holdsAll));
     // A shortage is not the command's fault, so the sender tries the batch again.
     if (reply instanceof Failure && reply.kind === 'shortage') throw new CommandError(reply);
     if (reply instanceof Failure) throw new CommandError(failedInBatch(index, reply.text));
   }
 }
+
+/** A command such as TS.MADD has a reply for each item. It has failed if any item has. */
+const errorIn = (reply: Reply): Reply =>
+  isList(reply) ? reply.find((item) => item instanceof Failure) : reply;
 
 const isOnKeys = (spec: CommandSpec): boolean =>
   (spec.kind === 'write' || spec.kind === 'read') && (!isScript(spec) || spec.name === 'eval');

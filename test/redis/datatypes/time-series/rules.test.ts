@@ -99,7 +99,12 @@ describe('a compaction rule', () => {
       TS.CREATERULE a c AGGREGATION sum 10 → OK
     `);
     model.data.holdsAll = false;
-    for (const line of ['TS.ADD a 1 1', 'RENAME {a}b d', 'TS.CREATERULE c a AGGREGATION sum 10'])
+    for (const line of [
+      'TS.ADD a 1 1',
+      'RENAME a {a}e',
+      'RENAME {a}b d',
+      'TS.CREATERULE c a AGGREGATION sum 10',
+    ])
       expect(model.say(line)).to.match(/^CROSSSLOT/);
     model.expect(`
       TS.DELETERULE a c → OK

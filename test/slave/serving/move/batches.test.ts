@@ -70,6 +70,7 @@ describe('a batch of a move', () => {
 
   for (const [line, error] of [
     ['LPUSH b x', 'WRONGTYPE'],
+    ['TS.MADD {b}none 1 1', 'ERR TSDB'],
     ['NOSUCH b', 'ERR unknown command'],
     ['SET b', 'ERR wrong number'],
     ['FLUSHALL', 'ERR a batch takes only'],

@@ -2,8 +2,8 @@
  * Writes a time series as RedisTimeSeries does (`rdb-reader.ts`). The encoding is 8, which Redis 7.4 and later load,
  * unless the series has what only Redis 8.6 knows: a NaN, or a rule that counts such values.
  *
- * Unlike Redis, DUMP keeps a series' rules and source, so that backups and moves do, too. They are in force only while
- * the other series agrees (`../rules/links.ts`).
+ * Unlike Redis, DUMP keeps a series' rules and source, as a backup does. They are in force only while the other series
+ * agrees (`../rules/links.ts`).
  */
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { joined } from '../../../../common/util/slices.ts';

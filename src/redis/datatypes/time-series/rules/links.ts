@@ -61,14 +61,15 @@ export function sourceOf(destination: Named): { readonly series: Series; readonl
 
 /**
  * Points the partners of a series that is about to be renamed at its new key.
- * @throws CommandError if the new key would part the series from them.
+ * @throws CommandError if the new key would part the series from them, or one is out of reach.
  */
 export function relink(name: Key, newName: Key, data: WriteSet): void {
   const named = { name, series: data.open(name, Series), data };
   const source = sourceOf(named)?.series;
   const destinations = named.series.rules.flatMap((rule) => destinationOf(named, rule) ?? []);
-  // A dead rule would look like one that is out of reach, once the series has another slot.
   const rules = rulesOf(named);
+  if (rules.some((rule) => isApart(named, rule))) throw new CommandError(rulesApart);
+  // A dead rule would look like one that is out of reach, once the series has another slot.
   if (rules.length < named.series.rules.length) named.series.setRules(rules);
   if (source === undefined && destinations.length === 0) return;
   if (!areTogether(name, newName, data)) throw new CommandError(rulesApart);
