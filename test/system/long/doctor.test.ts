@@ -118,7 +118,7 @@ describe('the doctor', function () {
     withClock('b', 60);
     disks[2].fill(100);
     await run('redis-cli', ...first(), 'piazza', 'trace', 'del', 'a', 'b');
-    await run('redis-cli', ...first(), 'ts.get', 'series');
+    await run('redis-cli', ...first(), 'cf.count', 'filter', 'item');
     await run('redis-cli', ...first(), '-r', '100', 'lpush', 'a', '1');
     const slowly = changingFlushes([join(b.dir, 'piazza-server/slave')], 'delay_enter=250000');
     tracer = spawn('strace', [...slowly, '-p', `${b.program.pid}`]);
@@ -132,7 +132,7 @@ describe('the doctor', function () {
       /^warning disk: the disk of machine 127.0.0.4:1379 has only/,
       /^warning fsync: .* at machine 127.0.0.3:1379/,
       /^warning crossslot: 1 command was refused with CROSSSLOT, such as DEL/i,
-      /^warning unknown-commands: .*ts.get \(1\)/,
+      /^warning unknown-commands: .*cf.count \(1\)/,
       /^warning errors: clients got WRONGTYPE 100 times/,
     );
   });

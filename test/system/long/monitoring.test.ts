@@ -84,7 +84,7 @@ describe('three machines that Prometheus watches', function () {
     );
     redis = new Redis({ host, port, retryStrategy: () => undefined });
     await write(redis);
-    await redis.call('TS.GET', 'a').catch(() => undefined);
+    await redis.call('CF.COUNT', 'a', 'b').catch(() => undefined);
     await untilIs('piazza_last_backup_timestamp_seconds', 0);
     const backup = ['--connect', `${host}:${port}`, 'backup', join(dir, 'backup.rdb')];
     await toolOutput(process.execPath, [programFile('piazza-client'), ...backup]);
@@ -104,7 +104,7 @@ describe('three machines that Prometheus watches', function () {
     await until('reported', async () => (await reports())[0].usage.unknownCommands.length > 0);
     const all = await reports();
     expect(all.map(({ server }) => server.state).sort()).to.deep.equal(['leads', 'standby', 'standby']);
-    expect(all[0].usage.unknownCommands).to.deep.equal([{ name: 'ts.get', count: 1 }]);
+    expect(all[0].usage.unknownCommands).to.deep.equal([{ name: 'cf.count', count: 1 }]);
     expect(await redis.info('stats')).to.include(`evicted_keys:${all[0].usage.evictedKeys}\r\n`);
     for (const { usage } of all) {
       expect(usage.disk.freeBytes).to.be.within(1, usage.disk.totalBytes);
