@@ -77,7 +77,7 @@ function bucketAt(place: string, args: BucketArgs, { env, signal, sleep, complai
   return new S3Bucket({ bucket, prefix, ...serverOf(args, env), env, signal, sleep, complain });
 }
 
-type S3Server = Pick<S3Options, 'region' | 'endpoint' | 'addressingStyle' | 'ca'>;
+type S3Server = Pick<S3Options, 'region' | 'endpoint' | 'addressingStyle' | 'ca' | 'isFips' | 'isDualStack'>;
 
 /** As in the AWS tools, an option overrides an environment variable, which overrides the profile. */
 function serverOf(args: BucketArgs, env: Env): S3Server {
@@ -93,7 +93,11 @@ function serverOf(args: BucketArgs, env: Env): S3Server {
   if (addressingStyle === 'virtual' && /^\[|^[\d.]+$/.test(endpoint?.hostname ?? ''))
     throw new UsageError('--addressing-style virtual needs an endpoint with a name, not an IP address');
   const bundle = setting('ca-bundle', 'ca_bundle', 'AWS_CA_BUNDLE');
-  return { region, endpoint, addressingStyle, ca: bundle === undefined ? undefined : authoritiesIn(bundle) };
+  const ca = bundle === undefined ? undefined : authoritiesIn(bundle);
+  const isOn = (name: string): boolean =>
+    (variableIn(env, `AWS_${name.toUpperCase()}`) ?? profile.get(name))?.toLowerCase() === 'true';
+  const variant = { isFips: isOn('use_fips_endpoint'), isDualStack: isOn('use_dualstack_endpoint') };
+  return { region, endpoint, addressingStyle, ca, ...variant };
 }
 
 function authoritiesIn(file: string): Buffer {

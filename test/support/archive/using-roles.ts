@@ -17,11 +17,11 @@ import { BUCKET } from './programs.ts';
 const dir = mkdtempSync(join(tmpdir(), 'piazza-roles-'));
 const guarded = { ...process.env };
 
-async function use(role: Role | undefined): Promise<object> {
+async function use(role: Role | undefined, variables: object = {}): Promise<object> {
   const aws = new MockAws();
   await aws.start();
   for (const name of Object.keys(process.env)) Reflect.deleteProperty(process.env, name);
-  Object.assign(process.env, guarded, role && aws.environmentFor(role, dir));
+  Object.assign(process.env, guarded, role && aws.environmentFor(role, dir), variables);
   const bucket = new S3Bucket({
     bucket: BUCKET,
     prefix: '',
@@ -59,5 +59,6 @@ async function list(): Promise<string> {
 const results = {};
 for (const role of [...ROLES, undefined]) results[role ?? 'none'] = await use(role);
 results['program'] = { error: await list() };
+results['refused'] = await use('container', { AWS_CONTAINER_AUTHORIZATION_TOKEN: 'wrong' });
 rmSync(dir, { recursive: true });
 console.log(JSON.stringify(results));

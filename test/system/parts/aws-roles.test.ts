@@ -23,6 +23,12 @@ describe('a role of AWS', () => {
     expect(results['program'].error).to.include('there is no archive at s3://');
   });
 
+  it("is refused with the container's endpoint and its status", () => {
+    expect(results['refused'].error).to.match(
+      /127\.0\.0\.1:\d+\/container of this task or pod .* status 401/,
+    );
+  });
+
   it('is asked for if there is none', () => {
     expect(results['none'].error).to.include('no credentials for S3: give this machine, task or pod a role');
   });

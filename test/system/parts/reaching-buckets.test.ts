@@ -77,6 +77,18 @@ describe('the way to a bucket', () => {
     expect(await put({ endpoint, 'ca-bundle': config })).to.include('has no certificate in PEM form');
   });
 
+  it("prefers the endpoint for S3 in the profile's services, and ignores those of other services", async () => {
+    const config = join(dir, 'config');
+    const dead = 'endpoint_url = http://127.0.0.1:1';
+    const lines = ['[default]', 'services = local', dead, '[services  local]', 's3 =  # ours'];
+    writeFileSync(
+      config,
+      [...lines, `  endpoint_url = ${plain.endpoint}`, 'sts =', `  ${dead}`].join('\r\n'),
+    );
+    expect(await put({}, { AWS_CONFIG_FILE: config })).to.equal('stored');
+    expect(plain.urls.splice(0)).to.have.length(1);
+  });
+
   it('leads through HTTPS_PROXY', async () => {
     process.env['HTTPS_PROXY'] = proxyUrl;
     expect(await put({ endpoint: 'https://10.0.0.1', 'ca-bundle': authority.files.cert })).to.equal('stored');

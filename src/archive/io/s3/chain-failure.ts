@@ -3,6 +3,9 @@
  * lines may contain the command and output of a `credential_process`, including secrets, so they are matched but never
  * printed.
  */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { ClientRequest, IncomingMessage } from 'node:http';
+
 import { type Env, variableIn } from './profile.ts';
 
 const PROCESS_FAULTS: readonly (readonly [RegExp, string])[] = [
@@ -18,11 +21,45 @@ const PROCESS_FAULTS: readonly (readonly [RegExp, string])[] = [
 export const processFaultIn = (line: string): string | undefined =>
   PROCESS_FAULTS.find(([pattern]) => pattern.test(line))?.[1];
 
-export function whyNoneFound(env: Env, processFault: string | undefined): string {
+const RESPONSES = 'http.client.response.finish';
+
+export interface Clues {
+  processFault?: string | undefined;
+  /** The last HTTP status of the endpoint that gives a task or pod its role. */
+  containerStatus?: number | undefined;
+}
+
+/** The SDK prefers the relative address. */
+const CONTAINER_VARIABLES = ['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI', 'AWS_CONTAINER_CREDENTIALS_FULL_URI'];
+
+/** Without the query, which may hold a secret. */
+const containerEndpointIn = (env: Env): string | undefined =>
+  variableIn(env, ...CONTAINER_VARIABLES)?.replace(/[?#].*/, '');
+
+/** Notes the answers of the container's endpoint during `work`, since the SDK does not even log them. */
+export async function watchingContainer<Result>(
+  env: Env,
+  clues: Clues,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const endpoint = containerEndpointIn(env);
+  if (endpoint === undefined) return work();
+  const note = (message: unknown): void => {
+    const { request, response } = message as { request: ClientRequest; response: IncomingMessage }; // By Node's manual.
+    if (endpoint.endsWith(request.path.replace(/\?.*/, ''))) clues.containerStatus = response.statusCode;
+  };
+  subscribe(RESPONSES, note);
+  return work().finally(() => unsubscribe(RESPONSES, note));
+}
+
+export function whyNoneFound(env: Env, { processFault, containerStatus }: Clues): string {
+  const endpoint = containerEndpointIn(env);
   const profile = variableIn(env, 'AWS_PROFILE');
   if (processFault !== undefined)
     return `the credential_process for the profile "${profile ?? 'default'}" ${processFault}: run it by hand, as this user. Its output may hold a secret, and is not shown`;
   if (profile !== undefined)
     return `the profile "${profile}" of AWS_PROFILE is missing or gives none: check it in ~/.aws/config and ~/.aws/credentials of this user, or in AWS_CONFIG_FILE`;
+  if (endpoint !== undefined)
+    return `the endpoint ${endpoint} of this task or pod ${containerStatus === undefined ? 'was not reached' : `gave none, with the HTTP status ${containerStatus}`}: check its role, and the variables AWS_CONTAINER_…`;
   return 'give this machine, task or pod a role, or set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
 }

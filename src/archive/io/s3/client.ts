@@ -14,6 +14,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { ArchiveError } from '../../error.ts';
 import { Credentials } from './credentials.ts';
+import { awsEndpointOf, type Variant } from './endpoint.ts';
 import { Http, type HttpResponse, SILENT } from './http.ts';
 import type { Env } from './profile.ts';
 import { textOf } from './xml.ts';
@@ -42,7 +43,7 @@ const HINTS: Readonly<Record<string, string>> = {
 
 export const ADDRESSING_STYLES = ['auto', 'path', 'virtual'] as const;
 
-export interface S3Options {
+export interface S3Options extends Partial<Variant> {
   readonly bucket: string;
   /** Empty, or ending in a slash. */
   readonly prefix: string;
@@ -178,10 +179,9 @@ const isTransient = (status: number, code: string): boolean =>
  * The bucket's base URL. With `auto`, AWS gets the bucket in the host name, unless it has dots, which would not match
  * the TLS certificate. Other servers get it in the path.
  */
-function rootOf({ bucket, endpoint, region, addressingStyle = 'auto' }: S3Options): string {
-  const url = new URL(
-    endpoint ?? `https://s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`,
-  );
+function rootOf(options: S3Options): string {
+  const { bucket, endpoint, region, addressingStyle = 'auto' } = options;
+  const url = endpoint ?? awsEndpointOf(region, options);
   const isVirtual =
     addressingStyle === 'auto'
       ? endpoint === undefined && /^[a-z0-9-]+$/.test(bucket)

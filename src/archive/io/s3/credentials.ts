@@ -12,7 +12,7 @@ import { oneLine } from '../../../common/io/log.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { ArchiveError } from '../../error.ts';
 import { bounded } from './bounded.ts';
-import { processFaultIn, whyNoneFound } from './chain-failure.ts';
+import { type Clues, processFaultIn, watchingContainer, whyNoneFound } from './chain-failure.ts';
 import type { Http } from './http.ts';
 import { type Env, profileOf, variableIn } from './profile.ts';
 
@@ -103,8 +103,10 @@ export class Credentials {
     const quiet = (): undefined => undefined;
     const warn = (line: unknown): void => this.#deps.complain(oneLine(String(line)));
     const requestHandler = { handle: (request: SdkRequest) => relay(http, request) };
-    let processFault: string | undefined;
-    const debug = (line: unknown): void => void (processFault = processFaultIn(String(line)) ?? processFault);
+    const clues: Clues = {};
+    const debug = (line: unknown): void => {
+      clues.processFault = processFaultIn(String(line)) ?? clues.processFault;
+    };
     const provider = library.defaultProvider({
       ignoreCache: true,
       // eslint-disable-next-line typescript/no-deprecated -- The library calls it "not truly deprecated".
@@ -112,8 +114,8 @@ export class Credentials {
       logger: { debug, info: quiet, error: quiet, warn },
     });
     return () =>
-      provider().catch((error: unknown) => {
-        throw messageOf(error).includes(NONE_FOUND) ? new Error(whyNoneFound(env, processFault)) : error;
+      watchingContainer(env, clues, provider).catch((error: unknown) => {
+        throw messageOf(error).includes(NONE_FOUND) ? new Error(whyNoneFound(env, clues)) : error;
       });
   }
 }

@@ -22,13 +22,18 @@ export function variableIn(env: Env, ...names: readonly string[]): string | unde
   return names.map((name) => env[name]?.trim()).find((value) => value !== undefined && value !== '');
 }
 
-/** The current profile's settings. Both files are reread on every call. */
+/** The current profile's settings, overridden by its `services` section. Both files are reread on every call. */
 export function profileOf(env: Env): Profile {
   const name = variableIn(env, 'AWS_PROFILE') ?? 'default';
-  return new Map([
-    ...settingsIn(textOf(variableIn(env, 'AWS_CONFIG_FILE'), 'config'), name),
+  const config = textOf(variableIn(env, 'AWS_CONFIG_FILE'), 'config');
+  const profile = new Map([
+    ...settingsIn(config, name),
     ...settingsIn(textOf(variableIn(env, 'AWS_SHARED_CREDENTIALS_FILE'), 'credentials'), name),
   ]);
+  const services = profile.get('services');
+  return services === undefined
+    ? profile
+    : new Map([...profile, ...settingsIn(config, `services ${services}`)]);
 }
 
 function textOf(named: string | undefined, usual: string): string {
@@ -41,14 +46,19 @@ function textOf(named: string | undefined, usual: string): string {
   }
 }
 
-function settingsIn(text: string, profile: string): Profile {
+/** A name without a value begins the indented settings of one service. Only those of `s3` are taken. */
+function settingsIn(text: string, wanted: string): Profile {
   const values = new Map<string, string>();
   let section = '';
+  let service: { readonly name: string; readonly indent: number } | undefined;
   for (const line of text.split(/\r\n?|\n/)) {
-    section = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1] ?? section;
-    const [, name, value] = /^\s*(\w+)\s*=\s*(\S.*?)(?:\s+[#;].*|\s*)$/.exec(line) ?? [];
-    if (section === profile && name !== undefined && value !== undefined)
-      values.set(name.toLowerCase(), value);
+    const heading = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1];
+    if (heading !== undefined) [section, service] = [heading.replace(/^services\s+/, 'services '), undefined];
+    const [, blanks = '', name, value] = /^(\s*)(\w+)\s*=(?:\s*(\S.*?))??(?:\s+[#;].*|\s*)$/.exec(line) ?? [];
+    if (section !== wanted || name === undefined) continue;
+    if (blanks.length <= (service?.indent ?? -1)) service = undefined;
+    if (value === undefined) service ??= { name: name.toLowerCase(), indent: blanks.length };
+    else if ((service?.name ?? 's3') === 's3') values.set(name.toLowerCase(), value);
   }
   return values;
 }
