@@ -39,6 +39,21 @@ describe('the data browser', function () {
     await Promise.all([browser?.close(), server && removeAll([server])]);
   });
 
+  it('draws a time series, and describes a Bloom filter', async () => {
+    await redis.select(9);
+    for (const time of [1, 2, 4])
+      await redis.call('TS.ADD', 'series', time, time, 'LABELS', 'room', '<img src=x>');
+    await redis.call('BF.ADD', 'filter', 'item');
+    await visit(9);
+    await data.open('series');
+    await data.panel.locator('svg[aria-label=samples]').waitFor();
+    await data.panel.getByText('<img src=x>').waitFor();
+    await data.open('filter');
+    await data.panel.getByText('Number of filters').waitFor();
+    expect([await data.page.locator('img').count(), complaints]).to.deep.equal([0, []]);
+    await Promise.all([redis.del('series', 'filter'), data.page.close()]);
+  });
+
   for (const [database, colorScheme] of [
     [0, 'light'],
     [5, 'dark'],

@@ -9,12 +9,12 @@ import { isList, scalarOf, shownText } from '../../replies.ts';
 import { fieldsOf, pathOf, plotOf, type Point, pointsOf, TIME_SERIES } from '../module-types.ts';
 import type { ValueProps } from './fields.tsx';
 
-/** `info` is the command that describes the value. */
-export function ModuleValue({
-  located: { database, key },
-  facts,
-  info,
-}: ValueProps & { readonly info: string }) {
+export interface ModuleProps extends ValueProps {
+  /** The command that describes the value. */
+  readonly info: string;
+}
+
+export function ModuleValue({ located: { database, key }, facts, info }: ModuleProps) {
   const { value, error } = useAsked(async () => {
     const fields = fieldsOf(await runOne([info, key], { database }));
     const plot = facts.type === TIME_SERIES ? plotOf(key, fields) : undefined;
