@@ -31,6 +31,9 @@ const replica: UnsupportedDirective = {
     'Piazza cannot be a replica of a Redis. For replication, start all machines with the same --servers; to bring data over, use piazza-client move-in, or put a dump.rdb into dir before the first start',
 };
 
+const RESERVE = 'create filters with BF.RESERVE or BF.INSERT';
+const IGNORE = 'give each series its IGNORE';
+
 export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string, UnsupportedDirective>([
   ['replicaof', replica],
   ['slaveof', replica],
@@ -75,6 +78,14 @@ export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string
   ['search-on-oom', only('fail')],
   ['search-ext-load', { harmless: [''], instead: 'Piazza loads no extensions' }],
   ['search-friso-ini', { harmless: [''], instead: 'Piazza has no dictionary for Chinese' }],
+  ['bf-error-rate', { harmless: ['0.01', '0.010000'], instead: RESERVE }],
+  ['bf-initial-size', { harmless: ['100'], instead: RESERVE }],
+  ['bf-expansion-factor', { harmless: ['2'], instead: RESERVE }],
+  ['ts-compaction-policy', { harmless: [''], instead: 'create the rules with TS.CREATERULE' }],
+  ['ts-duplicate-policy', { harmless: ['block'], instead: 'give each series its DUPLICATE_POLICY' }],
+  ['ts-retention-policy', { harmless: ['0'], instead: 'give each series its RETENTION' }],
+  ['ts-ignore-max-time-diff', { harmless: ['0'], instead: IGNORE }],
+  ['ts-ignore-max-val-diff', { harmless: ['0', '0.0', '0.000000'], instead: IGNORE }],
 ]);
 
 export const passedOver: ReadonlySet<string> = new Set(
@@ -119,7 +130,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   tls-dh-params-file tls-prefer-server-ciphers tls-session-cache-size tls-session-cache-timeout tls-session-caching
   use-exit-on-panic vset-force-single-threaded-execution watchdog-period
 
-  bf-error-rate bf-expansion-factor bf-initial-size cf-bucket-size cf-expansion-factor cf-initial-size cf-max-expansions
+  cf-bucket-size cf-expansion-factor cf-initial-size cf-max-expansions
   cf-max-iterations search-_bg-index-mem-pct-thr search-_bg-index-oom-pause-time
   search-_fallback-to-main-thread-when-block-client-unavailable search-_free-resource-on-thread
   search-_info-on-zero-indexes search-_max-foreground-timeout-limit search-_max-trim-delay-ms search-_min-trim-delay-ms
@@ -134,8 +145,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   search-tiered-hnsw-buffer-limit search-topology-validation-timeout search-union-iterator-heap search-vss-max-resize
   search-workers search-workers-priority-bias-threshold search.backfill-batch-size search.high-priority-weight
   search.hnsw-block-size search.log-level search.max-worker-suspension-secs search.reader-threads search.use-coordinator
-  search.utility-threads search.writer-threads ts-chunk-size-bytes ts-compaction-policy ts-duplicate-policy ts-encoding
-  ts-ignore-max-time-diff ts-ignore-max-val-diff ts-num-threads ts-retention-policy
+  search.utility-threads search.writer-threads ts-chunk-size-bytes ts-encoding ts-num-threads
 `
     .trim()
     .split(/\s+/),

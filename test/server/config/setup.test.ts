@@ -120,7 +120,7 @@ describe('the setup of piazza-server', () => {
     it('passes over the settings that only tune a module, or belong to commands that Piazza lacks', () => {
       const lines = [
         'search-workers 4',
-        'bf-error-rate 0.1',
+        'bf-error-rate 0.01',
         'ts-retention-policy 0',
         'hash-min-template-entries 4',
         'search.writer-threads 2',
@@ -148,6 +148,15 @@ describe('the setup of piazza-server', () => {
         (count) => setup(`cluster-enabled yes\ncluster-databases ${count}`).config.databases,
       );
       expect(counts).to.deep.equal([setup('').config.databases, 64]);
+    });
+
+    it('refuses other defaults for time series and Bloom filters than its own', () => {
+      for (const line of [
+        'ts-retention-policy 60000',
+        'ts-compaction-policy max:1m:1h',
+        'bf-error-rate 0.001',
+      ])
+        expect(complaints(line), line).to.include('not supported');
     });
 
     it('takes rules about the modules of Redis 8', () => {

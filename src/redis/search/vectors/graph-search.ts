@@ -18,7 +18,7 @@ export interface GraphQuery {
   readonly isWanted: (docId: number) => boolean;
 }
 
-/** The candidates beyond K. With fewer, the recall among real vectors falls below 0.99. */
+/** The candidates beyond K. With these, the recall among real vectors is about 0.98. */
 const SPARE_CANDIDATES = 30;
 
 /** A search of the graph cannot pause, and takes some milliseconds for this many neighbours. */
