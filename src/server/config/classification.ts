@@ -15,6 +15,7 @@ import { serverSettings } from '../../common/config/server-settings.ts';
 import { namesOf, type Setting, isListSetting } from '../../common/config/setting.ts';
 import { zoneSetting } from '../../common/config/zone-setting.ts';
 import { isName } from '../../common/ids.ts';
+import { plainSetting } from '../../redis/datatypes/module-defaults.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { builtInModuleOf } from './modules.ts';
 import { passedOver, refused } from './other-directives.ts';
@@ -185,7 +186,7 @@ function takeOther(classified: Classified, directive: Directive): Complaint | un
   const refusal = refused.get(name);
   if (refusal === undefined && !passedOver.has(name)) return unknown(directive);
   const isHarmless =
-    refusal?.harmless?.includes(valueOf(directive).toLowerCase()) ?? builtInModuleOf(directive) !== undefined;
+    refusal?.harmless?.includes(plainSetting(valueOf(directive))) ?? builtInModuleOf(directive) !== undefined;
   if (refusal !== undefined && !isHarmless)
     return complaintAbout(directive, `not supported: ${refusal.instead}`);
   if (args.length === 0) return wrongCount(directive);

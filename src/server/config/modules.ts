@@ -36,6 +36,12 @@ const DIRECTIVES: ReadonlyMap<string, string> = new Map([
   ['SEARCH_IO_THREADS', 'search-io-threads'],
 ]);
 
+/** The modules whose directives do not begin with their own names. */
+const PREFIXES: ReadonlyMap<string, string> = new Map([
+  ['bloom', 'bf'],
+  ['timeseries', 'ts'],
+]);
+
 /** The options that take no value. All of them only tune. */
 const FLAGS = ['NOGC', 'NO_MEM_POOLS', 'SAFEMODE', 'CONCURRENT_WRITE_MODE', '--USE-COORDINATOR'];
 
@@ -69,6 +75,8 @@ function nameOf(module: string, option: string): string {
   const name = option.toLowerCase();
   // Valkey's modules take `--name`, and have the directive `module.name`.
   if (name.startsWith('--')) return `${module}.${name.slice(2)}`;
+  const prefix = PREFIXES.get(module);
+  if (prefix !== undefined) return `${prefix}-${name.replaceAll('_', '-')}`;
   if (DIRECTIVES.has(option) || !name.startsWith(module))
     return DIRECTIVES.get(option) ?? `${module}-${name.replaceAll(/(?<=.)_/g, '-')}`;
   return name;

@@ -7,6 +7,7 @@
  * and those of commands that Piazza lacks. The `enable-*` and `sanitize-dump-payload` directives are safe to ignore,
  * because Piazza has no `DEBUG` or `MODULE LOAD`, allows no change of protected settings, and validates every payload.
  */
+import { MODULE_DEFAULTS } from '../../redis/datatypes/module-defaults.ts';
 import { FIXED_SEARCH_OPTIONS } from '../../redis/search/options.ts';
 
 interface UnsupportedDirective {
@@ -30,9 +31,6 @@ const replica: UnsupportedDirective = {
   instead:
     'Piazza cannot be a replica of a Redis. For replication, start all machines with the same --servers; to bring data over, use piazza-client move-in, or put a dump.rdb into dir before the first start',
 };
-
-const RESERVE = 'create filters with BF.RESERVE or BF.INSERT';
-const IGNORE = 'give each series its IGNORE';
 
 export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string, UnsupportedDirective>([
   ['replicaof', replica],
@@ -78,14 +76,9 @@ export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string
   ['search-on-oom', only('fail')],
   ['search-ext-load', { harmless: [''], instead: 'Piazza loads no extensions' }],
   ['search-friso-ini', { harmless: [''], instead: 'Piazza has no dictionary for Chinese' }],
-  ['bf-error-rate', { harmless: ['0.01', '0.010000'], instead: RESERVE }],
-  ['bf-initial-size', { harmless: ['100'], instead: RESERVE }],
-  ['bf-expansion-factor', { harmless: ['2'], instead: RESERVE }],
-  ['ts-compaction-policy', { harmless: [''], instead: 'create the rules with TS.CREATERULE' }],
-  ['ts-duplicate-policy', { harmless: ['block'], instead: 'give each series its DUPLICATE_POLICY' }],
-  ['ts-retention-policy', { harmless: ['0'], instead: 'give each series its RETENTION' }],
-  ['ts-ignore-max-time-diff', { harmless: ['0'], instead: IGNORE }],
-  ['ts-ignore-max-val-diff', { harmless: ['0', '0.0', '0.000000'], instead: IGNORE }],
+  ...[...MODULE_DEFAULTS].map(
+    ([name, { value, instead }]) => [name, { harmless: [value], instead }] as const,
+  ),
 ]);
 
 export const passedOver: ReadonlySet<string> = new Set(

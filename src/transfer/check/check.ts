@@ -14,6 +14,7 @@ import { NOT_EMPTY, MoveApi } from '../cluster/move-api.ts';
 import { skipping, skippingIndexes } from '../skipped-keys.ts';
 import type { RemoteServer } from '../remote/server.ts';
 import { keyspaceOf } from '../remote/keyspace.ts';
+import { MODULE_DEFAULTS, plainSetting } from '../../redis/datatypes/module-defaults.ts';
 import { capacityFindings } from './capacity.ts';
 import { type CheckFinding, type ClusterFacts, type SourceFacts } from './finding.ts';
 import { sourceFindings } from './source-findings.ts';
@@ -130,7 +131,17 @@ async function sourceFacts(server: CheckedSource): Promise<SourceFacts> {
     modules: others,
     sendsScripts,
     createsJsonPaths: textOf(deepPaths) === 'yes',
+    otherDefaults: await otherDefaultsAt(server),
   };
+}
+
+async function otherDefaultsAt(server: CheckedSource): Promise<readonly string[]> {
+  const others: string[] = [];
+  for (const [name, { value }] of MODULE_DEFAULTS) {
+    const [, found] = listIn(await server.ask(['CONFIG', 'GET', name]));
+    if (found !== undefined && plainSetting(textOf(found)) !== value) others.push(name);
+  }
+  return others;
 }
 
 const textOf = (reply: Reply): string => (Buffer.isBuffer(reply) ? reply.toString() : '');

@@ -24,6 +24,8 @@ export interface SourceFacts {
   readonly sendsScripts: boolean;
   /** Whether JSON writes create the missing objects along their path there. */
   readonly createsJsonPaths?: boolean;
+  /** The settings by which new time series or Bloom filters differ there. */
+  readonly otherDefaults?: readonly string[];
 }
 
 export interface ClusterFacts {

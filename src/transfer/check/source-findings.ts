@@ -23,8 +23,14 @@ export function sourceFindings(source: SourceFacts, databases: number): CheckFin
     const text = `${name} has modules, whose commands and keys Piazza lacks: ${modules.join(', ')}`;
     findings.push({ severity: 'note', text });
   }
-  return [...findings, ...statisticsFindings(source)];
+  return [...findings, ...defaultsFindings(source), ...statisticsFindings(source)];
 }
+
+const defaultsFindings = ({ name, otherDefaults = [] }: SourceFacts): readonly CheckFinding[] =>
+  otherDefaults.map((setting) => ({
+    severity: 'obstacle',
+    text: `${name} has its own ${setting}, which Piazza would not give to new keys: let clients create them, and reset it`,
+  }));
 
 function statisticsFindings({ name, info }: SourceFacts): readonly CheckFinding[] {
   if (![...info.keys()].some((field) => field.startsWith('cmdstat_'))) {

@@ -24,9 +24,7 @@ describe('a role of AWS', () => {
   });
 
   it("is refused with the container's endpoint and its status", () => {
-    expect(results['refused'].error).to.match(
-      /127\.0\.0\.1:\d+\/container of this task or pod .* status 401/,
-    );
+    expect(results['refused'].error).to.match(/AWS_CONTAINER_CREDENTIALS_FULL_URI gave none, .* status 401/);
   });
 
   it('is asked for if there is none', () => {

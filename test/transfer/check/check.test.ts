@@ -210,6 +210,12 @@ describe('the check of a move', () => {
     );
   });
 
+  it('refuses a source that gives new time series other settings', async () => {
+    expect((await linesOf({ enabled: 'ts-compaction-policy' })).join()).to.match(
+      /^obstacle: old has its own ts-compaction-policy/,
+    );
+  });
+
   it('warns of a source that replicates scripts as they are', async () => {
     expect((await linesOf({ info: { redis_version: '4.0.14', ...used('eval') } })).join()).to.include(
       'lua-replicate-commands',

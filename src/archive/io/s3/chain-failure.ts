@@ -32,7 +32,6 @@ export interface Clues {
 /** The SDK prefers the relative address. */
 const CONTAINER_VARIABLES = ['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI', 'AWS_CONTAINER_CREDENTIALS_FULL_URI'];
 
-/** Without the query, which may hold a secret. */
 const containerEndpointIn = (env: Env): string | undefined =>
   variableIn(env, ...CONTAINER_VARIABLES)?.replace(/[?#].*/, '');
 
@@ -53,13 +52,14 @@ export async function watchingContainer<Result>(
 }
 
 export function whyNoneFound(env: Env, { processFault, containerStatus }: Clues): string {
-  const endpoint = containerEndpointIn(env);
+  // The address itself may hold a secret.
+  const variable = CONTAINER_VARIABLES.find((name) => variableIn(env, name) !== undefined);
   const profile = variableIn(env, 'AWS_PROFILE');
   if (processFault !== undefined)
     return `the credential_process for the profile "${profile ?? 'default'}" ${processFault}: run it by hand, as this user. Its output may hold a secret, and is not shown`;
   if (profile !== undefined)
     return `the profile "${profile}" of AWS_PROFILE is missing or gives none: check it in ~/.aws/config and ~/.aws/credentials of this user, or in AWS_CONFIG_FILE`;
-  if (endpoint !== undefined)
-    return `the endpoint ${endpoint} of this task or pod ${containerStatus === undefined ? 'was not reached' : `gave none, with the HTTP status ${containerStatus}`}: check its role, and the variables AWS_CONTAINER_…`;
+  if (variable !== undefined)
+    return `the endpoint in ${variable} ${containerStatus === undefined ? 'was not reached' : `gave none, with the HTTP status ${containerStatus}`}: check the role of this task or pod`;
   return 'give this machine, task or pod a role, or set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
 }

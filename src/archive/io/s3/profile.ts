@@ -30,7 +30,9 @@ export function profileOf(env: Env): Profile {
     ...settingsIn(config, name),
     ...settingsIn(textOf(variableIn(env, 'AWS_SHARED_CREDENTIALS_FILE'), 'credentials'), name),
   ]);
-  const services = profile.get('services');
+  const ignores =
+    variableIn(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS') ?? profile.get('ignore_configured_endpoint_urls');
+  const services = ignores?.toLowerCase() === 'true' ? undefined : profile.get('services');
   return services === undefined
     ? profile
     : new Map([...profile, ...settingsIn(config, `services ${services}`)]);
@@ -54,7 +56,8 @@ function settingsIn(text: string, wanted: string): Profile {
   for (const line of text.split(/\r\n?|\n/)) {
     const heading = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1];
     if (heading !== undefined) [section, service] = [heading.replace(/^services\s+/, 'services '), undefined];
-    const [, blanks = '', name, value] = /^(\s*)(\w+)\s*=(?:\s*(\S.*?))??(?:\s+[#;].*|\s*)$/.exec(line) ?? [];
+    const [, blanks = '', name, value] =
+      /^(\s*)(\w+)\s*=(?:\s*((?![#;](?:\s|$))\S.*?))?(?:\s+[#;].*|\s*)$/.exec(line) ?? [];
     if (section !== wanted || name === undefined) continue;
     if (blanks.length <= (service?.indent ?? -1)) service = undefined;
     if (value === undefined) service ??= { name: name.toLowerCase(), indent: blanks.length };

@@ -35,10 +35,12 @@ const isErrorRate = (rate: number): boolean => rate > 0 && rate < 1;
 const isCapacity = (count: number): boolean => count >= 1 && count <= CAPACITY_MAX;
 const isExpansion = (factor: number): boolean => factor >= 0 && factor <= EXPANSION_MAX;
 
+export const filterIsFull = new Failure('ERR non scaling filter is full');
+
 const REPLIES: Readonly<Record<Addition, Reply>> = {
   added: booleanReply(true),
   known: booleanReply(false),
-  full: new Failure('ERR non scaling filter is full'),
+  full: filterIsFull,
   'too large': new Failure('ERR problem inserting into filter'),
 };
 

@@ -15,6 +15,7 @@ import { key, type Key, keyElsewhere, APPLIED_OFFSETS, keyIn } from '../../../co
 import { failedInBatch, mismatchText, type MoveStage } from '../../../common/move.ts';
 import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
+import { filterIsFull } from '../../../redis/datatypes/bloom/adding.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { type Part, runPart } from '../../../redis/commands/part.ts';
@@ -123,9 +124,12 @@ function runAll(writeSet: WriteSet, commands: readonly Unchecked[], holdsAll: bo
   }
 }
 
-/** A command such as TS.MADD has a reply for each item. It has failed if any item has. */
+/**
+ * A command such as TS.MADD has a reply for each item, and has failed if any item has. Only a full Bloom filter was just
+ * as full at the source, which logs such a command all the same.
+ */
 const errorIn = (reply: Reply): Reply =>
-  isList(reply) ? reply.find((item) => item instanceof Failure) : reply;
+  (isList(reply) ? reply : [reply]).find((item) => item instanceof Failure && item !== filterIsFull);
 
 const isOnKeys = (spec: CommandSpec): boolean =>
   (spec.kind === 'write' || spec.kind === 'read') && (!isScript(spec) || spec.name === 'eval');

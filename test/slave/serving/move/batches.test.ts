@@ -17,6 +17,12 @@ describe('a batch of a move', () => {
     expect([appliedOffsets, dispatcher.say('GET n')]).to.eql([[':7', ':7', ':7', ':9', ':9'], ['$1 2']]);
   });
 
+  it('keeps the items that still fit into a Bloom filter, as the source has', () => {
+    const dispatcher = moving();
+    const lines = ['BF.RESERVE f 0.01 2 NONSCALING', 'BF.MADD f a b c', 'BF.ADD f d'];
+    expect([dispatcher.batch('m a 0 0 1', ...lines), ...dispatcher.say('BF.CARD f')]).to.eql([':1', ':2']);
+  });
+
   it('has an applied offset for each source, which a later move does not inherit', () => {
     const dispatcher = moving();
     expect([dispatcher.batch('m a 0 0 7'), dispatcher.batch('m b 0 0 0')]).to.eql([':7', ':0']);
