@@ -62,12 +62,12 @@ export class QueryVector {
     centre: Float64Array,
     { field, width }: QuantizedVectors,
   ) {
-    const along = dotOf(rotated, centre);
-    const centreSquare = dotOf(centre, centre);
-    const share = field.metric === 'IP' ? along / (centreSquare + UNDERFLOW) : 1;
+    this.#isIp = field.metric === 'IP';
+    const along = this.#isIp ? dotOf(rotated, centre) : 0;
+    const centreSquare = this.#isIp ? dotOf(centre, centre) : 0;
+    const share = this.#isIp ? along / (centreSquare + UNDERFLOW) : 1;
     const centred = addMultiple(rotated.slice(), centre, -share);
     this.centre = centre;
-    this.#isIp = field.metric === 'IP';
     this.#codes = new Int16Array(width);
     // Limit the size of the codes, so that the whole dot product fits into 32 bits.
     const { step, length, error } = quantize(
