@@ -129,6 +129,8 @@ const FEATURE_VERSIONS = {
   'bloom-filters': 15,
   /** Time series, and the hidden notes of their labels. */
   'time-series': 15,
+  /** The schema of a search index may have SVS-VAMANA, INT8 and UINT8. */
+  'redis-8-vectors': 15,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -7,6 +7,7 @@ import { parseAggregate } from '../../src/redis/search/aggregation/aggregate.ts'
 import { alteredBy, parseSchema } from '../../src/redis/search/schema/parser.ts';
 import { argsOf } from '../../src/redis/search/schema/create-command.ts';
 import { parseExpression } from '../../src/redis/search/expressions/parser.ts';
+import { parseHybrid } from '../../src/redis/search/hybrid/request.ts';
 import { parseQuery } from '../../src/redis/search/query/parser.ts';
 import { parseSearch } from '../../src/redis/search/results/search.ts';
 import { SEARCH_SETTINGS_PRESET } from '../../src/redis/search/settings.ts';
@@ -77,6 +78,7 @@ const TARGETS: Readonly<Record<string, Target>> = {
   ]),
   'FT.CREATE': commandTarget(parseAndStore, [
     `PREFIX 2 a b FILTER @n>1 LANGUAGE german SCORE 0.5 SCORE_FIELD s NOFREQS STOPWORDS 1 x SCHEMA ${SCHEMA}`,
+    'SCHEMA v VECTOR SVS-VAMANA 10 TYPE FLOAT16 DIM 2 DISTANCE_METRIC IP COMPRESSION LVQ8 GRAPH_MAX_DEGREE 9',
     'ON JSON SCHEMA $.a[*] AS a TAG CASESENSITIVE $..b AS b TEXT SORTABLE UNF NOINDEX',
   ]),
   'FT.ALTER': commandTarget((args) => alteredBy(schema, args), ['SCHEMA ADD x AS y TEXT WEIGHT 2 z TAG']),
@@ -86,6 +88,13 @@ const TARGETS: Readonly<Record<string, Target>> = {
       'x VERBATIM WITHSCORES FILTER n 1 2 GEOFILTER l 1 2 3 m INKEYS 1 a INFIELDS 1 t SLOP 1 INORDER SCORER BM25',
       'x RETURN 3 t AS u SUMMARIZE FIELDS 1 t FRAGS 2 LEN 3 SEPARATOR , HIGHLIGHT TAGS < > LANGUAGE french',
       '$p NOCONTENT SORTBY n DESC LIMIT 0 5 TIMEOUT 9 PARAMS 2 p x DIALECT 4',
+    ],
+  ),
+  'FT.HYBRID': commandTarget(
+    (args) => parseHybrid(args, schema, SEARCH_SETTINGS_PRESET),
+    [
+      'SEARCH x SCORER BM25 YIELD_SCORE_AS s VSIM @v $b KNN 4 K 2 EF_RUNTIME 5 FILTER 3 @g:{x} POLICY BATCHES PARAMS 2 b 12345678',
+      'SEARCH x VSIM @v $b RANGE 2 RADIUS 1 COMBINE LINEAR 6 ALPHA 1 BETA 2 WINDOW 3 LOAD 1 @__score NOSORT PARAMS 2 b 12345678',
     ],
   ),
   'FT.AGGREGATE': commandTarget(

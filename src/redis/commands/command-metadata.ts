@@ -81,6 +81,7 @@ ft.del -3 search 1.0.0 write module @write @search 2=RM,delete
 ft.drop -2 search 2.0.0 write module @write @search @slow @dangerous
 ft.dropindex -2 search 2.0.0 write module @write @search @slow @dangerous
 ft.get -3 search 1.0.0 readonly module @read @search
+ft.hybrid -7 search 8.4.0 readonly module @read @search
 ft.info -2 search 2.0.0 readonly module @read @search
 ft.mget -3 search 1.0.0 readonly module @read @search
 ft.search -3 search 2.0.0 readonly module @read @search

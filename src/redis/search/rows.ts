@@ -1,5 +1,5 @@
 /**
- * The command table entries for the FT.* commands of RediSearch 2.10. The handlers in `commands/` are called through
+ * The command table entries for the FT.* commands of RediSearch. The handlers in `commands/` are called through
  * `WriteSet.search` rather than imported, so that only slaves load the search code.
  */
 import { read, type Row, write } from '../datatypes/row.ts';
@@ -23,6 +23,7 @@ export const searchCommands: readonly Row[] = [
   read('ft.tagvals', run, 'List the tags that a field has', SHAPED),
   read('ft.search', run, 'Find documents', SHAPED),
   read('ft.aggregate', run, 'Group, transform and sort what a query finds', SHAPED),
+  read('ft.hybrid', run, 'Combine the rankings of a text query and a vector query', SHAPED),
   read('ft.cursor', run, 'Read or delete the cursor of an aggregation', SHAPED),
   read('ft.get', run, 'Get the fields of an indexed hash', SHAPED),
   read('ft.mget', run, 'Get the fields of several indexed hashes', SHAPED),

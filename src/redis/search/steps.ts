@@ -44,6 +44,7 @@ const INTERIM = /^STEP (work|again|wait) ([\w-]*)$/;
 const STEPPED: ReadonlySet<string> = new Set([
   'ft.search',
   'ft.aggregate',
+  'ft.hybrid',
   'ft.cursor',
   'ft.info',
   'ft.tagvals',

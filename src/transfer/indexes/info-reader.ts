@@ -102,6 +102,8 @@ function argsOfVector(field: Entries): Arg[] | undefined {
     M: 'M',
     EF_CONSTRUCTION: 'EFCONSTRUCTION',
     EF_RUNTIME: 'EFRUNTIME',
+    GRAPH_MAX_DEGREE: 'GRAPHMAXDEGREE',
+    CONSTRUCTION_WINDOW_SIZE: 'CONSTRUCTIONWINDOWSIZE',
   });
   return algorithm === '' ? undefined : listed(algorithm, parameters);
 }

@@ -156,6 +156,8 @@ ft.aggregate index * [APPLY 1 AS @]
 ft.aggregate index * GROUPBY N [@_tag]
 ft.aggregate index * GROUPBY 0 [REDUCE COUNT 0 AS @]
 ft.aggregate index * SORTBY N [@_n] WITHCURSOR COUNT 1
+ft.hybrid index SEARCH 1 VSIM @_v $v PARAMS 2 v 1111 LOAD N [@]
+ft.hybrid index SEARCH @ [SCORER BM25STD.NORM] VSIM @_v $v FILTER @ PARAMS 2 v 1111 [NOSORT]
 ft.cursor READ index 1 COUNT 1
 expire string 100 [NX]
 copy string to [REPLACE]

@@ -180,13 +180,22 @@ function readVector(reader: PartReader): Arg[] {
   if (reader.has('multiValues')) reader.skip(1);
   // Skip INITIAL_CAP and, for FLAT, BLOCK_SIZE.
   if (!reader.has('vamana')) reader.skip(algorithm === 'FLAT' ? 2 : 1);
-  if (algorithm === 'SVS-VAMANA') reader.skip(6);
+  if (algorithm === 'SVS-VAMANA') return listed(algorithm, [...shared, ...readVamana(reader)]);
   if (algorithm !== 'HNSW') return listed(algorithm, shared);
   const graph = ['M', 'EF_CONSTRUCTION', 'EF_RUNTIME'].flatMap((name) => [name, reader.number()]);
   // Zero stands for the default.
   const epsilon = reader.has('vamana') ? optional('EPSILON', reader.number() || undefined) : [];
   if (reader.has('rerank')) reader.skip(1);
   return listed(algorithm, [...shared, ...graph, ...epsilon]);
+}
+
+/** Leaves out the compression and its number of dimensions, which have no effect here. Zero stands for a default. */
+function readVamana(reader: PartReader): Arg[] {
+  const read = (name: string): Arg[] => optional(name, reader.number() || undefined);
+  reader.skip(1);
+  const graph = [...read('GRAPH_MAX_DEGREE'), ...read('CONSTRUCTION_WINDOW_SIZE')];
+  reader.skip(1);
+  return [...graph, ...read('SEARCH_WINDOW_SIZE'), ...read('EPSILON')];
 }
 
 class PartReader {

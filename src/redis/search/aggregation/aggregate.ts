@@ -17,27 +17,42 @@ import { Result, type ResultSource } from './stage.ts';
 export type { AggregateResults } from './aggregated.ts';
 export { type AggregateRequest, parseAggregate } from './request.ts';
 
-export function* aggregate(
+/** The documents that enter a pipeline. */
+export interface Found extends Pick<ResultSource, 'length' | 'resultAt'> {
+  readonly warnings: readonly string[];
+  readonly termsOf?: Matches['termsOf'];
+}
+
+export const aggregate = (
   request: AggregateRequest,
   snapshot: Snapshot,
   random: Prng,
+): Work<AggregateResults> =>
+  runPipeline(request, snapshot, random, (slots) => matched(request, snapshot, slots));
+
+/** `find` gets the number of values that a result must have room for. */
+export function* runPipeline(
+  request: AggregateRequest,
+  snapshot: Snapshot,
+  random: Prng,
+  find: (slots: number) => Work<Found>,
 ): Work<AggregateResults> {
   const { memory, schema, settings } = snapshot;
   const resources = { memory, random, pacer: new Pacer(memory) };
   const pipeline = new Pipeline(request, snapshot, resources);
   if (request.cursor === undefined) pipeline.lastStage.limit(0, settings.maxAggregateResults);
-  const matches = yield* match(request.query, request.matchOptions, snapshot);
+  const found = yield* find(pipeline.firstProperties.names.length);
+  const { termsOf } = found;
   const output = new AggregateResults(request, pipeline.properties.names, schema, resources);
-  output.warnings = matches.warnings;
+  output.warnings = found.warnings;
   if (request.countsAll) pipeline.onFiltered = () => void (output.total -= 1);
-  const resultAt = yield* matchReader(request, matches, pipeline, snapshot);
   const source: ResultSource = {
-    length: matches.docIds.length,
+    length: found.length,
     resultAt: (place) => {
       output.total += 1;
-      return resultAt(place);
+      return found.resultAt(place);
     },
-    complete: pipeline.needsTerms ? (result) => addTerms(result, matches) : undefined,
+    complete: pipeline.needsTerms && termsOf ? (result) => addTerms(result, termsOf) : undefined,
   };
   try {
     yield* run(pipeline, source, output);
@@ -61,16 +76,12 @@ function* run({ stages, lastStage }: Pipeline, documents: ResultSource, output: 
   yield* lastStage.run(source, output);
 }
 
-/**
- * Returns a function that builds the result at a position. KNN matches are ordered by distance, all others by doc id.
- */
-function* matchReader(
-  { flags, query, distanceNames }: AggregateRequest,
-  matches: Matches,
-  { firstProperties }: Pipeline,
-  { memory }: Snapshot,
-): Work<ResultSource['resultAt']> {
-  const { docIds, distances } = matches;
+/** KNN matches are ordered by distance, all others by doc id. */
+function* matched(request: AggregateRequest, snapshot: Snapshot, slots: number): Work<Found> {
+  const { flags, query, distanceNames } = request;
+  const { memory } = snapshot;
+  const matches = yield* match(query, request.matchOptions, snapshot);
+  const { docIds, distances, warnings } = matches;
   const scores = flags.has('ADDSCORES') || flags.has('WITHSCORES') ? yield* matches.scores() : undefined;
   const columns = distanceNames.map((name) => distances.get(name));
   if (flags.has('ADDSCORES')) columns.push((place) => scores?.[place]);
@@ -83,16 +94,17 @@ function* matchReader(
       (a, b) => compareSortKeys(nearness(a), nearness(b), 1),
       memory,
     ));
-  return (place) => {
+  const resultAt = (place: number): Result => {
     const at = order?.[place] ?? place;
-    const result = new Result(docIds[at] ?? 0, firstProperties.names.length);
+    const result = new Result(docIds[at] ?? 0, slots);
     if (scores !== undefined) result.score = scores[at] ?? 0;
     for (let slot = 0; slot < columns.length; slot += 1) result.values[slot] = columns[slot]?.(at);
     return result;
   };
+  return { length: docIds.length, resultAt, warnings, termsOf: (docId) => matches.termsOf(docId) };
 }
 
-function* addTerms(result: Result, matches: Matches): Work {
-  const terms = yield* matches.termsOf(result.docId);
+function* addTerms(result: Result, termsOf: Matches['termsOf']): Work {
+  const terms = yield* termsOf(result.docId);
   result.terms = terms.map(({ text, isStem }) => (isStem ? `+${text}` : text));
 }

@@ -7,7 +7,7 @@
  * last. With WITHCOUNT it reads them all, whatever the limits are, and subtracts those that a FILTER drops.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { Double, PerProtocol, type Reply } from '../../../common/reply.ts';
+import { Double, Pairs, PerProtocol, type Reply } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import type { IndexSchema } from '../schema/index-schema.ts';
 import { isArray, replyOf, type Value, weightOf } from '../expressions/value.ts';
@@ -90,6 +90,25 @@ export class AggregateResults {
     // Stop counting the reply towards the query's memory limit, since a cursor keeps the query alive after the reply.
     memory.release(Math.max(0, memory.bytes - bytesBefore));
     return this.#enveloped(list, from, to);
+  }
+
+  /** All results, each as a map from names to values. */
+  *maps(): Work<Reply[]> {
+    const { memory, pacer } = this.#resources;
+    const maps: Reply[] = [];
+    for (const result of this.#results) {
+      const attributes = yield* this.#attributesOf(result);
+      const pairs: [Buffer, Reply][] = [];
+      memory.take(result.weight + attributes.length * ELEMENT_BYTES);
+      for (let at = 0; at < attributes.length; at += 2) {
+        noteWork();
+        pairs.push([attributes[at] as Buffer, attributes[at + 1]]); // Names and values take turns.
+      }
+      maps.push(new Pairs(pairs));
+      pacer.spendTime(result.weight);
+      if (pacer.settle()) yield;
+    }
+    return maps;
   }
 
   #enveloped(list: ResultList, from: number, to: number): Reply {

@@ -56,7 +56,7 @@ export class Pipeline {
       case 'load':
         return this.#load(step.properties);
       case 'apply':
-        return this.#apply(step.expression, step.name);
+        return this.#put(step.name, this.#evaluatorOf(step.expression));
       case 'filter': {
         const evaluate = this.#evaluatorOf(step.expression);
         return this.#append((result) => {
@@ -65,6 +65,8 @@ export class Pipeline {
           return isKept;
         });
       }
+      case 'score':
+        return this.#put(step.name, ({ score }) => score);
       case 'group':
         return this.#group(step);
       case 'arrange':
@@ -81,8 +83,7 @@ export class Pipeline {
     else for (const property of properties) this.#documents.load(property);
   }
 
-  #apply(expression: string, name: string): void {
-    const evaluate = this.#evaluatorOf(expression);
+  #put(name: string, evaluate: (result: Result) => Value): void {
     const slot = this.properties.slotOf(name) ?? this.properties.add(name);
     this.properties.applied.add(slot);
     this.#append((result) => {

@@ -50,10 +50,12 @@ export type PipelineStep =
   | { readonly kind: 'load'; readonly properties: readonly Property[] | 'all' }
   | { readonly kind: 'apply'; readonly expression: string; readonly name: string }
   | { readonly kind: 'filter'; readonly expression: string }
+  /** The combined score of FT.HYBRID becomes a property. */
+  | { readonly kind: 'score'; readonly name: string }
   | GroupBy
   | Arrangement;
 
-interface Plan {
+export interface Plan {
   readonly steps: PipelineStep[];
   cursor: { readonly count: number; readonly maxIdleMs: number } | undefined;
 }
@@ -92,16 +94,23 @@ export function parseAggregate(
   const countsAll = options.isCounted === true;
   // DIALECT 4 implies WITHOUTCOUNT only if it comes before the pipeline steps.
   options.isCounted ??= (options.dialect ?? settings.defaultDialect) < 4;
-  readSteps(args, plan, options, settings);
+  readSteps(args, plan, { options, settings });
   return Object.assign(plan, { countsAll }, queryRequestOf(options, schema, settings));
 }
 
-function readSteps(args: Arguments, plan: Plan, options: QueryOptions, settings: SearchSettings): void {
+/** `readOwn` reads an option of the command itself, and returns false if the next argument is none. */
+export function readSteps(
+  args: Arguments,
+  plan: Plan,
+  { options, settings }: { readonly options: QueryOptions; readonly settings: SearchSettings },
+  readOwn = (): boolean => false,
+): void {
   let stepArguments = 0;
   while (args.remaining > 0) {
     const { remaining } = args;
-    if (readGeneralOption(args, options)) continue;
-    if (!readPlanOption(args, plan, settings)) plan.steps.push(readStep(args));
+    const isOwn = readOwn();
+    if (!isOwn && readGeneralOption(args, options)) continue;
+    if (!isOwn && !readPlanOption(args, plan, settings)) plan.steps.push(readStep(args));
     stepArguments += remaining - args.remaining;
     if (stepArguments > STEP_ARGUMENTS_MAX)
       throw searchLimit(`the steps of FT.AGGREGATE have at most ${STEP_ARGUMENTS_MAX} arguments`);
@@ -119,7 +128,7 @@ export function lastArrangementOf(steps: readonly PipelineStep[]): Arrangement |
   return last?.kind === 'arrange' ? last : undefined;
 }
 
-function openArrangement({ steps }: Plan): Arrangement {
+export function openArrangement({ steps }: Plan): Arrangement {
   const last = lastArrangementOf(steps);
   if (last !== undefined) return last;
   const added: Arrangement = { kind: 'arrange', offset: 0, count: SORTED_COUNT_PRESET, hasLimit: false };

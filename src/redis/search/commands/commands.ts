@@ -11,7 +11,7 @@ import { type SearchCommand, type SearchHost, type Call, argAt } from './call.ts
 import { ftConfig } from './config.ts';
 import * as schemas from './schemas.ts';
 import { ftDrop } from './dropping.ts';
-import { ftAggregate, ftCursor, ftSearch, ftTagvals } from './queries.ts';
+import { ftAggregate, ftCursor, ftHybrid, ftSearch, ftTagvals } from './queries.ts';
 import { runJob } from './running.ts';
 import { keptArgs } from '../../resp/kept-args.ts';
 import { ftDel, ftGet } from './legacy.ts';
@@ -39,6 +39,7 @@ const COMMANDS = new Map<string, SearchCommand>([
   ['ft.tagvals', ftTagvals],
   ['ft.search', ftSearch],
   ['ft.aggregate', ftAggregate],
+  ['ft.hybrid', ftHybrid],
   ['ft.cursor', ftCursor],
   ['ft.del', ftDel],
   ['ft.get', ftGet],

@@ -90,6 +90,7 @@ function searchesAny(
 
 function namesIn(step: PipelineStep): readonly string[] {
   if ('expression' in step) return propertiesIn(step.expression);
+  if (step.kind === 'score') return [];
   if (step.kind === 'arrange') return step.keys?.map(({ name }) => name) ?? [];
   if (step.kind === 'load')
     return step.properties === 'all' ? [] : step.properties.map(({ source }) => source);

@@ -1,4 +1,4 @@
-/** The commands that read an index: FT.SEARCH, FT.AGGREGATE, FT.CURSOR and FT.TAGVALS. */
+/** The commands that read an index: FT.SEARCH, FT.AGGREGATE, FT.HYBRID, FT.CURSOR and FT.TAGVALS. */
 import { Members, OK, type Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../../resp/errors.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
@@ -6,6 +6,8 @@ import { argument } from '../../keyspace/data.ts';
 import { aggregate, parseAggregate } from '../aggregation/aggregate.ts';
 import { fieldNamed } from '../schema/index-schema.ts';
 import { searchError, unsupported } from '../errors.ts';
+import { hybrid } from '../hybrid/hybrid.ts';
+import { parseHybrid } from '../hybrid/request.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { parseSearch, search } from '../results/search.ts';
 import type { Work } from '../work.ts';
@@ -48,6 +50,18 @@ export const ftAggregate: SearchCommand = (call) => {
     if (rows.length < cursor.count) return [page, 0];
     return [page, call.host.state.cursors.open({ schema, rows, ...cursor }, snapshot.memory, random)];
   }
+  return runQuery(call, { target, settings, timeoutMs: request.timeoutMs, query });
+};
+
+export const ftHybrid: SearchCommand = (call) => {
+  const target = queried(call);
+  const { random } = call.writeSet;
+  const settings = settingsOf(call.writeSet);
+  const request = parseHybrid(call.args, target.schema, settings);
+  const query = (snapshot: Snapshot): Work<Reply> => {
+    noteUse(target, request.dialect);
+    return hybrid(request, snapshot, random, call.host.state.clock);
+  };
   return runQuery(call, { target, settings, timeoutMs: request.timeoutMs, query });
 };
 

@@ -4,8 +4,9 @@
  */
 import { Members, OK } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
+import { tooEarly } from '../../keyspace/command-error.ts';
 import { aliasKeyOf, catalogOf, commandsIn, schemaKeyOf, isSchemaKey, nameIn, store } from '../catalog.ts';
-import { type IndexSchema, fieldNamed } from '../schema/index-schema.ts';
+import { type IndexSchema, fieldNamed, isOfRedis8 } from '../schema/index-schema.ts';
 import { textOf } from '../schema/info.ts';
 import { alteredBy, parseSchema } from '../schema/parser.ts';
 import { argsOf } from '../schema/create-command.ts';
@@ -25,6 +26,8 @@ const EXISTS = searchError('Index already exists');
 const ALL_KEYS = { prefixes: [''] };
 
 function define({ writeSet, host }: Call, schema: IndexSchema): void {
+  if (schema.fields.some(isOfRedis8) && !writeSet.supports('redis-8-vectors'))
+    throw tooEarly('field of SVS-VAMANA, INT8 or UINT8');
   const args = argsOf(schema);
   // Check that the stored command parses. Every replica parses it on commit, and an error would make the index unusable.
   parseSchema(args);

@@ -1,6 +1,16 @@
 /** The names of the scoring functions that the SCORER option accepts. */
 
-const SCORERS = ['TFIDF', 'TFIDF.DOCNORM', 'BM25', 'BM25STD', 'DISMAX', 'DOCSCORE', 'HAMMING'] as const;
+const SCORERS = [
+  'TFIDF',
+  'TFIDF.DOCNORM',
+  'BM25',
+  'BM25STD',
+  'BM25STD.NORM',
+  'BM25STD.TANH',
+  'DISMAX',
+  'DOCSCORE',
+  'HAMMING',
+] as const;
 
 export type Scorer = (typeof SCORERS)[number];
 

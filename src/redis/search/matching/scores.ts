@@ -22,7 +22,28 @@ const K1_PLUS_ONE = Math.fround(K1 + 1);
 const B = 0.5;
 const STANDARD_B = 0.75;
 
-export function* scoresOf(
+/** BM25STD.TANH divides a score by this, so that usual scores lie in the steep part of the curve. */
+const TANH_FACTOR = 4;
+
+export function* scoresOf(plan: Plan, options: MatchOptions, snapshot: Snapshot): Work<Float64Array> {
+  const { scorer } = options;
+  if (scorer !== 'BM25STD.NORM' && scorer !== 'BM25STD.TANH')
+    return yield* plainScoresOf(plan, options, snapshot);
+  const scores = yield* plainScoresOf(plan, { ...options, scorer: 'BM25STD' }, snapshot);
+  const traversal = new Traversal(snapshot);
+  let highest = 0;
+  yield* traversal.visit(
+    matchedBy(plan),
+    (_, place) => void (highest = Math.max(highest, scores[place] ?? 0)),
+  );
+  yield* traversal.visit(matchedBy(plan), (_, place) => {
+    const score = scores[place] ?? 0;
+    scores[place] = scorer === 'BM25STD.TANH' ? Math.tanh(score / TANH_FACTOR) : score / (highest || 1);
+  });
+  return scores;
+}
+
+function* plainScoresOf(
   plan: Plan,
   { scorer, payload }: MatchOptions,
   snapshot: Snapshot,

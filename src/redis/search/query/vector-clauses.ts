@@ -4,11 +4,12 @@
  */
 import type { CommandError } from '../../keyspace/command-error.ts';
 import { searchError, unsupported } from '../errors.ts';
+import type { VectorField } from '../schema/index-schema.ts';
 import { vectorBytesOf } from '../vectors/elements.ts';
 import type { Attribute } from './attributes.ts';
 import { type Token, unescaped } from './lexer.ts';
 import { integerOf, invalidNumber, numberOf, type Operand, readOperand } from './numbers.ts';
-import type { Query } from './query.ts';
+import type { Nearest, Query } from './query.ts';
 import type { QueryReader } from './reader.ts';
 import { checkedOptions, isVectorOption } from './vector-options.ts';
 
@@ -82,30 +83,28 @@ export function vectorNodeOf(reader: QueryReader, clause: VectorClause): Query {
   const distanceName = distanceNameOf(clause);
   const field = reader.fieldOf(clause.fieldName);
   if (field?.kind !== 'VECTOR') return { kind: 'none' };
-  const bytes = vectorBytesOf(field);
-  if (vector.length !== bytes)
-    throw invalid(
-      `query vector blob size (${vector.length}) does not match index's expected size (${bytes}).`,
-    );
+  checkVectorBytes(vector, field);
   if ('radius' in extent) {
     if (size < 0) throw invalid(`negative radius (${size}) given in a range query`);
     checkedOptions(options, field, 'range');
     return { kind: 'vector-range', field, vector, distanceName, radius: size };
   }
-  const { filter } = extent;
+  return nearestOf({ field, vector, distanceName, count: size, filter: extent.filter }, options);
+}
+
+export function checkVectorBytes({ length }: Buffer, field: VectorField): void {
+  const bytes = vectorBytesOf(field);
+  if (length !== bytes)
+    throw invalid(`query vector blob size (${length}) does not match index's expected size (${bytes}).`);
+}
+
+export function nearestOf(node: Omit<Nearest, 'kind' | 'efRuntime'>, options: readonly Attribute[]): Nearest {
+  const { field, filter } = node;
   const values = checkedOptions(options, field, filter.kind === 'all' ? 'knn' : 'hybrid');
-  const efRuntime = Number(values.get('ef_runtime') ?? field.efRuntime);
+  const efRuntime = Number(values.get('ef_runtime') ?? values.get('search_window_size') ?? field.efRuntime);
   // ADHOC_BF asks for the exact reply.
   const isExact = values.get('hybrid_policy') === 'adhoc_bf';
-  return {
-    kind: 'nearest',
-    field,
-    vector,
-    distanceName,
-    count: size,
-    efRuntime: isExact ? Infinity : efRuntime,
-    filter,
-  };
+  return { kind: 'nearest', efRuntime: isExact ? Infinity : efRuntime, ...node };
 }
 
 function countOf(reader: QueryReader, token: Token): number {

@@ -11,7 +11,8 @@ import { floatOf, integerOf } from './numbers.ts';
 export type VectorUse = 'knn' | 'hybrid' | 'range';
 
 interface Rule {
-  readonly needsHnsw: boolean;
+  /** Undefined if all algorithms take the option. */
+  readonly algorithms?: readonly VectorField['algorithm'][];
   readonly uses: readonly VectorUse[];
   readonly wrongUse: string;
   readonly isValid: (value: string) => boolean;
@@ -23,18 +24,26 @@ const NOT_HYBRID = 'hybrid query attributes were sent for a non-hybrid query';
 
 const isCount = (value: string): boolean => (integerOf(value) ?? 0) > 0;
 
+const OF_VAMANA = {
+  algorithms: ['SVS-VAMANA'],
+  uses: ['knn', 'hybrid', 'range'],
+  wrongUse: UNKNOWN,
+} as const;
+
 const RULES: ReadonlyMap<string, Rule> = new Map(
   Object.entries<Rule>({
-    ef_runtime: { needsHnsw: true, uses: ['knn', 'hybrid'], wrongUse: UNKNOWN, isValid: isCount },
-    batch_size: { needsHnsw: false, uses: ['hybrid'], wrongUse: NOT_HYBRID, isValid: isCount },
+    ef_runtime: { algorithms: ['HNSW'], uses: ['knn', 'hybrid'], wrongUse: UNKNOWN, isValid: isCount },
+    search_window_size: { ...OF_VAMANA, isValid: isCount },
+    search_buffer_capacity: { ...OF_VAMANA, isValid: isCount },
+    use_search_history: { ...OF_VAMANA, isValid: (value) => /^(on|off|auto)$/i.test(value) },
+    batch_size: { uses: ['hybrid'], wrongUse: NOT_HYBRID, isValid: isCount },
     epsilon: {
-      needsHnsw: true,
+      algorithms: ['HNSW', 'SVS-VAMANA'],
       uses: ['range'],
       wrongUse: 'range query attributes were sent for a non-range query',
       isValid: (value) => (floatOf(value) ?? 0) > 0,
     },
     hybrid_policy: {
-      needsHnsw: false,
       uses: ['hybrid'],
       wrongUse: NOT_HYBRID,
       isValid: (value) => /^(batches|adhoc_bf)$/i.test(value),
@@ -66,7 +75,7 @@ export function checkedOptions(
 
 function ruleOf(name: string, field: VectorField, use: VectorUse): Rule {
   const rule = RULES.get(name.toLowerCase());
-  if (rule === undefined || (rule.needsHnsw && field.algorithm !== 'HNSW')) refuse(UNKNOWN);
+  if (rule === undefined || rule.algorithms?.includes(field.algorithm) === false) refuse(UNKNOWN);
   return rule.uses.includes(use) ? rule : refuse(rule.wrongUse);
 }
 

@@ -99,6 +99,15 @@ function argsOfVector(field: VectorField): Arg[] {
   const { algorithm, type, dimensions, metric, m, efConstruction, efRuntime, epsilon } = field;
   const args = ['TYPE', type, 'DIM', dimensions, 'DISTANCE_METRIC', metric];
   if (algorithm === 'HNSW') args.push('M', m, 'EF_CONSTRUCTION', efConstruction, 'EF_RUNTIME', efRuntime);
+  if (algorithm === 'SVS-VAMANA')
+    args.push(
+      'GRAPH_MAX_DEGREE',
+      m,
+      'CONSTRUCTION_WINDOW_SIZE',
+      efConstruction,
+      'SEARCH_WINDOW_SIZE',
+      efRuntime,
+    );
   // The default EPSILON is omitted, because valkey-search does not support the parameter.
   if (epsilon !== HNSW_PRESET.epsilon) args.push('EPSILON', epsilon);
   return listed(algorithm, args);

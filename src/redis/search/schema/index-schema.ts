@@ -69,11 +69,14 @@ export type NumericField = FieldOf<'NUMERIC'>;
 export type GeoField = FieldOf<'GEO'>;
 
 export interface VectorField extends FieldOf<'VECTOR'> {
-  readonly algorithm: 'FLAT' | 'HNSW';
-  readonly type: 'FLOAT32' | 'FLOAT64' | 'FLOAT16' | 'BFLOAT16';
+  readonly algorithm: 'FLAT' | 'HNSW' | 'SVS-VAMANA';
+  readonly type: 'FLOAT32' | 'FLOAT64' | 'FLOAT16' | 'BFLOAT16' | 'INT8' | 'UINT8';
   readonly dimensions: number;
   readonly metric: 'L2' | 'IP' | 'COSINE';
-  /** This and the following members are HNSW parameters. A FLAT field has their default values. */
+  /**
+   * This and the following members shape the graph. A FLAT field has HNSW's defaults. For SVS-VAMANA they are its
+   * GRAPH_MAX_DEGREE, CONSTRUCTION_WINDOW_SIZE and SEARCH_WINDOW_SIZE.
+   */
   readonly m: number;
   readonly efConstruction: number;
   readonly efRuntime: number;
@@ -97,3 +100,9 @@ export const STOPWORDS_PRESET: ReadonlySet<string> = new Set(
 );
 
 export const HNSW_PRESET = { m: 16, efConstruction: 200, efRuntime: 10, epsilon: 0.01 } as const;
+
+export const VAMANA_PRESET = { ...HNSW_PRESET, m: 32 } as const;
+
+/** Whether a version before the feature `redis-8-vectors` could not parse the field. */
+export const isOfRedis8 = (field: Field): boolean =>
+  field.kind === 'VECTOR' && (field.algorithm === 'SVS-VAMANA' || field.type.endsWith('INT8'));

@@ -129,6 +129,11 @@ function settingsOf(field: Field): Entries {
     dim: field.dimensions,
     distance_metric: textOf(field.metric),
     ...(field.algorithm === 'HNSW' && { M: field.m, ef_construction: field.efConstruction }),
+    ...(field.algorithm === 'SVS-VAMANA' && {
+      graph_max_degree: field.m,
+      construction_window_size: field.efConstruction,
+      compression: textOf('NO_COMPRESSION'),
+    }),
   };
 }
 

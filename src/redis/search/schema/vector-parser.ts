@@ -1,7 +1,7 @@
 /** Parses what follows VECTOR in a schema. */
-import { searchError, searchLimit, unsupported } from '../errors.ts';
+import { searchError, searchLimit } from '../errors.ts';
 import type { Arguments } from '../results/arguments.ts';
-import { HNSW_PRESET, type NumericField, type VectorField } from './index-schema.ts';
+import { HNSW_PRESET, type NumericField, VAMANA_PRESET, type VectorField } from './index-schema.ts';
 import { accepted, expected } from './keywords.ts';
 
 /** Dimensions are limited because a vector is indexed without yielding. Real embeddings have a few thousand. */
@@ -14,7 +14,31 @@ const SHARED = ['TYPE', 'DIM', 'DISTANCE_METRIC', 'INITIAL_CAP'] as const;
 const NAMES = {
   FLAT: [...SHARED, 'BLOCK_SIZE'],
   HNSW: [...SHARED, 'M', 'EF_CONSTRUCTION', 'EF_RUNTIME', 'EPSILON'],
+  'SVS-VAMANA': [
+    ...SHARED,
+    'GRAPH_MAX_DEGREE',
+    'CONSTRUCTION_WINDOW_SIZE',
+    'SEARCH_WINDOW_SIZE',
+    'EPSILON',
+    'COMPRESSION',
+    'REDUCE',
+    'TRAINING_THRESHOLD',
+  ],
 } as const;
+
+const TYPES = ['FLOAT32', 'FLOAT64', 'FLOAT16', 'BFLOAT16', 'INT8', 'UINT8'] as const;
+const COMPRESSIONS = ['LVQ4', 'LVQ8', 'LVQ4X4', 'LVQ4X8', 'LEANVEC4X8', 'LEANVEC8X8'];
+
+/** The parameters that are counts. Those without a member only tell RediSearch how to allocate or compress. */
+const COUNTS: Readonly<Record<string, keyof Parameters | undefined>> = {
+  DIM: 'dimensions',
+  M: 'm',
+  GRAPH_MAX_DEGREE: 'm',
+  EF_CONSTRUCTION: 'efConstruction',
+  CONSTRUCTION_WINDOW_SIZE: 'efConstruction',
+  EF_RUNTIME: 'efRuntime',
+  SEARCH_WINDOW_SIZE: 'efRuntime',
+};
 
 const EVEN_NUMBER = {
   FLAT: 'even number as algorithm parameters (should be submitted as named arguments)',
@@ -22,8 +46,7 @@ const EVEN_NUMBER = {
 };
 
 export function parseVector(args: Arguments): Parameters {
-  if (args.accept('SVS-VAMANA')) throw unsupported('SVS-VAMANA');
-  const algorithm = expected(args, 'vector similarity algorithm', ['FLAT', 'HNSW']);
+  const algorithm = expected(args, 'vector similarity algorithm', ['FLAT', 'HNSW', 'SVS-VAMANA']);
   const { type, dimensions, metric, ...tuning } = parseParameters(args, algorithm);
   const missing = (name: string) =>
     searchError(
@@ -33,14 +56,17 @@ export function parseVector(args: Arguments): Parameters {
   if (dimensions === undefined) throw missing('DIM');
   if (metric === undefined) throw missing('DISTANCE_METRIC');
   if (dimensions > DIMENSIONS_MAX) throw searchLimit(`a vector has at most ${DIMENSIONS_MAX} dimensions`);
-  return { algorithm, type, dimensions, metric, ...HNSW_PRESET, ...tuning };
+  const isVamana = algorithm === 'SVS-VAMANA';
+  if (isVamana && type !== 'FLOAT32' && type !== 'FLOAT16')
+    throw searchError('Not supported data type is given. Expected: FLOAT16, FLOAT32');
+  return { algorithm, type, dimensions, metric, ...(isVamana ? VAMANA_PRESET : HNSW_PRESET), ...tuning };
 }
 
 function parseParameters(args: Arguments, algorithm: Algorithm): Partial<Parameters> {
   const count = args.integer('vector similarity number of parameters', 0);
   if (count % 2 === 1) {
     throw searchError(
-      `Bad number of arguments for vector similarity index: got ${count} but expected ${EVEN_NUMBER[algorithm]}`,
+      `Bad number of arguments for vector similarity index: got ${count} but expected ${EVEN_NUMBER[algorithm === 'HNSW' ? 'HNSW' : 'FLAT']}`,
     );
   }
   const given: Partial<Parameters> = {};
@@ -56,33 +82,16 @@ function parseParameter(args: Arguments, algorithm: Algorithm): Partial<Paramete
   if (name === undefined)
     throw searchError(`Bad arguments for algorithm ${algorithm}: ${args.text(algorithm)}`);
   const subject = `vector similarity ${algorithm} index \`${name}\``;
-  switch (name) {
-    case 'TYPE':
-      return { type: parseType(args, subject) };
-    case 'DIM':
-      return { dimensions: args.integer(subject, 1) };
-    case 'DISTANCE_METRIC':
-      return { metric: expected(args, subject, ['L2', 'IP', 'COSINE']) };
-    case 'M':
-      return { m: args.integer(subject, 1) };
-    case 'EF_CONSTRUCTION':
-      return { efConstruction: args.integer(subject, 1) };
-    case 'EF_RUNTIME':
-      return { efRuntime: args.integer(subject, 1) };
-    case 'EPSILON':
-      return { epsilon: parseEpsilon(args, subject) };
-    // INITIAL_CAP and BLOCK_SIZE are ignored: they are only memory allocation hints for RediSearch.
-    case 'INITIAL_CAP':
-    case 'BLOCK_SIZE':
-      args.integer(subject, name === 'BLOCK_SIZE' ? 1 : 0);
-      return {};
+  if (name === 'TYPE') return { type: expected(args, subject, TYPES) };
+  if (name === 'DISTANCE_METRIC') return { metric: expected(args, subject, ['L2', 'IP', 'COSINE']) };
+  if (name === 'EPSILON') return { epsilon: parseEpsilon(args, subject) };
+  if (name === 'COMPRESSION') {
+    expected(args, subject, COMPRESSIONS);
+    return {};
   }
-}
-
-function parseType(args: Arguments, subject: string): VectorField['type'] {
-  const refused = accepted(args, 'INT8', 'UINT8');
-  if (refused !== undefined) throw unsupported(`TYPE ${refused}`);
-  return expected(args, subject, ['FLOAT32', 'FLOAT64', 'FLOAT16', 'BFLOAT16']);
+  const count = args.integer(subject, name === 'INITIAL_CAP' ? 0 : 1);
+  const member = COUNTS[name];
+  return member === undefined ? {} : { [member]: count };
 }
 
 function parseEpsilon(args: Arguments, subject: string): number {

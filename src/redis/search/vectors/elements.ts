@@ -1,10 +1,10 @@
-/** The four element types of vectors. All are decoded to doubles, which represent them exactly. */
+/** The element types of vectors. All are decoded to doubles, which represent them exactly. */
 import type { VectorField } from '../schema/index-schema.ts';
 
 interface ElementType {
   readonly bytes: number;
   readonly read: (view: DataView, at: number) => number;
-  /** Rounds to the nearest value that the type can represent. */
+  /** Rounds to the nearest value that the type can represent. An integer wraps around, as in C. */
   readonly round: (value: number) => number;
 }
 
@@ -21,6 +21,8 @@ export const ELEMENT_TYPES: Readonly<Record<VectorField['type'], ElementType>> =
   FLOAT32: { bytes: 4, read: (view, at) => view.getFloat32(at, true), round: Math.fround },
   FLOAT16: { bytes: 2, read: (view, at) => halfOf(view.getUint16(at, true)), round: roundToHalf },
   BFLOAT16: { bytes: 2, read: (view, at) => floatOf(view.getUint16(at, true) << 16), round: roundToBfloat },
+  INT8: { bytes: 1, read: (view, at) => view.getInt8(at), round: (value) => (value << 24) >> 24 },
+  UINT8: { bytes: 1, read: (view, at) => view.getUint8(at), round: (value) => value & 0xff },
 };
 
 export const vectorBytesOf = ({ type, dimensions }: VectorField): number =>

@@ -47,7 +47,7 @@ export class VectorIndex {
     this.#field = field;
     this.#reader = new VectorReader(field);
     this.#quantized = new QuantizedVectors(field, memory);
-    this.graphs = field.algorithm === 'HNSW' ? new FieldGraphs(this.#quantized, memory) : undefined;
+    this.graphs = field.algorithm === 'FLAT' ? undefined : new FieldGraphs(this.#quantized, memory);
     this.#docIds = new Column(Uint32Array, memory);
     this.#checksums = new Column(Uint32Array, memory);
   }

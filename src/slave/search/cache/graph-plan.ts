@@ -1,4 +1,5 @@
 /** Decides which graph of a vector field is built next. */
+import type { VectorField } from '../../../redis/search/schema/index-schema.ts';
 import type { FieldGraphs, Graph } from '../../../redis/search/vectors/field-graphs.ts';
 import type { IdRange } from '../../../redis/search/vectors/grid.ts';
 import type { Limits } from '../../limits.ts';
@@ -25,10 +26,13 @@ const EF_CONSTRUCTION_MAX = 2_048;
 const NODE_BYTES = 64;
 const LINK_BYTES = 4;
 
+/** In its lowest layer, an HNSW graph has twice as many links for each vector. */
+const linksOf = ({ algorithm, m }: VectorField): number => (algorithm === 'HNSW' ? m : Math.ceil(m / 2));
+
 export const optionsOf = ({ quantized: { field, width } }: FieldGraphs): GraphOptions => ({
   width,
   isIp: field.metric === 'IP',
-  m: Math.min(Math.max(field.m, M.min), M.max),
+  m: Math.min(Math.max(linksOf(field), M.min), M.max),
   efConstruction: Math.min(field.efConstruction, EF_CONSTRUCTION_MAX),
 });
 

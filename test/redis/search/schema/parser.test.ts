@@ -115,7 +115,7 @@ describe('the definition of an index', () => {
     ['LANGUAGE Chinese SCHEMA t TEXT', 'LANGUAGE chinese is not supported'],
     ['SCHEMA t TEXT PHONETIC dm:en', 'PHONETIC is not supported'],
     ['SCHEMA g GEOSHAPE', 'GEOSHAPE is not supported'],
-    ['SCHEMA v VECTOR SVS-VAMANA 0', 'SVS-VAMANA is not supported'],
+    ['SCHEMA v VECTOR SVS-VAMANA 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2', 'Expected: FLOAT16, FLOAT32'],
     ['SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 40000 DISTANCE_METRIC L2', 'at most 32768 dimensions'],
     [`SCHEMA ${many(129, 'TEXT')}`, 'Schema is limited to 128 TEXT fields'],
     [`SCHEMA ${many(1025, 'GEO')}`, 'Schema is limited to 1024 fields'],
