@@ -76,10 +76,15 @@ function nameOf(module: string, option: string): string {
   // Valkey's modules take `--name`, and have the directive `module.name`.
   if (name.startsWith('--')) return `${module}.${name.slice(2)}`;
   const prefix = PREFIXES.get(module);
-  if (prefix !== undefined) return `${prefix}-${name.replaceAll('_', '-')}`;
+  if (prefix !== undefined) return prefixed(prefix, name.replaceAll('_', '-'));
   if (DIRECTIVES.has(option) || !name.startsWith(module))
     return DIRECTIVES.get(option) ?? `${module}-${name.replaceAll(/(?<=.)_/g, '-')}`;
   return name;
+}
+
+function prefixed(prefix: string, name: string): string {
+  if (name === 'expansion') return 'bf-expansion-factor';
+  return /^(bf|cf|ts)-/.test(name) ? name : `${prefix}-${name}`;
 }
 
 function directiveOf({ line = 'the command line' }: Directive, name: string, value: string): Directive {

@@ -169,7 +169,7 @@ describe('the setup of piazza-server', () => {
         './librejson.dylib',
         '/usr/local/lib/redis/modules/redisbloom.so',
         'redistimeseries.so RETENTION_POLICY 0 NUM_THREADS 4',
-        'redisbloom.so ERROR_RATE 0.010',
+        'redisbloom.so ERROR_RATE 0.010 EXPANSION 2 CF_MAX_EXPANSIONS 16',
         '/usr/lib/valkey/libjson.so json.max-path-limit 128',
         'json.so',
         '/opt/redis-stack/lib/redisearch.so MAXSEARCHRESULTS 10000',

@@ -3,9 +3,10 @@
  * (protocol, Q10).
  */
 import { CommandError } from '../../keyspace/command-error.ts';
-import { parseAggregate, type PipelineStep } from '../aggregation/request.ts';
+import { type AggregateRequest, parseAggregate, type PipelineStep } from '../aggregation/request.ts';
 import { type IndexSchema, type Field, isIndexedText } from '../schema/index-schema.ts';
 import { propertiesIn } from '../expressions/lexer.ts';
+import { parseHybrid } from '../hybrid/request.ts';
 import type { SearchIndex } from '../index/search-index.ts';
 import { childrenOf, type Query } from '../query/query.ts';
 import type { QueryRequest } from '../results/query-options.ts';
@@ -58,11 +59,13 @@ function usesAny(call: Call, schema: IndexSchema, fields: readonly Field[]): boo
       [request.sortBy?.name, ...shown].some((name) => names.has(name)) || searchesAny(request, schema, fields)
     );
   }
-  if (call.name === 'ft.aggregate') {
-    const request = parseAggregate(call.args, schema, settingsOf(call.writeSet));
-    return (
-      request.steps.flatMap(namesIn).some((name) => names.has(name)) || searchesAny(request, schema, fields)
-    );
+  const pipelineUses = (request: AggregateRequest): boolean =>
+    request.steps.flatMap(namesIn).some((name) => names.has(name)) || searchesAny(request, schema, fields);
+  if (call.name === 'ft.aggregate')
+    return pipelineUses(parseAggregate(call.args, schema, settingsOf(call.writeSet)));
+  if (call.name === 'ft.hybrid') {
+    const request = parseHybrid(call.args, schema, settingsOf(call.writeSet));
+    return pipelineUses(request) || searchesAny({ ...request, query: request.vectorQuery }, schema, fields);
   }
   if (call.name === 'ft.tagvals') return names.has(call.args[2]?.toString('latin1'));
   // FT.DROPINDEX DD needs all fields: it must spare a document that an added field keeps out of the index.

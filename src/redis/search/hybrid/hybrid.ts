@@ -89,7 +89,8 @@ function* vectorRankingOf(request: HybridRequest, snapshot: Snapshot): Work<Rank
   const byDistance = (a: number, b: number): number =>
     compareSortKeys(distanceAt(a), distanceAt(b), 1) || a - b;
   const best = yield* sortedPlaces(docIds.length, combination.window, byDistance, snapshot.memory);
-  return { hits: hitsOf(best, docIds, (place) => SIMILARITIES[metric](distanceAt(place))), warnings };
+  const measured = best.filter((place) => !Number.isNaN(distanceAt(place)));
+  return { hits: hitsOf(measured, docIds, (place) => SIMILARITIES[metric](distanceAt(place))), warnings };
 }
 
 const hitsOf = (

@@ -63,7 +63,7 @@ export class VectorReader {
     every((node) => {
       if (isNull(node)) return true;
       found.length += dimensions;
-      found.error = errorOf(node, dimensions);
+      found.error = errorOf(node, this.#field);
       return found.error === undefined;
     });
     if (found.error !== undefined) return found.error;
@@ -78,11 +78,15 @@ export class VectorReader {
   }
 }
 
-function errorOf(node: Node, dimensions: number): string | undefined {
+function errorOf(node: Node, { dimensions, type }: VectorField): string | undefined {
   if (!isArray(node)) return NOT_A_VECTOR;
   const length = countOf(node);
   if (length !== dimensions) return `Invalid vector length. Expected ${dimensions}, got ${length}`;
-  const wrong = findChild(node, (element) => !isNumber(element));
+  const needsIntegers = type.endsWith('INT8');
+  const wrong = findChild(
+    node,
+    (element) => !isNumber(element) || (needsIntegers && !Number.isInteger(Number(digitsOf(element)))),
+  );
   return wrong && `Invalid vector element at index ${wrong.index}`;
 }
 

@@ -63,6 +63,20 @@ describe('the build after FT.ALTER', () => {
       }
     });
 
+  it('holds back FT.HYBRID only if it uses an added field', () => {
+    for (const [filter, waits] of [
+      ['@k:{k}', false],
+      ['@g:{x}', true],
+    ] as const) {
+      const slave = built();
+      slave.write('FT.ALTER i SCHEMA ADD v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2');
+      finish(slave);
+      slave.write(ALTER);
+      const [reply] = slave.say(`FT.HYBRID i SEARCH @t:t7 VSIM @v $q FILTER ${filter} PARAMS 2 q AAAA`);
+      expect([reply.includes('d:7'), isBuilt(slave)]).to.deep.equal([true, waits]);
+    }
+  });
+
   it('lets FT.INFO show its progress beside the full count, also in the same transaction and after another FT.ALTER', () => {
     const slave = built();
     const own = slave.say('MULTI', ALTER, ...LATER, 'FT.INFO i', 'EXEC').at(-1);

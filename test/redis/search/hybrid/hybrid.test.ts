@@ -60,6 +60,11 @@ describe('FT.HYBRID', () => {
       expect(hybrid(line)).to.include(error);
     });
 
+  it('ranks by words alone if no distance can be computed', () => {
+    const line = 'SEARCH pot SCORER BM25STD.NORM VSIM @v $q COMBINE LINEAR 4 ALPHA 1 BETA 1';
+    expect(shop('FLAT', 'COSINE').hybrid(line, 0)).to.equal('1: __key c __score 1');
+  });
+
   it('scores the greatest inner product best', () => {
     const line = 'SEARCH none VSIM @v $q COMBINE LINEAR 4 ALPHA 0 BETA 1 LIMIT 0 1';
     expect(shop('SVS-VAMANA', 'IP').hybrid(line, 1)).to.equal('4: __key a __score 2.5');
