@@ -48,20 +48,30 @@ function textOf(named: string | undefined, usual: string): string {
   }
 }
 
-/** A name without a value begins the indented settings of one service. Only those of `s3` are taken. */
-function settingsIn(text: string, wanted: string): Profile {
-  const values = new Map<string, string>();
+const HEADING = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/;
+const SETTING = /^(\s*)(\w+)\s*=(?:\s*((?![#;](?:\s|$))\S.*?))?(?:\s+[#;].*|\s*)$/;
+
+function* linesOf(text: string, wanted: string): Iterable<string> {
   let section = '';
-  let service: { readonly name: string; readonly indent: number } | undefined;
   for (const line of text.split(/\r\n?|\n/)) {
-    const heading = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1];
-    if (heading !== undefined) [section, service] = [heading.replace(/^services\s+/, 'services '), undefined];
-    const [, blanks = '', name, value] =
-      /^(\s*)(\w+)\s*=(?:\s*((?![#;](?:\s|$))\S.*?))?(?:\s+[#;].*|\s*)$/.exec(line) ?? [];
-    if (section !== wanted || name === undefined) continue;
-    if (blanks.length <= (service?.indent ?? -1)) service = undefined;
-    if (value === undefined) service ??= { name: name.toLowerCase(), indent: blanks.length };
-    else if ((service?.name ?? 's3') === 's3') values.set(name.toLowerCase(), value);
+    section = HEADING.exec(line)?.[1]?.replace(/^services\s+/, 'services ') ?? section;
+    if (section === wanted) yield line;
+  }
+}
+
+const NO_SERVICE = { name: 's3', indent: -1 };
+
+/** A name without a value begins the indented settings of one service. Only those of `s3` are taken. */
+function settingsIn(text: string, section: string): Profile {
+  const values = new Map<string, string>();
+  let service = NO_SERVICE;
+  for (const line of linesOf(text, section)) {
+    const [, blanks = '', name, value] = SETTING.exec(line) ?? [];
+    if (name === undefined) continue;
+    if (blanks.length <= service.indent) service = NO_SERVICE;
+    if (value !== undefined && service.name === 's3') values.set(name.toLowerCase(), value);
+    if (value === undefined && service === NO_SERVICE)
+      service = { name: name.toLowerCase(), indent: blanks.length };
   }
   return values;
 }
