@@ -15,6 +15,7 @@ import {
 import { searchError, unsupported } from '../errors.ts';
 import type { Nearest, Query } from '../query/query.ts';
 import { Arguments } from '../results/arguments.ts';
+import type { Property } from '../results/loading.ts';
 import { type QueryOptions, queryRequestOf } from '../results/query-options.ts';
 import type { IndexSchema } from '../schema/index-schema.ts';
 import { type Combination, COMBINATION_PRESET, readCombination } from './combination.ts';
@@ -116,19 +117,16 @@ function readTail(
 /** As in RediSearch, LOAD applies wherever it stands. Without it, a result has its key and its score. */
 function withLoadsFirst(steps: readonly PipelineStep[], { scoreName }: Combination): PipelineStep[] {
   const loads = steps.filter((step) => step.kind === 'load');
-  const implicit = ['__key', ...(scoreName === undefined ? [SCORE] : [])].map((name) => ({
-    source: name,
-    name,
-  }));
-  const first = (loads.length > 0 ? loads : [{ kind: 'load', properties: implicit } as const]).flatMap(
-    (step): PipelineStep[] =>
-      step.properties === 'all'
-        ? [step]
-        : step.properties.map((property) =>
-            property.source === SCORE
-              ? { kind: 'score', name: property.name }
-              : { kind: 'load', properties: [property] },
-          ),
-  );
+  const implicit = scoreName === undefined ? ['__key', SCORE] : ['__key'];
+  const first =
+    loads.length === 0
+      ? implicit.map((name) => loadOf({ source: name, name }))
+      : loads.flatMap((step) => (step.properties === 'all' ? [step] : step.properties.map(loadOf)));
   return [...first, ...steps.filter(({ kind }) => kind !== 'load')];
+}
+
+/** redis-py sends `LOAD 1 *` for all fields. */
+function loadOf(property: Property): PipelineStep {
+  if (property.source === SCORE) return { kind: 'score', name: property.name };
+  return { kind: 'load', properties: property.source === '*' ? 'all' : [property] };
 }

@@ -4,7 +4,7 @@ import type { VectorField } from '../schema/index-schema.ts';
 interface ElementType {
   readonly bytes: number;
   readonly read: (view: DataView, at: number) => number;
-  /** Rounds to the nearest value that the type can represent. An integer wraps around, as in C. */
+  /** Rounds to the nearest value that the type can represent. An integer that does not fit wraps around. */
   readonly round: (value: number) => number;
 }
 

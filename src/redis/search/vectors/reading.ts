@@ -82,10 +82,12 @@ function errorOf(node: Node, { dimensions, type }: VectorField): string | undefi
   if (!isArray(node)) return NOT_A_VECTOR;
   const length = countOf(node);
   if (length !== dimensions) return `Invalid vector length. Expected ${dimensions}, got ${length}`;
+  const { round } = ELEMENT_TYPES[type];
+  const fits = (value: number): boolean => round(value) === value;
   const needsIntegers = type.endsWith('INT8');
   const wrong = findChild(
     node,
-    (element) => !isNumber(element) || (needsIntegers && !Number.isInteger(Number(digitsOf(element)))),
+    (element) => !isNumber(element) || (needsIntegers && !fits(Number(digitsOf(element)))),
   );
   return wrong && `Invalid vector element at index ${wrong.index}`;
 }

@@ -39,6 +39,7 @@ describe('FT.HYBRID', () => {
     'SEARCH tea SCORER BM25STD.NORM VSIM @v $q COMBINE LINEAR 6 ALPHA 2 BETA 1 YIELD_SCORE_AS s LIMIT 0 1':
       '4: s 2.058 __key a',
     'SEARCH @g:{y} YIELD_SCORE_AS words VSIM @v $q KNN 2 K 1 LOAD 1 @g': '1: words 0 g y',
+    'SEARCH pot VSIM @v $q KNN 2 K 1 LOAD 1 *': '1: g y t pot v \0\0\0\0',
     'SEARCH tea VSIM @v $q GROUPBY 1 @g REDUCE COUNT 0 AS n SORTBY 2 @n DESC': '2: g x n 3, g y n 1',
     'SEARCH tea VSIM @v $q FILTER * LOAD 2 @__key @g FILTER @g=="y"': '1: __key c g y',
   }))

@@ -25,10 +25,10 @@ describe('the vector fields of Redis 8', () => {
       expect(Number(reply[2][1])).to.be.closeTo(distance, 1e-6);
     });
 
-  it('take only integers from JSON for an integer type', () => {
+  it('take only integers of their range from JSON', () => {
     const ask = modelWith();
     ask('FT.CREATE i ON JSON SCHEMA $.v AS v VECTOR FLAT 6 TYPE INT8 DIM 2 DISTANCE_METRIC L2');
-    ask('JSON.MSET whole $ {"v":[-1,2]} broken $ {"v":[0.5,0.9]}');
+    ask('JSON.MSET whole $ {"v":[-1,2]} broken $ {"v":[0.5,0.9]} large $ {"v":[0,128]}');
     expect(ask('FT.SEARCH i * NOCONTENT').join()).to.equal('1,whole');
   });
 
