@@ -136,14 +136,14 @@ export type Makers = Readonly<Record<string, () => Args>>;
 
 /**
  * OBJECT, MEMORY and DUMP tell how a value is kept, which is not as in Redis. Scripts have texts of their own, and a real Redis
- * would wait. Valkey has no JSON or search.
+ * would wait. Valkey has none of the modules.
  */
 const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): boolean =>
   ['read', 'write'].includes(kind) &&
   subcommands === undefined &&
   !(
     blocks !== undefined ||
-    ['scripting', 'stream', 'json', 'search'].includes(group) ||
+    ['scripting', 'stream', 'json', 'search', 'bloom', 'timeseries'].includes(group) ||
     ['dump', 'migrate', 'swapdb'].includes(name) ||
     ONLY_IN_REDIS.has(name)
   );

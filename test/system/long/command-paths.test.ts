@@ -14,7 +14,7 @@ import { filesBelow, textOf } from '../../support/source-tree.ts';
 
 /** Their replies depend on chance or the clock, they wait, or only one Redis has them. */
 const LEFT_OUT =
-  /rand|spop|ttl|expire|\b(p?setex|[ep]x|[ep]xat|idle|idletime|freq|block|swapdb|b[lrz]\w*(pop|move)\w*|restore)\b|x(pending|info|claim|autoclaim)|xadd.*\*/i;
+  /rand|spop|ttl|expire|\b(p?setex|[ep]x|[ep]xat|idle|idletime|freq|block|swapdb|b[lrz]\w*(pop|move)\w*|restore)\b|x(pending|info|claim|autoclaim)|(xadd|ts\.m?add).*\*/i;
 
 /** Without their replies, and without the lines that are computed or left out. */
 const transcripts = ['test/redis/datatypes', 'test/redis/commands/generic']
