@@ -21,8 +21,10 @@ const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const name = 'users beside a real Redis';
 const RANDOM = 3_000;
 
-/** That Redis has no JSON or search. */
-const SHARED_CATEGORIES = CATEGORIES.filter((category) => !['json', 'search'].includes(category));
+/** That Redis has none of the modules. */
+const SHARED_CATEGORIES = CATEGORIES.filter(
+  (category) => !['bloom', 'json', 'search', 'timeseries'].includes(category),
+);
 
 type Args = readonly Buffer[];
 
@@ -128,7 +130,7 @@ const asOfRedis7 = (reply: string): string =>
       /^-NOPERM No permissions to access a (\w+)/,
       '-NOPERM this user has no permissions to access one of the $1s used as arguments',
     )
-    .replace(/^\*23 (\$8 keyspace .*) \$4 json \$6 search$/, '*21 $1')
+    .replace(/^\*25 (\$8 keyspace .*) \$5 bloom \$4 json \$6 search \$10 timeseries$/, '*21 $1')
     .replace(/^\*14 (\$5 flags)/, '*12 $1')
     .replaceAll('*8 $8 commands', '*6 $8 commands')
     .replaceAll(' $9 databases $6 alldbs', '');
