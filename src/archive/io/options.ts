@@ -15,7 +15,7 @@ import { Directory } from './directory.ts';
 import { type ArchiveKey, keyOf } from './envelope.ts';
 import { S3Bucket } from './s3/bucket.ts';
 import { ADDRESSING_STYLES, type S3Options } from './s3/client.ts';
-import { type Env, profileOf, variableIn } from './s3/profile.ts';
+import { type Env, isOn, profileOf, variableIn } from './s3/profile.ts';
 
 const KEY_LENGTH_MIN = 32;
 const SPOOL_BYTES_MIN = 1 << 20;
@@ -94,10 +94,9 @@ function serverOf(args: BucketArgs, env: Env): S3Server {
     throw new UsageError('--addressing-style virtual needs an endpoint with a name, not an IP address');
   const bundle = setting('ca-bundle', 'ca_bundle', 'AWS_CA_BUNDLE');
   const ca = bundle === undefined ? undefined : authoritiesIn(bundle);
-  const isOn = (name: string): boolean =>
-    (variableIn(env, `AWS_${name.toUpperCase()}`) ?? profile.get(name))?.toLowerCase() === 'true';
-  const variant = { isFips: isOn('use_fips_endpoint'), isDualStack: isOn('use_dualstack_endpoint') };
-  return { region, endpoint, addressingStyle, ca, ...variant };
+  const isFips = isOn('use_fips_endpoint', env, profile);
+  const isDualStack = isOn('use_dualstack_endpoint', env, profile);
+  return { region, endpoint, addressingStyle, ca, isFips, isDualStack };
 }
 
 function authoritiesIn(file: string): Buffer {

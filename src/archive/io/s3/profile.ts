@@ -22,6 +22,10 @@ export function variableIn(env: Env, ...names: readonly string[]): string | unde
   return names.map((name) => env[name]?.trim()).find((value) => value !== undefined && value !== '');
 }
 
+/** Whether a boolean setting is true. Its variable `AWS_…` overrides the profile. */
+export const isOn = (name: string, env: Env, profile: Profile): boolean =>
+  (variableIn(env, `AWS_${name.toUpperCase()}`) ?? profile.get(name))?.toLowerCase() === 'true';
+
 /** The current profile's settings, overridden by its `services` section. Both files are reread on every call. */
 export function profileOf(env: Env): Profile {
   const name = variableIn(env, 'AWS_PROFILE') ?? 'default';
@@ -30,9 +34,9 @@ export function profileOf(env: Env): Profile {
     ...settingsIn(config, name),
     ...settingsIn(textOf(variableIn(env, 'AWS_SHARED_CREDENTIALS_FILE'), 'credentials'), name),
   ]);
-  const ignores =
-    variableIn(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS') ?? profile.get('ignore_configured_endpoint_urls');
-  const services = ignores?.toLowerCase() === 'true' ? undefined : profile.get('services');
+  const services = isOn('ignore_configured_endpoint_urls', env, profile)
+    ? undefined
+    : profile.get('services');
   return services === undefined
     ? profile
     : new Map([...profile, ...settingsIn(config, `services ${services}`)]);

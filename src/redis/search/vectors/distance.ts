@@ -2,7 +2,7 @@
  * Exact vector distances. Rounding follows RediSearch, since replies print a 32-bit float with twelve digits. For
  * high-dimensional vectors, RediSearch's last bits depend on the CPU, so we sum in double precision and round once.
  */
-import type { VectorField } from '../schema/index-schema.ts';
+import { isIntegerType, type VectorField } from '../schema/index-schema.ts';
 import { ELEMENT_TYPES } from './elements.ts';
 
 /** Below this number of dimensions, RediSearch sums the elements sequentially, as 32-bit floats. */
@@ -19,7 +19,7 @@ export function dotOf(a: Float64Array, b: Float64Array): number {
 /** Scales the vector to length 1 in place, if the metric is COSINE. A zero vector becomes all NaN. */
 export function normalize(vector: Float64Array, { metric, type }: VectorField): Float64Array {
   if (metric !== 'COSINE') return vector;
-  const { round } = ELEMENT_TYPES[type.endsWith('INT8') ? 'FLOAT64' : type];
+  const { round } = ELEMENT_TYPES[isIntegerType(type) ? 'FLOAT64' : type];
   const exact = Math.sqrt(dotOf(vector, vector));
   const length = type === 'FLOAT64' ? exact : fround(exact);
   for (let at = 0; at < vector.length; at += 1) vector[at] = round((vector[at] ?? 0) / length);

@@ -13,7 +13,7 @@ import {
   type Node,
 } from '../../datatypes/json/document/node.ts';
 import { isStatic } from '../../datatypes/json/path/path.ts';
-import type { VectorField } from '../schema/index-schema.ts';
+import { isIntegerType, type VectorField } from '../schema/index-schema.ts';
 import type { JsonDocument, SearchDocument } from '../document.ts';
 import { decodeVector, ELEMENT_TYPES, vectorBytesOf } from './elements.ts';
 import { pathOf } from '../paths.ts';
@@ -84,7 +84,7 @@ function errorOf(node: Node, { dimensions, type }: VectorField): string | undefi
   if (length !== dimensions) return `Invalid vector length. Expected ${dimensions}, got ${length}`;
   const { round } = ELEMENT_TYPES[type];
   const fits = (value: number): boolean => round(value) === value;
-  const needsIntegers = type.endsWith('INT8');
+  const needsIntegers = isIntegerType(type);
   const wrong = findChild(
     node,
     (element) => !isNumber(element) || (needsIntegers && !fits(Number(digitsOf(element)))),

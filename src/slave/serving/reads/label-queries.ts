@@ -42,7 +42,10 @@ const readIn =
     return matchesOf(labelQueryIn(args), data, keys);
   };
 
-/** These keys are only candidates, so they do no harm to a read that sees only committed data. */
+/**
+ * The keys of uncommitted writes. A label query takes them only as candidates, so they do no harm to a read that sees
+ * only committed data.
+ */
 function* uncommittedOf({ prepared }: Replica): Iterable<readonly [Key, Entry | undefined]> {
   for (const [key, { stored }] of prepared) yield [key, stored];
 }
