@@ -1,5 +1,6 @@
 /** A real Redis to compare with: it keeps nothing on disk, and leaves nothing behind. */
 import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -7,7 +8,7 @@ import { join } from 'node:path';
 
 import { HOST } from './cluster-processes.ts';
 import { freePort } from './free-port.ts';
-import { pause } from './program.ts';
+import { pause, until } from './program.ts';
 import { slowness } from '../slowness.ts';
 
 const PATIENCE_MS = 5_000;
@@ -90,12 +91,26 @@ async function launch(
     rmSync(dir, { recursive: true, force: true });
   };
   try {
-    (await connected(port)).destroy();
+    await untilLoaded(await connected(port));
   } catch (error) {
     stop();
     throw error;
   }
   return { port, pid: child.pid, stop };
+}
+
+/** A server listens before it has loaded its dump, and answers LOADING meanwhile. */
+async function untilLoaded(socket: Socket): Promise<void> {
+  const isLoaded = async (): Promise<boolean> => {
+    socket.write('PING\r\n');
+    const [reply] = (await once(socket, 'data')) as [Buffer];
+    return !reply.toString().startsWith('-LOADING');
+  };
+  try {
+    await until('redis-server has loaded its data', isLoaded);
+  } finally {
+    socket.destroy();
+  }
 }
 
 export async function connected(port: number, host = HOST): Promise<Socket> {
