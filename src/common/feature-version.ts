@@ -131,6 +131,8 @@ const FEATURE_VERSIONS = {
   'time-series': 15,
   /** The schema of a search index may have SVS-VAMANA, INT8 and UINT8. */
   'redis-8-vectors': 15,
+  /** A ring has search. Its catalog is in partition 0. */
+  'ring-search': 15,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -83,7 +83,7 @@ export type Routed =
       readonly bytes: Buffer;
       readonly scripts: readonly NamedText[] | undefined;
     }
-  /** A `PIAZZA SNAPSHOT` command, which a backup sends. */
+  /** A request of a backup or a search to the partition's owner, which is not sent again. */
   | {
       readonly kind: 'snapshot';
       readonly request: number;
@@ -191,7 +191,7 @@ function routeBySlots(
 ): Routed | Failure {
   const { partitions } = sharding;
   const slots = slotsOfCommand(spec, command, sharding, database);
-  if (partitions === 1 && isOnOnlyPartition(spec))
+  if ((partitions === 1 && isOnOnlyPartition(spec)) || spec.group === 'search')
     return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));
   const [slot] = slots;
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);

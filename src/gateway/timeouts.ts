@@ -23,12 +23,13 @@ export const DEADLINE_GRAIN_MS = 10;
 
 /** A slave repeats its reports of orphans (Y7) even if no command reaches it, so they must not postpone timeouts. */
 export function noteSignOfLife(link: Link, received: readonly Buffer[], now: Instant): void {
-  if (received.length > 0 && received.every(isOrphansNotice)) return;
+  if (received.length > 0 && received.every(isPeriodicNotice)) return;
   link.heardAt = now;
   link.isDoubted = false;
 }
 
-const isOrphansNotice = (raw: Buffer): boolean => isNotice(raw) && decodeNotice(raw)?.kind === 'orphans';
+const isPeriodicNotice = (raw: Buffer): boolean =>
+  isNotice(raw) && ['orphans', 'catalog'].includes(decodeNotice(raw)?.kind ?? '');
 
 export function expireOverdue(state: State, now: Instant): void {
   // Read links come first, because reads that time out at a follower are moved to the queues that are checked below.

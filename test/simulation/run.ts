@@ -9,6 +9,7 @@
  * `--reverts` puts machines back to snapshots, while DNS is slow (`reverts.ts`).
  * `--waits` has clients that block and watch at every machine of one Redis (`waits.ts`).
  * `--search` has clients that write documents and search there (`searches.ts`).
+ * `--ring-search` has such clients at the gateways of a ring (`ring-searches.ts`).
  * `--transactions` has clients that use keys of several partitions together (`transactions/trial.ts`).
  * `--elections` tries the elections of coordination servers alone (`elections.ts`).
  * `--users` tries the rules for users and passwords alone (`users/trial.ts`).
@@ -26,6 +27,7 @@ import { addCoverage, type Coverage, neverHappened, newCoverage } from './covera
 import { ElectionTrial } from './elections.ts';
 import { type Choice, faultsNamed, type Plan, planOf } from './plan.ts';
 import { runRevertTrials } from './reverts.ts';
+import { RingSearchTrial } from './ring-searches.ts';
 import { shrunk } from './shrink.ts';
 import { SEQUELS, sicknessesNamed, type Situation, SITUATIONS } from './sick/kinds.ts';
 import { sickPlanOf } from './sick/plan.ts';
@@ -48,6 +50,7 @@ const { values } = parseArgs({
     shrink: { type: 'boolean', default: false },
     reverts: { type: 'boolean', default: false },
     waits: { type: 'boolean', default: false },
+    'ring-search': { type: 'boolean', default: false },
     search: { type: 'boolean', default: false },
     transactions: { type: 'boolean', default: false },
     users: { type: 'boolean', default: false },
@@ -219,6 +222,7 @@ if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 :
 else if (values.reverts) process.exitCode = runRevertTrials(seeds(), replications) ? 0 : 1;
 else if (values.waits) process.exitCode = runMachineTrials(WaitTrial, seeds(), replications) ? 0 : 1;
 else if (values.search) process.exitCode = runMachineTrials(SearchTrial, seeds(), replications) ? 0 : 1;
+else if (values['ring-search']) process.exitCode = runMachineTrials(RingSearchTrial, seeds(), replications) ? 0 : 1;
 else if (values.transactions)
   process.exitCode = runMachineTrials(TransactionTrial, seeds(), replications) ? 0 : 1;
 else if (values.elections) process.exitCode = runMachineTrials(ElectionTrial, seeds(), ['successor']) ? 0 : 1;

@@ -20,12 +20,9 @@ import { Failure, isList, type Reply } from '../../src/common/reply.ts';
 import { decodeReply } from '../../src/redis/resp/decoder.ts';
 import { encodeReply } from '../../src/redis/resp/writer.ts';
 import { OVER_LIMIT } from '../../src/redis/search/index/index-manager.ts';
-import type { Config } from '../../src/slave/state.ts';
 import type { Cluster } from './cluster.ts';
 import { MACHINES } from './machines.ts';
-import type { SlaveProcess } from './slave.ts';
-import { indexCacheOn, writeBack } from './storage/index-cache.ts';
-import { Volume } from './storage/volume.ts';
+import { GREEDY_FIELDS, searchConfigOf } from './search-config.ts';
 import { type Caller, FAULTS, ThreeMachines } from './three-machines.ts';
 import type { World } from './world.ts';
 
@@ -47,11 +44,6 @@ const QUERIES: readonly (readonly [text: string, matches: (document: Document) =
   ['runs\t-@tag:{b}', ({ word, tag }) => word === 'running' && tag !== 'b'],
   ['wal*|@place:[1\t0\t150\tkm]', ({ word, n }) => word === 'walking' || n <= 2],
 ];
-
-const INDEX_MEMORY_BYTES = 1 << 20;
-
-/** One document of a kilobyte makes this index larger than the memory. */
-const GREEDY_FIELDS = Array.from({ length: 300 }, (_, n) => `t AS t${n} TAG SORTABLE`).join(' ');
 
 /** Only the greedy index and newer ones may be unloaded. */
 const MAY_BE_UNLOADED = /greedy|DROPINDEX/;
@@ -100,7 +92,7 @@ export class SearchTrial {
   #names = 0;
 
   constructor(seed: number, replication: Replication) {
-    this.#machines = new ThreeMachines(seed, replication, (slave) => this.#configOf(slave));
+    this.#machines = new ThreeMachines(seed, replication, (slave) => searchConfigOf(slave, this));
     this.cluster = this.#machines.cluster;
     this.#world = this.cluster.world;
     this.#isJson = this.#world.pick([false, true]);
@@ -129,22 +121,6 @@ export class SearchTrial {
     for (const { state } of this.cluster.slaves.values())
       this.counts.loaded += state.indexCache?.saved?.loads ?? 0;
     return this;
-  }
-
-  #configOf({ directory, process }: SlaveProcess): Partial<Config> {
-    const { world } = process;
-    const volume = (directory.indexes ??= new Volume(world));
-    const indexCache = indexCacheOn(volume, {
-      later(then) {
-        if (world.chance(5)) writeBack(volume);
-        process.in(world.between(1, 20) / 100, then);
-      },
-      isFull: () => directory.isFull,
-      errorOf: () => (world.between(0, 2_000) === 0 ? 'EIO' : undefined),
-      warn: (text) => this.cluster.say(text),
-      onGraphSearch: () => void (this.counts.byGraphs += 1),
-    });
-    return { indexCache, indexMemoryBytes: INDEX_MEMORY_BYTES };
   }
 
   #define(): void {

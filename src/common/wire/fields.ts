@@ -161,12 +161,17 @@ export class FieldReader {
   }
 
   f64(): number {
-    if (!this.#has(8)) return 0;
-    const value = this.#buffer.readDoubleBE(this.#at);
-    this.#at += 8;
+    const value = this.anyF64();
     if (Number.isFinite(value)) return value;
     this.refuse();
     return 0;
+  }
+
+  /** Also reads NaN and the infinities. */
+  anyF64(): number {
+    if (!this.#has(8)) return 0;
+    this.#at += 8;
+    return this.#buffer.readDoubleBE(this.#at - 8);
   }
 
   flag(): boolean {

@@ -250,6 +250,7 @@ function whyIndexing(state: State): Phrase | undefined {
  * machines of followers are not told, so that they can be restarted with more memory.
  */
 function whyFollowerLacksIndex(state: State, asking: Machine | undefined): Phrase | undefined {
+  if (state.view.settings.partitions > 1) return undefined;
   const [owner, ...followers] = indexingMembersOf(state);
   const { slaves = [] } = asking ?? {};
   if (owner === undefined || (slaves.length > 0 && !slaves.includes(owner))) return undefined;
@@ -257,9 +258,10 @@ function whyFollowerLacksIndex(state: State, asking: Machine | undefined): Phras
   return lacking && phrase`${namedSlave(lacking)} has fewer search indexes loaded than ${namedSlave(owner)}`;
 }
 
-/** The members of the first partition, since only a single-partition cluster has search indexes. */
-const indexingMembersOf = (state: State): readonly SlaveId[] =>
-  state.view.configurations.slice(0, 1).flatMap((only) => holdersOf(state, only, 0));
+/** The slaves that hold any partition. With a single partition, its owner comes first. */
+const indexingMembersOf = (state: State): readonly SlaveId[] => [
+  ...new Set(state.view.configurations.flatMap((one, partition) => holdersOf(state, one, partition))),
+];
 
 /** What the cluster would lack if one of the failure domains were lost. */
 function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDomain[]): Phrase | undefined {

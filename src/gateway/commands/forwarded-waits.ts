@@ -26,7 +26,7 @@ interface ForwardedWaitsDeps extends Omit<ConstructorParameters<typeof OwnerWait
 }
 
 /** The client id of the gateway's own commands, which outlast any connection. */
-const NO_CLIENT = -2;
+export const NO_CLIENT = -2;
 
 export class ForwardedWaits {
   readonly waits: OwnerWaits;

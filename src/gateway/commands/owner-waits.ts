@@ -32,6 +32,7 @@ export interface WaitsHost {
   tell(partition: Partition, args: readonly string[]): void;
   /** Wakes the commands that wait for a search index. */
   onIndexed(): void;
+  onCatalogWanted(): void;
   /** Called with an owner's report of transactions that seem given up (Y7). */
   onOrphans(bytes: Buffer): void;
 }
@@ -138,6 +139,7 @@ export class OwnerWaits {
     if (notice?.kind === 'probe') this.#host.tell(notice.partition, ['SERVED']);
     else if (notice?.kind === 'dropped') this.doubt([notice.partition]);
     else if (notice?.kind === 'indexed') this.#host.onIndexed();
+    else if (notice?.kind === 'catalog') this.#host.onCatalogWanted();
     else if (notice?.kind === 'orphans') this.#host.onOrphans(notice.bytes);
     else if (notice !== undefined) this.#onDelivery(this.#waitsAt(notice.partition), notice);
   }

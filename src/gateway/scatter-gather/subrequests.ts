@@ -37,6 +37,8 @@ export function commandOf(
       bytes: encodeCommand(['PIAZZA', 'DATABASES', `${partition}`, 'COUNTS']),
       ...aboutRing,
     };
+  if (question.kind === 'indexes')
+    return { partition, write: true, bytes: encodeCommand(['PIAZZA', 'FLUSHINDEXES']) };
   if (question.kind === 'flush') {
     const { database, swaps } = question;
     const only =

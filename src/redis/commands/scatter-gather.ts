@@ -21,7 +21,8 @@ import { type ScanPosition, slotOfCursor } from '../keyspace/cursor-table.ts';
  * A request to one partition. `keys`: a page of its keys, from a given position. `cursor`: a page from one of the
  * owner's cursors, plus the next cursor. `delete`: delete these keys. `databases`: which databases have keys in the
  * partition, and how many. `flush`: empty the partition at once and reply 1, or reply 0 if a database other than the
- * named one has keys. `series`: the time series that match the label query in `args`.
+ * named one has keys. `series`: the time series that match the label query in `args`. `indexes`: drop a ring's
+ * search indexes.
  */
 export type Question =
   | KeysQuestion
@@ -39,6 +40,7 @@ export type Question =
       readonly database: number;
       readonly args: readonly Buffer[];
     }
+  | { readonly kind: 'indexes'; readonly partition: Partition }
   | { readonly kind: 'databases'; readonly partition: Partition };
 
 interface PageQuestion {

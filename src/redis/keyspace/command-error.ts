@@ -52,7 +52,7 @@ export const SPREAD = new CommandError(
 );
 export const NO_SEARCH = new CommandError(
   new Failure(
-    'ERR search needs all keys in one partition: move the data into a cluster of piazza-server without --partitions',
+    'ERR in a ring, search commands are not supported in transactions and scripts',
   ),
 );
 export const TOO_MANY_KEYS = new CommandError(

@@ -20,6 +20,7 @@
  *   2. No effect puts an already expired value. The key is deleted instead, if it exists (but see `isFromSource`).
  *   3. No effect puts an empty collection, unless its type has `keepsEmpty`.
  */
+import { KeyMap } from '../../common/util/key-map.ts';
 import type { Message } from '../../common/pubsub.ts';
 import { type DatabaseMap, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
@@ -63,6 +64,8 @@ export interface ReadView extends Underlying {
   readonly scripts?: Scripts | undefined;
   /** Runs a search command (`FT.*`) on a write set on top of this view. */
   search?(args: readonly Buffer[], writeSet: WriteSet): Reply;
+  /** Like `below`, also in a ring. */
+  partitionBelow?(changed: Changed): Committed;
 }
 
 export type Write = (args: readonly Buffer[], writeSet: WriteSet) => Reply;
@@ -300,6 +303,15 @@ export class WriteSet implements Data, ReadView {
     return allKeysOf(changed, this);
   }
 
+  /** Like `allKeys`, but in a ring it has the keys of this partition, where `allKeys` is refused. */
+  partitionKeys(): Pick<AllKeys, 'committed' | 'changed'> {
+    if (this.holdsAll === true || this.#readView.partitionBelow === undefined) return this.allKeys();
+    const changed: Changed = new KeyMap();
+    this.below(changed);
+    this.stray();
+    return { changed, committed: this.#readView.partitionBelow(changed) };
+  }
+
   below(changed: Changed): Committed | undefined {
     return this.#workspace.below(changed);
   }
@@ -424,7 +436,8 @@ export class WriteSet implements Data, ReadView {
   }
 
   search(args: readonly Buffer[], writeSet: WriteSet = this): Reply {
-    if (this.holdsAll !== true) throw NO_SEARCH;
+    const isAlone = this.#readView.search !== undefined && (!writeSet.isPart || writeSet.isFromSource);
+    if (this.holdsAll !== true && !isAlone) throw NO_SEARCH;
     return this.#readView.search?.(args, writeSet);
   }
 

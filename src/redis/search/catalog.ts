@@ -27,7 +27,7 @@ const keyOf = (text: string): Key => keyElsewhere(INDEXES, text as Key); // Any 
 export const schemaKeyOf = (name: string): Key => keyOf(`i${name}`);
 export const aliasKeyOf = (alias: string): Key => keyOf(`a${alias}`);
 export const SETTINGS_KEY = keyOf('c');
-const serialKeyOf = (name: string): Key => keyOf(`n${name}`);
+export const serialKeyOf = (name: string): Key => keyOf(`n${name}`);
 const LAST_SERIAL_KEY = keyOf('l');
 const WEIGHT_KEY = keyOf('w');
 
@@ -148,6 +148,6 @@ export const outlastsFlush = (key: Key, database = 0): boolean => database !== 0
 
 /** Deletes the catalog records that a flush drops. Used when a flush deletes records one by one. */
 export function flushCatalog(writeSet: WriteSet, isOfAll: boolean): void {
-  for (const [key] of catalogOf(writeSet.allKeys()))
+  for (const [key] of catalogOf(writeSet.partitionKeys()))
     if (!outlastsFlush(key, isOfAll ? 0 : writeSet.database)) writeSet.delete(key);
 }

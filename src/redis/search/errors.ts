@@ -33,3 +33,12 @@ export function unparsableSchema({ failure }: CommandError): CommandError {
 
 /** The error for a RediSearch feature that is not implemented. Such features are never silently ignored. */
 export const unsupported = (feature: string): CommandError => searchError(`ERR ${feature} is not supported`);
+
+/** A slave of a ring has only some of the documents, and must not answer with those alone. */
+export const NEEDS_GATEWAY = new CommandError(
+  new Failure('ERR a search covers all partitions: send it to the gateway of this ring', 'unsupported'),
+);
+
+export const RING_TOO_EARLY = new CommandError(
+  new Failure('ERR search is not available in a ring until all its servers run the new version'),
+);

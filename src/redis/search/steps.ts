@@ -10,6 +10,8 @@
  * Each step is an ordinary command, so leases, retries and failovers treat it like any other.
  */
 import { type Reply, Simple } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 import type { WriteSet } from '../keyspace/write-set.ts';
 
 export interface Step {
@@ -56,6 +58,18 @@ const STEPPED: ReadonlySet<string> = new Set([
 
 export const isStepped = ({ name, group }: { readonly name: string; readonly group: string }): boolean =>
   group === 'search' && STEPPED.has(name);
+
+/** Whether a search command is about documents, and not only about the catalog. A drop is so only with DD. */
+export const needsDocuments = (name: string): boolean =>
+  name === 'ft.del' || (STEPPED.has(name) && !name.startsWith('ft.drop'));
+
+/** Whether a ring's gateway runs the command itself. It forwards the others to partition 0. */
+export function isForGateway({ name, group }: { readonly name: string; readonly group: string }, args: readonly Buffer[]): boolean {
+  if (group !== 'search' || needsDocuments(name)) return group === 'search';
+  const [, , option = EMPTY, more] = args;
+  if (!name.includes('drop') || more !== undefined) return false;
+  return option.length === 0 ? !name.includes('index') : isKeyword(option, 'dd');
+}
 
 /** A command that only the slave itself can run: 1 if the named index is being built, or is about to be. */
 export const IS_BUILDING = 'ft._isbuilding';

@@ -81,15 +81,10 @@ export class AofReplay {
   }
 
   #onIndex(name: string, logged: readonly Buffer[]): readonly ReplayStep[] {
-    const { partitions } = this.#options;
     const command = translated(
       name,
       { args: logged, database: this.#database },
-      {
-        partitions,
-        isIndexSkipped: () => false,
-        advice: DROP_ADVICE,
-      },
+      { isIndexSkipped: () => false, advice: DROP_ADVICE },
     );
     return command === undefined ? [] : [{ kind: 'write', partition: 0, command }];
   }

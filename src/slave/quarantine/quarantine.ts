@@ -51,8 +51,8 @@ export class Quarantine {
   readonly documents = new Set<Key>();
   /** The slaves to which this process has ever had a link. A link that was never open says nothing about a death. */
   readonly linkedOnce = new Set<SlaveId>();
-  /** The end of the log at the start. Until that is committed, a missing document may yet appear. */
-  recoveredSeq: number | undefined;
+  /** The end of each log at the start. Until that is committed, a missing document may yet appear. */
+  readonly recoveredSeqs = new Map<number, number>();
   /** Whether the files of a Redis are being loaded. A load that begins again deletes all keys, and brings them back. */
   isLoading = false;
   readonly #clocks: Clocks;

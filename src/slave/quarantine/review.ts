@@ -1,26 +1,38 @@
 /** Keeps a slave's quarantine up to date with its links, its data and the time. */
+import type { Key } from '../../common/ids.ts';
+import { partitionOfKey, UNSHARDED } from '../../common/slot.ts';
+import { isMember, type Replica } from '../replication/replica.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
+import { existingIndexesOf, isOfRing } from '../search/indexing.ts';
 import type { State } from '../state.ts';
 import { databaseMapOf, lookup } from '../tables/tables.ts';
 
 export function reviewQuarantine(state: State): void {
-  const { quarantine, links, replicas } = state;
-  quarantine.review((slave) => links.has(slave), replicas[0]?.table.search?.indexManager.isBuilding === true);
-  if (quarantine.documents.size > 0 && !quarantine.isLoading) releaseDeleted(state);
+  const { quarantine, links } = state;
+  quarantine.review((slave) => links.has(slave), existingIndexesOf(state)?.isBuilding === true);
+  if (quarantine.documents.size === 0 || quarantine.isLoading) return;
+  // A document's quarantine ends with its key, so that its indexes return, and a corrected document may take its name.
+  for (const name of quarantine.documents) {
+    if (!isDeleted(state, name)) continue;
+    quarantine.release(name);
+    existingIndexesOf(state)?.release(name);
+  }
 }
 
-/** A document's quarantine ends with its key, so that its indexes return, and a corrected document may take its name. */
-function releaseDeleted({ quarantine, replicas: [replica], host }: State): void {
+function isDeleted(state: State, name: Key): boolean {
+  const { replicas, host, view } = state;
+  if (view === undefined && isOfRing(state)) return false;
+  const replica = replicas[partitionOfKey(name, view?.settings ?? UNSHARDED)];
   // A learner has not got all keys yet.
-  if (replica?.role.kind !== 'owner' && replica?.role.kind !== 'follower') return;
-  const { table, log, committed } = replica;
-  quarantine.recoveredSeq = Math.min(quarantine.recoveredSeq ?? Infinity, log.end.seq);
-  if (committed < quarantine.recoveredSeq || table.isDamaged) return;
-  unlessBroken(host, table, () => {
-    for (const name of quarantine.documents) {
-      if (lookup(host.tables, table, databaseMapOf(table).storedKey(name)) !== undefined) continue;
-      quarantine.release(name);
-      table.search?.indexManager.release(name);
-    }
-  });
+  if (replica === undefined || !isMember(replica) || !isRecovered(state, replica)) return false;
+  const { table } = replica;
+  const isAbsent = (): boolean => lookup(host.tables, table, databaseMapOf(table).storedKey(name)) === undefined;
+  return !table.isDamaged && unlessBroken(host, table, isAbsent) === true;
+}
+
+/** Whether the table has all writes that its log had after the start. */
+function isRecovered({ quarantine: { recoveredSeqs } }: State, { partition, log, committed }: Replica): boolean {
+  const seq = Math.min(recoveredSeqs.get(partition) ?? Infinity, log.end.seq);
+  recoveredSeqs.set(partition, seq);
+  return committed >= seq;
 }

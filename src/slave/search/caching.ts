@@ -5,13 +5,14 @@ import type { State } from '../state.ts';
 import type { Subject } from './cache/cache-context.ts';
 import type { CacheConfig } from './cache/cache-files.ts';
 import { IndexCache } from './cache/index-cache.ts';
-import { indexesOf } from './indexing.ts';
+import { indexesOf, isOfRing } from './indexing.ts';
 
 export function tendIndexCache(state: State): void {
   const { config, host, replicas } = state;
   const [replica] = replicas;
   if (config.indexCache === undefined) return;
   const cache = (state.indexCache ??= cacheOf(state, config.indexCache));
+  if (isOfRing(state)) return cache.tend(host.isLowOnSpace ? undefined : state.ringIndexes);
   const isUsable = !host.isLowOnSpace && replica?.table.hasCatalog === true && !replica.table.isDamaged;
   if (!isUsable) return cache.tend(undefined);
   // A former member loads its indexes before it catches up, since its log may then move past their origin.

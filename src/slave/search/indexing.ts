@@ -1,40 +1,31 @@
-/**
- * Creates the search indexes of a replica's table, and updates them in each tick. Only single-partition clusters have
- * indexes.
- */
-import { scriptTimeLimitMsFor } from '../../common/busy.ts';
+/** Creates the search indexes of a single partition's table, and updates them, or those of a ring, in each tick. */
 import { INDEXES } from '../../common/ids.ts';
-import { StoreFailure } from '../../common/store/ordered-store.ts';
-import { BrokenStore } from '../../common/store/sealed.ts';
-import { nowhere } from '../../redis/commands/empty-view.ts';
-import { NO_TIME } from '../../redis/keyspace/time.ts';
-import { SearchState } from '../../redis/search/commands/search-state.ts';
-import { QuarantinedDocument } from '../../redis/search/index/guarded-view.ts';
-import { IndexManager, type IndexSource } from '../../redis/search/index/index-manager.ts';
-import { LayoutCache } from '../../redis/keyspace/layouts.ts';
+import { IndexManager } from '../../redis/search/index/index-manager.ts';
 import type { Replica } from '../replication/replica.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import { committedOf } from '../serving/reads/scan.ts';
 import type { State } from '../state.ts';
 import { checkComplete, databaseMapOf, lookup } from '../tables/tables.ts';
+import { searchStateOf, sourceOf } from './index-source.ts';
 import { noteRecord, type TableIndexes } from './table-indexes.ts';
 import { SLICE_MS } from '../../common/scheduler.ts';
 
-export const searchStateOf = (state: State): SearchState =>
-  (state.search ??= new SearchState({
-    clock: state.config.scripts.clock,
-    sliceSteps: state.host.limits.search.sliceSteps,
-  }));
+/** Until its first view, a slave knows only which partitions it has. */
+export const isOfRing = ({ view, replicas }: State): boolean => (view?.settings.partitions ?? replicas.length) > 1;
 
 /**
- * The replica to index, if any. A learner (a replica still being copied) is not indexed, since it may hold only part of
- * a large document.
+ * The only replica, if it is to be indexed. A learner (a replica still being copied) is not indexed, since it may hold
+ * only part of a large document.
  */
-export function indexedReplicaOf({ replicas }: State): Replica | undefined {
-  const replica = replicas[0];
-  if (replica?.table.hasCatalog !== true || replica.table.isDamaged) return undefined;
+export function indexedReplicaOf(state: State): Replica | undefined {
+  const replica = state.replicas[0];
+  if (replica?.table.hasCatalog !== true || replica.table.isDamaged || isOfRing(state)) return undefined;
   return replica.role.kind === 'owner' || replica.role.kind === 'follower' ? replica : undefined;
 }
+
+/** The slave's indexes, if it has built any. */
+export const existingIndexesOf = ({ ringIndexes, replicas }: State): IndexManager | undefined =>
+  ringIndexes?.manager ?? replicas[0]?.table.search?.indexManager;
 
 /** @throws BrokenStore if the table is damaged, since its indexes may lack documents (protocol, K3). */
 export function indexesOf(state: State, replica: Replica): IndexManager {
@@ -42,11 +33,18 @@ export function indexesOf(state: State, replica: Replica): IndexManager {
   checkComplete(table);
   if (table.search !== undefined) return table.search.indexManager;
   const { created } = searchStateOf(state);
-  const indexManager = new IndexManager(sourceOf(state, replica));
+  const databaseMap = databaseMapOf(table);
+  const indexManager = new IndexManager(
+    sourceOf(state, {
+      databaseMap,
+      find: (key) => lookup(state.host.tables, table, key),
+      scan: () => committedOf(state, replica).entriesIn(databaseMap.stored(0), 0),
+    }),
+  );
   const search: TableIndexes = {
     indexManager,
     catalog: new Map(),
-    database: databaseMapOf(table).stored(0),
+    database: databaseMap.stored(0),
     created,
   };
   for (const [key, { value }] of committedOf(state, replica).entriesIn(INDEXES, 0))
@@ -56,6 +54,7 @@ export function indexesOf(state: State, replica: Replica): IndexManager {
 }
 
 export function isIndexingDue(state: State): boolean {
+  if (state.ringIndexes !== undefined) return state.ringIndexes.hasWork;
   const table = indexedReplicaOf(state)?.table;
   return table !== undefined && table.search?.indexManager.hasWork !== false;
 }
@@ -64,6 +63,7 @@ export function indexSome(state: State): void {
   state.search?.forgetIdle();
   const replica = indexedReplicaOf(state);
   if (replica !== undefined) indexReplica(state, replica);
+  else if (isOfRing(state)) indexRing(state);
   endWaits(state);
 }
 
@@ -78,6 +78,12 @@ function endWaits(state: State): void {
   if (awaited.size < size) state.onIndexed?.();
 }
 
+function indexRing({ replicas: [first], ringIndexes }: State): void {
+  // A slave that has only partition 0 may have taken it for the only one, before its first view.
+  if (first !== undefined) first.table.search = undefined;
+  ringIndexes?.work();
+}
+
 function indexReplica(state: State, replica: Replica): void {
   if (isIndexingDue(state)) {
     const search = searchStateOf(state);
@@ -88,41 +94,4 @@ function indexReplica(state: State, replica: Replica): void {
   }
   // After the work, so that no report shows an index as unloaded whose reload is due.
   replica.table.search?.indexManager.reload(state.host.now);
-}
-
-function sourceOf(state: State, replica: Replica): IndexSource {
-  const { table } = replica;
-  const { host, config, quarantine } = state;
-  const { scripts, onBug, indexMemoryBytes = Infinity } = config;
-  const databaseMap = databaseMapOf(table);
-  return {
-    committed: {
-      ...nowhere(NO_TIME),
-      databaseMap,
-      layouts: (state.layouts ??= new LayoutCache()),
-      recordBytes: host.limits.recordBytes,
-      // Bypass the read caches, so that indexing does not evict what clients read.
-      find: (key) => lookup(host.tables, table, key),
-      timer: () => scripts.timer(scriptTimeLimitMsFor(scripts.long.thresholdMs)),
-      guard: {
-        begin(name) {
-          if (quarantine.documents.has(name)) throw new QuarantinedDocument(name);
-          quarantine.beginDocument(name);
-        },
-        end: () => quarantine.endDocument(),
-      },
-    },
-    scan: () => committedOf(state, replica).entriesIn(databaseMap.stored(0), 0),
-    clock: searchStateOf(state).clock,
-    bytesMax: indexMemoryBytes,
-    garbageMin: host.limits.search.garbageBytes,
-    onLoadChange(name, isLoaded) {
-      state.isReportDue = true;
-      config.onIndexLoadChange?.(name, isLoaded);
-    },
-    onError(error) {
-      if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
-      onBug('indexing', error);
-    },
-  };
 }

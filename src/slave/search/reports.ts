@@ -8,16 +8,20 @@ import { indexedReplicaOf, indexesOf } from './indexing.ts';
 
 export function indexReportsOf(state: State): readonly IndexReport[] {
   const replica = indexedReplicaOf(state);
-  const indexManager = replica && unlessBroken(state.host, replica.table, () => indexesOf(state, replica));
+  const indexManager =
+    state.ringIndexes?.manager ??
+    (replica && unlessBroken(state.host, replica.table, () => indexesOf(state, replica)));
   return indexManager === undefined
     ? []
-    : [...indexManager.byName.values()].map((index) => reportOf(index, indexManager));
+    : [...indexManager.byName.values()].map((index) => reportOf(index, indexManager, state.ringIndexes?.isSettled ?? true));
 }
 
-function reportOf(index: SearchIndex, indexManager: IndexManager): IndexReport {
-  const { schema, segment, bytes, failures, unloaded } = index;
+/** `isSettled` is false while a ring's slave indexes a partition that it has just got. */
+function reportOf(index: SearchIndex, indexManager: IndexManager, isSettled: boolean): IndexReport {
+  const { schema, segment, bytes, unloaded } = index;
+  const { failures } = index.failures.in();
   const progress = indexManager.progressOf(index);
-  const loaded = progress === undefined ? 'ready' : 'building';
+  const loaded = progress === undefined && isSettled ? 'ready' : 'building';
   return {
     name: schema.name,
     documents: unloaded === undefined ? segment.live.count : 0,

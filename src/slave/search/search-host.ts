@@ -10,7 +10,8 @@ import type { Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import { freezeTable } from '../tables/frozen-table.ts';
 import { databaseMapOf } from '../tables/tables.ts';
-import { indexesOf, searchStateOf } from './indexing.ts';
+import { searchStateOf } from './index-source.ts';
+import { indexesOf } from './indexing.ts';
 
 export class SlaveSearchHost implements SearchHost {
   readonly state: SearchState;
@@ -28,11 +29,11 @@ export class SlaveSearchHost implements SearchHost {
     this.#isCommitted = isCommitted;
   }
 
-  indexesFor({ databaseMap }: WriteSet): IndexManager | undefined {
+  indexesFor({ databaseMap, holdsAll }: WriteSet): IndexManager | undefined {
     const { prepared, table } = this.#replica;
     const isFlushed = !this.#isCommitted && prepared.hasFlush;
     const isSwapped = databaseMap.stored(0) !== databaseMapOf(table).stored(0);
-    return isFlushed || isSwapped ? undefined : indexesOf(this.#slave, this.#replica);
+    return isFlushed || isSwapped || holdsAll !== true ? undefined : indexesOf(this.#slave, this.#replica);
   }
 
   /**

@@ -1,6 +1,6 @@
 /** A snapshot of a table's committed data, for a read that spans many event-loop turns. Creating it copies nothing. */
 import type { Key } from '../../common/ids.ts';
-import type { TableStore } from '../../storage/table-store.ts';
+import type { StoreSnapshot } from '../../storage/table-store.ts';
 import { dataKey } from '../log/store-layout.ts';
 import { NO_ROW, storedIn } from './memtable.ts';
 import { heldIn } from './memtables.ts';
@@ -13,7 +13,7 @@ export interface FrozenTable {
   close(): void;
 }
 
-export function freezeTable(store: TableStore, table: Table): FrozenTable {
+export function freezeTable(store: { snapshot(): Pick<StoreSnapshot, 'get' | 'close'> }, table: Table): FrozenTable {
   const { active, frozen } = table.memtables;
   // Ignore the store while it still holds records from before the table was emptied (by FLUSHALL, for example).
   const snapshot = table.hasLeftovers ? undefined : store.snapshot();

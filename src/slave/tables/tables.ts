@@ -57,6 +57,7 @@ import { DatabaseCounts } from '../../common/database-counts.ts';
 import type { StoredDedupEntries } from './long-dedup-entries.ts';
 import type { TableScrub } from './table-scrub.ts';
 import type { Prefetch, TableStore } from '../../storage/table-store.ts';
+import type { IndexManager } from '../../redis/search/index/index-manager.ts';
 import { noteWritten, type TableIndexes } from '../search/table-indexes.ts';
 import { LockTable } from '../log/lock-table.ts';
 
@@ -99,6 +100,10 @@ export interface Table {
   transactions: LockTable | undefined;
   /** Undefined until a tick or a search needs the table's indexes. */
   search: TableIndexes | undefined;
+  /** In a ring: the slave's indexes, while they cover this table. */
+  ringIndexes: IndexManager | undefined;
+  /** Counts the changes of the search catalog, so that a ring hears of them. */
+  catalogWrites: number;
   /** The database map as of `applied`, or undefined if its record is damaged. */
   databaseMap: DatabaseMap | undefined;
   /** How many records in the store have a time to live. */
@@ -158,6 +163,8 @@ export const emptyTable = (
   hasCatalog: false,
   transactions: undefined,
   search: undefined,
+  ringIndexes: undefined,
+  catalogWrites: 0,
   databaseMap: UNSWAPPED,
   expiring: 0,
   elsewhere: new DatabaseCounts(),
@@ -308,14 +315,18 @@ function hold(table: Table, written: Written, { records }: Memory): void {
   if (written.isCollection || before !== 'other') table.paged.note(written);
   if (written.database >= DATABASES_MAX) holdHidden(table, written);
   if (table.search !== undefined) noteWritten(table.search, written);
+  if (written.database === 0)
+    table.ringIndexes?.mark(written.nameBuffer, written.keyFrom, written.keyTo, written.isCollection);
   const { isDeleted, expiresAt } = written;
   if (!isDeleted && expiresAt > 0 && expiresAt < table.heldExpiry) table.heldExpiry = expiresAt;
 }
 
 function holdHidden(table: Table, written: Written): void {
   const { database } = written;
-  if (database === INDEXES) table.hasCatalog = true;
-  else if (database === TRANSACTIONS) holdOfTransaction(table, written);
+  if (database === INDEXES) {
+    table.hasCatalog = true;
+    table.catalogWrites += 1;
+  } else if (database === TRANSACTIONS) holdOfTransaction(table, written);
   else table.hasPages ||= database !== APPLIED_OFFSETS;
   if (database !== SWAPS) return;
   table.databaseMap = mapIn(written);

@@ -59,7 +59,7 @@ export class DumpPass {
       for (const record of records) if (record.goesOn !== true && this.#isWanted(record)) this.#fits(record);
     });
     if (this.#unsupported.count > 0) return this.#unfit();
-    const obstacle = obstacleIn(this.#catalog, this.#deps.partitions);
+    const obstacle = obstacleIn(this.#catalog);
     return obstacle === undefined ? undefined : new ApplyError(obstacle);
   }
 

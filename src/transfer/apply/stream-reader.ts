@@ -110,11 +110,7 @@ export class ReplicationStreamReader {
     this.#stale = stale;
     this.#onRefusal = onRefusal;
     this.#routing = { partitions: queues.partitions, together, isSkipped };
-    this.#indexRouting = isIndexSkipped && {
-      partitions: queues.partitions,
-      isIndexSkipped,
-      advice: SKIP_ADVICE,
-    };
+    this.#indexRouting = isIndexSkipped && { isIndexSkipped, advice: SKIP_ADVICE };
     this.#point = from;
     this.#pushed = from.offset;
     this.#database = from.database;

@@ -102,7 +102,7 @@ async function checkSource(
   try {
     facts = await sourceFacts(server);
     findings = sourceFindings(facts, sampling.databases);
-    addAll(findings, await indexFindings(server, sampling.partitions, sampling.isIndexSkipped));
+    addAll(findings, await indexFindings(server, sampling.isIndexSkipped));
     if (!(await sampleKeys(server, { ...sampling, used: [...facts.keyCounts.keys()] })))
       findings.push({
         severity: 'note',

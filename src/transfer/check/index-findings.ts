@@ -9,7 +9,6 @@ import type { CheckFinding } from './finding.ts';
 
 export async function indexFindings(
   server: Pick<RemoteServer, 'name' | 'ask'>,
-  partitions: number,
   isSkipped: IsSkipped,
 ): Promise<readonly CheckFinding[]> {
   const items = withoutSkipped(await catalogOfRedis(server), isSkipped);
@@ -20,7 +19,6 @@ export async function indexFindings(
   // An index that FT.INFO does not fully describe is no obstacle, since the source's dump has its definition.
   const obstacle = obstacleIn(
     items.filter((item) => !isUnread(item)),
-    partitions,
   );
   if (obstacle !== undefined) findings.push({ severity: 'obstacle', text: obstacle });
   const lack = items.find(isUnread)?.lack;

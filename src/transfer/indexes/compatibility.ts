@@ -12,8 +12,6 @@ import type { IsSkipped } from '../skipped-keys.ts';
 
 export const SKIP_ADVICE = '--skip-index leaves indexes out';
 
-export const ONE_PARTITION = 'search needs a cluster with one partition';
-
 export const onlyInDatabase0 = (database: number): string =>
   `it is in database ${database}, and Piazza has indexes only in database 0`;
 
@@ -35,22 +33,21 @@ export const withoutSkipped = (items: readonly CatalogItem[], isSkipped: IsSkipp
 /** Returns the items that a cluster can hold, and adds the other indexes to `unsupported`. */
 export function fitting(
   items: readonly CatalogItem[],
-  partitions: number,
   unsupported: UnsupportedData,
 ): readonly CatalogItem[] {
   const unfit = new Set<string>();
   for (const item of items.filter(({ kind }) => kind === 'index')) {
-    const why = partitions > 1 ? ONE_PARTITION : schemaOf(item);
+    const why = schemaOf(item);
     if (typeof why !== 'string') continue;
     unsupported.add(BAD_INDEX, Buffer.from(item.name, 'latin1'), why);
     unfit.add(item.name);
   }
-  return partitions > 1 ? [] : withoutSkipped(items, (index) => unfit.has(index));
+  return withoutSkipped(items, (index) => unfit.has(index));
 }
 
 /** An error message that lists the unsupported indexes, or undefined if there are none. */
-export function obstacleIn(items: readonly CatalogItem[], partitions: number): string | undefined {
+export function obstacleIn(items: readonly CatalogItem[]): string | undefined {
   const unsupported = new UnsupportedData();
-  fitting(items, partitions, unsupported);
+  fitting(items, unsupported);
   return unsupported.count === 0 ? undefined : `the source has ${unsupported.text}; ${SKIP_ADVICE}`;
 }

@@ -46,7 +46,7 @@ export async function loadCatalog(
   if (items.length === 0) return items;
   // Validate first, so that no index is dropped for a definition that the cluster would refuse.
   const unsupported = new UnsupportedData();
-  fitting(items, 1, unsupported);
+  fitting(items, unsupported);
   if (unsupported.count > 0) return unsupported.text;
   const before = (await catalogOf(context)) ?? [];
   const conflicts = conflictsBetween(items, before);

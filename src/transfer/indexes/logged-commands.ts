@@ -7,7 +7,7 @@ import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import { commandOf } from '../../redis/search/schema/create-command.ts';
 import { ApplyError, nameText } from '../apply/apply-error.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
-import { schemaOf, ONE_PARTITION, onlyInDatabase0 } from './compatibility.ts';
+import { schemaOf, onlyInDatabase0 } from './compatibility.ts';
 
 type Args = readonly Buffer[];
 type Logged = Required<Pick<Part, 'args' | 'database'>>;
@@ -20,7 +20,6 @@ const NAME =
 export const isOnIndex = (name: string): boolean => NAME.test(name);
 
 export interface IndexRouting {
-  readonly partitions: number;
   readonly isIndexSkipped: IsSkipped;
   /** The advice appended to the error about an index that Piazza cannot hold. */
   readonly advice: string;
@@ -44,7 +43,7 @@ export function translated(name: string, logged: Logged, routing: IndexRouting):
 function argsFor(
   name: string,
   { args, database }: Logged,
-  { partitions, isIndexSkipped, advice }: IndexRouting,
+  { isIndexSkipped, advice }: IndexRouting,
 ): Args | undefined {
   const action = NAME.exec(name)?.[1] ?? '';
   const named = indexIn(action, args);
@@ -52,9 +51,8 @@ function argsFor(
   const isElsewhere = action === 'create' && database > 0;
   const index = named && isElsewhere ? Buffer.concat([Buffer.from(`db${database}:`), named]) : named;
   if (index === undefined || isIndexSkipped(index.toString('latin1')))
-    return partitions > 1 ? undefined : removalOf(action, args);
-  const lack = isElsewhere ? onlyInDatabase0(database) : refusalOf(action, args);
-  const why = partitions > 1 ? ONE_PARTITION : lack;
+    return removalOf(action, args);
+  const why = isElsewhere ? onlyInDatabase0(database) : refusalOf(action, args);
   if (why !== undefined)
     throw new ApplyError(`Piazza cannot hold the search index ${nameText(index)}: ${why}; ${advice}`);
   return [Buffer.from(name.replace(/^_/, '').toUpperCase()), ...args.slice(1)];

@@ -26,7 +26,7 @@ type Items = readonly CatalogItem[];
 /** An error about permissions may quote the index's name, and so is never taken for a missing index. */
 const NO_INDEX = /^(?!NOPERM .*permission).*(?:unknown index|no such index|not found)/i;
 
-/** Whether the error means that the server has no search, like a Piazza with several partitions. */
+/** Whether the error means that the server has no search, like a ring of an earlier version. */
 export const lacksSearch = (error: string): boolean =>
   /(unknown|unsupported) command|not (available|supported)|search needs all keys/i.test(error);
 

@@ -82,7 +82,7 @@ export class StoreSource implements ScanSource {
   async catalog(): Promise<readonly CatalogItem[]> {
     const { store, isIndexSkipped } = this.#options;
     const items = withoutSkipped(await store.catalog(), isIndexSkipped);
-    const obstacle = obstacleIn(items, 1);
+    const obstacle = obstacleIn(items);
     if (obstacle !== undefined) throw moveError(obstacle);
     return items;
   }

@@ -128,7 +128,7 @@ export const busy: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/quarantine/review.ts',
-        find: 'committed < quarantine.recoveredSeq || ',
+        find: ' || !isRecovered(state, replica)',
         replace: '',
       },
     ],

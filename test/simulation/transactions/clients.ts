@@ -55,6 +55,8 @@ interface Client {
 export class Clients {
   /** Until the first fault, no command may fail, however many transactions want its keys. */
   mayFail = false;
+  /** Further errors that the trial expects. */
+  expected: RegExp | undefined;
   readonly counts = { done: 0, refused: 0, unknown: 0 };
   readonly #world: World;
   readonly #running = new Set<Client>();
@@ -101,7 +103,7 @@ export class Clients {
     const isFault = error !== undefined && (DEFINITE.test(error) || error.startsWith('UNCERTAIN'));
     invariant(
       heard.length <= sent.length &&
-        (error === undefined || ORDINARY.test(error) || (isFault && this.mayFail)),
+        (error === undefined || ORDINARY.test(error) || this.expected?.test(error) === true || (isFault && this.mayFail)),
       () => `an unexpected reply at ${this.#world.now}: ${textOf(sent, heard)}`,
     );
     if (heard.length < sent.length) return;

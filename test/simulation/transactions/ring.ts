@@ -5,7 +5,7 @@ import type { Replication } from '../../../src/common/replication.ts';
 import { partitionOf } from '../../../src/common/slot.ts';
 import { isSymmetric } from '../../../src/common/view.ts';
 import { QUIET_POLICY } from '../../../src/coordination/membership/grace.ts';
-import { Cluster } from '../cluster.ts';
+import { type Arrangement, Cluster } from '../cluster.ts';
 import { slotOfName } from '../databases.ts';
 import type { GatewayDispatcher } from '../gateway-dispatcher.ts';
 import { MACHINES, slaveAt } from '../machines.ts';
@@ -25,6 +25,7 @@ const REQUEST_TIMEOUTS_MS = [1_200, 1_200, 1_200, USUAL_PACE.requestTimeoutMs];
 interface Shape {
   readonly hasGatewaysInSlaves?: boolean;
   readonly requestTimeoutMs?: number;
+  readonly configOf?: Arrangement['configOf'];
 }
 
 export class Ring {
@@ -52,6 +53,7 @@ export class Ring {
       zones: 0,
       graces: QUIET_POLICY,
       hasGatewaysInSlaves,
+      configOf: shape.configOf,
     });
     for (const place of MACHINES) this.cluster.addSlave(slaveAt(place), true);
     for (const { process } of this.cluster.servers) process.clock.synchronize();

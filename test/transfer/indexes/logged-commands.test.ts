@@ -60,11 +60,6 @@ describe('search indexes in a move by psync', () => {
 
   for (const [why, setting] of Object.entries<Setting>({
     '"old-sounds" (PHONETIC is not supported)': { dump: REDISEARCH_DUMP },
-    '"jobs" (search needs a cluster with one partition)': { dump: REDISEARCH_DUMP, partitions: 4 },
-    '"i": search needs a cluster with one partition': {
-      stream: streamOf('FT.CREATE i SCHEMA t TAG'),
-      partitions: 4,
-    },
     '"i": GEOSHAPE is not supported': { stream: streamOf('FT._ALTERIFNX i SCHEMA ADD g GEOSHAPE') },
     '"i": synonyms are not supported': { stream: streamOf('FT.SYNUPDATE i 1 car auto') },
   }))

@@ -135,6 +135,10 @@ function* flushByScan(
     if (failure !== undefined) return flushing.hasDeleted ? uncertain('partial') : failure;
   }
   if (isAtOnce(partitions, has)) return yield* flushRest(flushing);
+  if (partitions > 1 && (database ?? 0) === 0 && has('ring-search')) {
+    const [reply] = yield [{ kind: 'indexes', partition: partition(0) }];
+    if (reply instanceof Failure) return flushing.hasDeleted ? uncertain('partial') : reply;
+  }
   return (yield* swapsNow(partitions, isSlotBySlot)) === swaps ? OK : uncertain('partial');
 }
 

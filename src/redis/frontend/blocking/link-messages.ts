@@ -23,6 +23,8 @@ export type Notice =
   | { readonly kind: 'dropped'; readonly partition: Partition }
   /** A search index for which commands have waited is ready (Q10). */
   | { readonly kind: 'indexed'; readonly partition: Partition }
+  /** The gateway should send the catalog of search indexes to all slaves (Q21). */
+  | { readonly kind: 'catalog'; readonly partition: Partition }
   /** Attempts of cross-partition transactions that any gateway should end (Y7), as encoded `ORPHANS`. */
   | { readonly kind: 'orphans'; readonly partition: Partition; readonly bytes: Buffer }
   /** A delivery. `bytes` encodes a list of the waiter's id and its reply. `number` is 0 if the reply is not cached. */
@@ -50,7 +52,7 @@ export function decodeNotice(raw: Buffer): Notice | undefined {
   const [arg, index, number, bytes] = isList(args) ? args : [];
   if (!Buffer.isBuffer(arg) || typeof index !== 'number') return undefined;
   const kind = arg.toString('latin1');
-  if (kind === 'probe' || kind === 'dropped' || kind === 'indexed')
+  if (kind === 'probe' || kind === 'dropped' || kind === 'indexed' || kind === 'catalog')
     return { kind, partition: partition(index) };
   if (typeof number !== 'number' || !Buffer.isBuffer(bytes)) return undefined;
   return kind === 'served' || kind === 'orphans'

@@ -18,7 +18,7 @@ import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Retry, RetryQueue } from '../../resp/suspension/retry-queue.ts';
 
 /** Replaces an error that claims that nothing was done, when FT.DROPINDEX DD has already deleted a batch. */
-function cutShort(reply: Reply, { denial }: SuspendedCommand): Reply {
+export function cutShort(reply: Reply, { denial }: SuspendedCommand): Reply {
   if (!(reply instanceof Failure)) return reply;
   const why = reply === denial ? reply.text : withoutPromise(reply);
   if (why === undefined) return reply;
@@ -28,7 +28,7 @@ function cutShort(reply: Reply, { denial }: SuspendedCommand): Reply {
 const hasWritten = ({ kind }: CommandSpec, progress: string): boolean => kind === 'write' && progress !== '';
 
 /** The longest pause between two steps, which is how late a search may notice a failover. */
-const BACKOFF_MS_MAX = 1_000;
+export const BACKOFF_MS_MAX = 1_000;
 
 interface SteppingDeps<C> {
   readonly clock: Clock;

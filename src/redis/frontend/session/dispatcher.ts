@@ -189,7 +189,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   }
 
   get hasSearch(): boolean {
-    return this.#role.partitions?.() === 1;
+    return this.#role.partitions?.() === 1 || this.#role.searchesRing?.() === true;
   }
 
   get clusterId(): string | undefined {
@@ -259,6 +259,11 @@ export class Dispatcher<C extends Client> implements SessionDeps {
    */
   reserveMessages(id: number, messages: readonly Message[]): () => void {
     return this.subscribers.publishers.reserveFor(this.#clients.get(id)?.connection, messages);
+  }
+
+  /** The error if the client's user may not run the command now. */
+  denialOf(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+    return this.#aclGuard.denialOf(client, spec, args);
   }
 
   isConnected(id: number): boolean {
@@ -429,6 +434,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { args } = request;
     // A gateway blocks its own clients, so commands from a server do not block here.
     if (spec.blocks !== undefined && !client.isServer && this.#blocks(client, spec, args)) return;
+    if (spec.group === 'search' && this.#role.takesSearch?.(client, spec, args) === true) return;
     if (this.#migrations?.takes(client, spec, args) === true || this.#search.takes(client, spec, args))
       return;
     if (isKeyless(spec, args)) this.#settle(client, { spec, args });

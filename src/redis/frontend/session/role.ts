@@ -87,6 +87,8 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   databases(): number | undefined;
   /** How many partitions the cluster has; undefined if that is not known yet. */
   partitions?(): number | undefined;
+  /** Whether clients can search here although there are several partitions. */
+  searchesRing?(): boolean;
   /** The master and replicas, if this server acts as a standalone Redis. Undefined or absent at a cluster node. */
   standalone?(): Standalone | undefined;
   /** Holds the client back and returns true if keys of this batch must first come from the disk. */
@@ -108,6 +110,8 @@ export interface RoleCommands<C extends Client> extends Router<C> {
 
   /** Commands on keys. */
   onKeys(client: C, spec: CommandSpec, request: Request): void;
+  /** Returns true if the role runs this search command itself, as a ring's gateway does. */
+  takesSearch?(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean;
   /** Commands on all keys, such as SCAN and FLUSHALL. */
   onAllKeys(client: C, spec: CommandSpec, args: readonly Buffer[]): void;
   onTransaction(client: C, step: OwnerStep, finish: Finish | undefined): void;

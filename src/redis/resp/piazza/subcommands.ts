@@ -170,6 +170,10 @@ const rows = {
   keyspart: internal('partition slot count pattern ...', 'A page of keys'),
   cursorpart: internal('partition cursor count pattern [TYPE type]', 'A page of SCAN, and the next cursor'),
   seriespart: internal('partition command ...', 'The time series that match a query by labels'),
+  indexes: internal('[name]', 'The definition of a search index, or of all, from partition 0 (Q21)'),
+  searchpart: internal('message [command ...]', "A step of a search in some of the slave's partitions (Q22)"),
+  droppart: internal('partition schema key ...', 'Deletes these keys if they are documents of that schema'),
+  flushindexes: internal('', 'Drops all search indexes and aliases of a ring'),
   databases: internal('partition [COUNTS]', 'The databases in which the partition has keys'),
   flush: internal(
     'partition [database]',

@@ -2,22 +2,16 @@
  * Loads document fields into FT.AGGREGATE results: the fields that LOAD names, and those that other pipeline steps may
  * use without LOAD.
  */
-import { type Field, fieldNamed } from '../schema/index-schema.ts';
-import type { SearchDocument } from '../document.ts';
-import type { Pacer } from '../expressions/pacer.ts';
-import { MultiValue, numberOf, type Value, weightOf } from '../expressions/value.ts';
-import type { Snapshot } from '../index/snapshot.ts';
-import { loadAll, loaderOf, type Property } from '../results/loading.ts';
+import { fieldNamed } from '../schema/index-schema.ts';
+import { MultiValue, numberOf, type Value } from '../expressions/value.ts';
+import type { Property } from '../results/loading.ts';
+import type { DocumentValues, Reader } from './document-values.ts';
 import { Properties } from './properties.ts';
-import type { Operation, Result } from './stage.ts';
-
-type Reader = (result: Result) => Value | undefined;
+import type { Operation } from './stage.ts';
 
 export class Documents {
   readonly properties = new Properties();
-  readonly #snapshot: Snapshot;
-  readonly #isMultiValued: boolean;
-  readonly #pacer: Pacer;
+  readonly #values: DocumentValues;
   readonly #append: (operation: Operation) => void;
   /**
    * The slots (indexes into a result's values) that were filled from the index's copy of a SORTABLE field. That copy
@@ -26,15 +20,8 @@ export class Documents {
   readonly #sortValues = new Set<number>();
   #hasLoadedAll = false;
 
-  constructor(
-    snapshot: Snapshot,
-    isMultiValued: boolean,
-    pacer: Pacer,
-    append: (operation: Operation) => void,
-  ) {
-    this.#snapshot = snapshot;
-    this.#isMultiValued = isMultiValued;
-    this.#pacer = pacer;
+  constructor(values: DocumentValues, append: (operation: Operation) => void) {
+    this.#values = values;
     this.#append = append;
   }
 
@@ -43,7 +30,7 @@ export class Documents {
    * load a non-SORTABLE field.
    */
   provide(name: string, mayLoad: boolean): number | undefined {
-    const { schema } = this.#snapshot;
+    const { schema } = this.#values;
     const field = fieldNamed(schema, name);
     if (field === undefined) return undefined;
     const isLoaded = this.#hasLoadedAll && schema.keyType === 'HASH';
@@ -52,7 +39,7 @@ export class Documents {
     const slot = this.properties.add(name);
     if (isLoaded && field.identifier === name) return slot;
     if (isSortable) this.#sortValues.add(slot);
-    this.#fill(slot, isSortable ? this.#sortValueReader(field) : this.#loader(name));
+    this.#fill(slot, isSortable ? this.#values.sortValue(field) : this.#values.loader(name));
     return slot;
   }
 
@@ -61,17 +48,17 @@ export class Documents {
     if (known !== undefined && this.#isFinal(known)) return;
     const slot = known ?? this.properties.add(name);
     this.#sortValues.delete(slot);
-    this.#fill(slot, this.#loader(source));
+    this.#fill(slot, this.#values.loader(source));
   }
 
   loadAll(): void {
     if (this.#hasLoadedAll) return;
     this.#hasLoadedAll = true;
     const isFinal = this.properties.names.map((_, slot) => this.#isFinal(slot));
+    const read = this.#values.all();
     this.#append((result) => {
-      const all = loadAll(this.#documentOf(result), this.#isMultiValued);
+      const all = read(result) as readonly (readonly [string, Value])[]; // See `DocumentValues.all`.
       const others: [string, Value][] = [];
-      this.#pacer.loaded(all);
       for (const [name, value] of all) {
         const slot = this.properties.slotOf(name);
         if (slot === undefined) others.push([name, value]);
@@ -87,7 +74,7 @@ export class Documents {
    * otherwise sort before "9".
    */
   prepareSorting(slot: number): void {
-    const field = fieldNamed(this.#snapshot.schema, this.properties.names[slot] ?? '');
+    const field = fieldNamed(this.#values.schema, this.properties.names[slot] ?? '');
     if (!this.#hasLoadedAll || field?.kind !== 'NUMERIC' || this.properties.applied.has(slot)) return;
     this.#fill(slot, ({ values }) => {
       const value = values[slot];
@@ -105,33 +92,4 @@ export class Documents {
       return true;
     });
   }
-
-  #loader(source: string): Reader {
-    const snapshot = this.#snapshot;
-    if (source === '__key')
-      return ({ docId }) => this.#pacer.loaded(snapshot.keyOf(docId).toString('latin1'));
-    const field = fieldNamed(snapshot.schema, source);
-    if (field !== undefined && snapshot.schema.keyType === 'HASH' && isKeptUnchanged(field))
-      return this.#sortValueReader(field);
-    const load = loaderOf(source, snapshot, this.#isMultiValued);
-    return (result) => this.#pacer.loaded(load(this.#documentOf(result), result.docId));
-  }
-
-  #sortValueReader(field: Field): Reader {
-    const { fields } = this.#snapshot;
-    return ({ docId }) => {
-      const value = fields.sortValueOf(field, docId);
-      this.#pacer.spend(weightOf(value));
-      return value;
-    };
-  }
-
-  #documentOf(result: Result): SearchDocument {
-    this.#pacer.endStep();
-    return (result.document ??= this.#snapshot.documentOf(result.docId));
-  }
 }
-
-/** Whether the index has the value of a hash's field, so that the document need not be opened. */
-const isKeptUnchanged = ({ kind, flags }: Field): boolean =>
-  flags.has('SORTABLE') ? flags.has('UNF') : kind === 'NUMERIC' && !flags.has('NOINDEX');

@@ -7,8 +7,8 @@ import { searchError } from '../errors.ts';
 import { evaluatorOf } from '../expressions/evaluation.ts';
 import { parseExpression } from '../expressions/parser.ts';
 import { isTrue, type Value, weightOf } from '../expressions/value.ts';
-import type { Snapshot } from '../index/snapshot.ts';
 import type { Property } from '../results/loading.ts';
+import type { DocumentValues } from './document-values.ts';
 import { Documents } from './documents.ts';
 import { Grouping } from './grouping.ts';
 import { Properties } from './properties.ts';
@@ -30,6 +30,8 @@ export class Pipeline {
   /** The properties before any GROUPBY. Vector distances come first, then the score of ADDSCORES. */
   readonly firstProperties: Properties;
   properties: Properties;
+  /** The operations before the first SORTBY or LIMIT, if that comes before any GROUPBY. */
+  head: readonly Operation[] | undefined;
   needsTerms = false;
   /** Called for each result that a FILTER drops. */
   onFiltered: () => void = () => undefined;
@@ -38,13 +40,11 @@ export class Pipeline {
   /** The loader of document fields. Undefined after a GROUPBY, because groups have no documents. */
   #documents: Documents | undefined;
 
-  constructor(request: AggregateRequest, snapshot: Snapshot, resources: Resources) {
+  constructor(request: AggregateRequest, values: DocumentValues, resources: Resources) {
     this.#countsAll = request.countsAll;
     this.#resources = resources;
     this.lastStage = new Stage(resources.pacer, request.countsAll);
-    this.#documents = new Documents(snapshot, request.isMultiValued, resources.pacer, (operation) =>
-      this.#append(operation),
-    );
+    this.#documents = new Documents(values, (operation) => this.#append(operation));
     this.properties = this.firstProperties = this.#documents.properties;
     for (const name of request.distanceNames) this.properties.add(name);
     if (request.flags.has('ADDSCORES')) this.properties.add('__score');
@@ -118,9 +118,10 @@ export class Pipeline {
       slot: this.#slotOf(name, true) ?? refuse(`Property \`${name}\` not loaded nor in schema`),
       sign: isDescending ? -1 : 1,
     }));
+    if (count > 0) for (const { slot } of orders ?? []) this.#documents?.prepareSorting(slot);
+    if (this.#documents !== undefined) this.head = [...this.lastStage.operations];
     // With a count of 0 the client wants only the total, so read the whole source and drop every result.
     if (count === 0) return this.#append(() => false);
-    for (const { slot } of orders ?? []) this.#documents?.prepareSorting(slot);
     if (orders !== undefined) this.#endStage(new Sorter(orders, offset + count, this.#resources));
     this.lastStage.limit(offset, count);
   }

@@ -128,6 +128,12 @@ export function lastArrangementOf(steps: readonly PipelineStep[]): Arrangement |
   return last?.kind === 'arrange' ? last : undefined;
 }
 
+/** The SORTBY/LIMIT step before the first GROUPBY, if any. */
+export function firstArrangementOf(steps: readonly PipelineStep[]): Arrangement | undefined {
+  const first = steps.find(({ kind }) => kind === 'arrange' || kind === 'group');
+  return first?.kind === 'arrange' ? first : undefined;
+}
+
 export function openArrangement({ steps }: Plan): Arrangement {
   const last = lastArrangementOf(steps);
   if (last !== undefined) return last;

@@ -76,7 +76,9 @@ export class Sorter {
       if (order !== 0) return order;
       lastSign = sign;
     }
-    return lastSign === 0 ? b.score - a.score : lastSign * (a.docId - b.docId);
+    if (lastSign === 0) return b.score - a.score;
+    const { compareDocs } = this.#resources;
+    return lastSign * (compareDocs === undefined || a.docId === b.docId ? a.docId - b.docId : compareDocs(a.docId, b.docId));
   }
 
   #remove(place: number): Result {

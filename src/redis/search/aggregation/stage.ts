@@ -13,6 +13,8 @@ export interface Resources {
   readonly memory: MemoryAccount;
   readonly pacer: Pacer;
   readonly random: Prng;
+  /** The order of documents that are otherwise equal, if it is not that of their doc ids. */
+  readonly compareDocs?: ((docId: number, otherDocId: number) => number) | undefined;
 }
 
 const RESULT_BYTES = 160;

@@ -1,7 +1,9 @@
 /** The context that is passed to the handler of each FT.* command. */
 import type { Reply } from '../../../common/reply.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
 import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
 import type { IndexManager } from '../index/index-manager.ts';
+import type { PartitionScope } from '../index/snapshot-builder.ts';
 import type { Step } from '../steps.ts';
 import type { SearchState } from './search-state.ts';
 
@@ -18,6 +20,9 @@ export interface SearchHost {
    * expiry that is not in the replication log yet.
    */
   isTentative(writeSet: WriteSet): boolean;
+  /** These two are set for a query of a ring. The settings are those of partition 0. */
+  readonly scope?: PartitionScope;
+  readonly settings?: SearchSettings;
   /** Takes a snapshot of all data, valid until it is closed. */
   freeze(): ReadView & { close(): void };
 }
@@ -44,5 +49,5 @@ export type SearchCommand = (call: Call) => Reply;
 /** The length at which `argAt` truncates: longer than any name or keyword, and short enough for a record's key. */
 const ARG_BYTES_MAX = 1_010;
 
-export const argAt = ({ args }: Call, index: number): string =>
+export const argAt = ({ args }: Pick<Call, 'args'>, index: number): string =>
   args[index]?.toString('latin1', 0, ARG_BYTES_MAX) ?? '';

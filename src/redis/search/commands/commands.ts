@@ -6,7 +6,8 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { isStepped, stepIn, IS_BUILDING, interimReply, notingWait, QUEUED, type Step } from '../steps.ts';
+import { NEEDS_GATEWAY, RING_TOO_EARLY } from '../errors.ts';
+import { isStepped, needsDocuments, stepIn, IS_BUILDING, interimReply, notingWait, QUEUED, type Step } from '../steps.ts';
 import { type SearchCommand, type SearchHost, type Call, argAt } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as schemas from './schemas.ts';
@@ -54,6 +55,7 @@ function replyTo(args: readonly Buffer[], writeSet: WriteSet, host: SearchHost):
   const name = argument(args, 0).toString('latin1').toLowerCase();
   const command = COMMANDS.get(name);
   invariant(command !== undefined, 'each row of search has a function');
+  if (writeSet.holdsAll !== true) checkInRing(name, writeSet);
   const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(args[1]);
   const call = { name, args, writeSet, host, step };
   if (step !== undefined && keepsWaiting(call, step)) return interimReply('wait', step.progress);
@@ -65,6 +67,12 @@ function replyTo(args: readonly Buffer[], writeSet: WriteSet, host: SearchHost):
   // Copy the arguments, because a job outlives the request's buffer.
   if (step !== undefined) call.args = keptArgs(args.toSpliced(1, 1));
   return command(call);
+}
+
+/** In a ring, a slave runs only the commands on the catalog, which is in partition 0 (protocol, Q21). */
+function checkInRing(name: string, writeSet: WriteSet): void {
+  if (!writeSet.supports('ring-search')) throw RING_TOO_EARLY;
+  if (needsDocuments(name)) throw NEEDS_GATEWAY;
 }
 
 /** `call.args` still has the step marker before the name of the index. */

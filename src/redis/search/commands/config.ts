@@ -4,7 +4,7 @@
  */
 import { OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
-import type { SearchSettings } from '../../keyspace/configured.ts';
+import type { Configured, SearchSettings } from '../../keyspace/configured.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { commandIn, SETTINGS_KEY, store } from '../catalog.ts';
@@ -18,13 +18,14 @@ const OPTIONS = new Map(SEARCH_OPTIONS.map((one) => [one.option, one]));
 
 const FIXED = new Map(FIXED_SEARCH_OPTIONS.map(([option, , value]) => [option, value]));
 
-const defaultsOf = ({ configured }: WriteSet): SearchSettings => configured?.search ?? SEARCH_SETTINGS_PRESET;
+const defaultsOf = ({ configured }: Pick<WriteSet, 'configured'>): SearchSettings => configured?.search ?? SEARCH_SETTINGS_PRESET;
 
-export function settingsOf(writeSet: WriteSet): SearchSettings {
-  const record = writeSet.find(SETTINGS_KEY)?.value;
-  return record === undefined
-    ? defaultsOf(writeSet)
-    : { ...defaultsOf(writeSet), ...storedSettingsIn(record) };
+export const settingsOf = ({ host, writeSet }: Call): SearchSettings =>
+  host.settings ?? settingsWith(writeSet.find(SETTINGS_KEY)?.value, writeSet.configured);
+
+/** The server's settings, overruled by those in the record of FT.CONFIG. */
+export function settingsWith(record: Buffer | undefined, configured: Configured | undefined): SearchSettings {
+  return record === undefined ? defaultsOf({ configured }) : { ...defaultsOf({ configured }), ...storedSettingsIn(record) };
 }
 
 export function storedSettingsIn(record: Buffer | undefined): Partial<SearchSettings> {
@@ -40,7 +41,7 @@ export function storedSettingsIn(record: Buffer | undefined): Partial<SearchSett
 export const ftConfig: SearchCommand = (call) => {
   const action = argAt(call, 1).toUpperCase();
   const name = argAt(call, 2).toUpperCase();
-  if (action === 'GET') return get(settingsOf(call.writeSet), name);
+  if (action === 'GET') return get(settingsOf(call), name);
   if (action === 'SET') return set(call, name);
   throw unsupported(`FT.CONFIG ${action}`);
 };

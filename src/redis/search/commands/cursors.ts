@@ -1,6 +1,6 @@
 /**
  * The cursors of FT.AGGREGATE (protocol, Q15). All of a cursor's rows are computed when it is opened, and kept in the
- * memory of the partition's owner. So a read either returns rows of that one snapshot, or fails with `Cursor not
+ * memory of the partition's owner, or of a ring's gateway. So a read either returns rows of that one snapshot, or fails with `Cursor not
  * found`.
  */
 import { fault, shortage } from '../../../common/fault.ts';
@@ -78,6 +78,19 @@ export class Cursors {
 
   countOf(index: string): number {
     return [...this.#open.values()].filter(({ schema }) => schema.name === index).length;
+  }
+
+  /** The reply to FT.AGGREGATE. With WITHCURSOR, it opens a cursor unless the first page is the last. */
+  *firstPage(
+    results: Pick<Opening, 'schema' | 'rows'>,
+    cursor: Pick<Opening, 'count' | 'maxIdleMs'> | undefined,
+    memory: MemoryAccount,
+    random: Prng,
+  ): Work<Reply> {
+    const { rows } = results;
+    const page = yield* rows.page(0, Math.min(rows.length, cursor?.count ?? Infinity));
+    if (cursor === undefined) return page;
+    return [page, rows.length < cursor.count ? 0 : this.open({ ...results, ...cursor }, memory, random)];
   }
 
   /** Returns the cursor's id. The cursor takes over the memory of its query. */

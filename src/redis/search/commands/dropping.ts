@@ -9,7 +9,7 @@ import { OK, type Reply } from '../../../common/reply.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { wrongArity } from '../../resp/errors.ts';
 import { catalogOf, schemaKeyOf, isAliasKey, store } from '../catalog.ts';
-import { searchError } from '../errors.ts';
+import { NEEDS_GATEWAY, searchError } from '../errors.ts';
 import { SnapshotBuilder } from '../index/snapshot-builder.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { SEARCH_SETTINGS_PRESET } from '../settings.ts';
@@ -18,17 +18,17 @@ import type { Work } from '../work.ts';
 import { type Call, type SearchCommand, argAt } from './call.ts';
 import { jobOf, builderOf } from './querying.ts';
 import { runJob } from './running.ts';
-import { aliasedIn, checkParsed, type Target, targetOf } from './target.ts';
+import { aliasedIn, checkParsed, type Target, targetOf, UNKNOWN_INDEX } from './target.ts';
 import { isVisible } from '../index/visible-docs.ts';
 
 /** A batch must delete more keys than all clients can write in one event-loop turn, or a drop might never end. */
 const BATCH = { keys: 2_048, bytes: 4 << 20 };
 
-const CHANGED = searchError(
+export const CHANGED = searchError(
   'ERR the index was changed, or its database swapped, while its documents were being deleted: some of them are gone',
 );
 
-const OTHER_DATABASE = new CommandError(
+export const OTHER_DATABASE = new CommandError(
   definiteError('the documents of an index are in database 0: SELECT 0 to delete them'),
 );
 
@@ -38,7 +38,7 @@ export const ftDrop: SearchCommand = (call) => {
   if (target !== undefined)
     return deletesDocuments(call) ? dropWithDocuments(call, target) : dropSchema(call, target);
   if (call.name.endsWith('ifx')) return OK;
-  throw searchError('Unknown Index name');
+  throw searchError(UNKNOWN_INDEX);
 };
 
 /** Some clients send an empty string when there is no option. */
@@ -52,7 +52,7 @@ function deletesDocuments(call: Call): boolean {
 
 function dropSchema({ writeSet, host }: Call, { schema: { name } }: Target): Reply {
   host.state.temporaryIndexes.delete(name);
-  for (const [record, { value }] of catalogOf(writeSet.allKeys()))
+  for (const [record, { value }] of catalogOf(writeSet.partitionKeys()))
     if (isAliasKey(record) && aliasedIn(value) === name) store(writeSet, record, undefined);
   store(writeSet, schemaKeyOf(name), undefined);
   return OK;
@@ -60,6 +60,7 @@ function dropSchema({ writeSet, host }: Call, { schema: { name } }: Target): Rep
 
 function dropWithDocuments(call: Call, target: Target): Reply {
   const { step, host } = call;
+  if (call.writeSet.holdsAll !== true) throw NEEDS_GATEWAY;
   checkParsed(target);
   if (call.writeSet.database !== 0) throw OTHER_DATABASE;
   // Between two batches, the name may be reassigned to another index, or SWAPDB may swap in other data. The drop must
@@ -80,14 +81,30 @@ function dropWithDocuments(call: Call, target: Target): Reply {
 
 /** Returns true if no document is left. In a transaction or script (no `step`), one batch deletes all documents. */
 function* deleteBatch({ writeSet, step }: Call, snapshot: Snapshot): Work<boolean> {
-  const { visible, end } = snapshot;
   let deleted = 0;
-  for (let docId = 0; docId < end; docId += visible[docId >>> 5] === 0 ? 32 : 1) {
-    if (!isVisible(visible, docId)) continue;
+  for (const name of keysOf(snapshot)) {
     if (step !== undefined && (deleted >= BATCH.keys || writeSet.writtenBytes >= BATCH.bytes)) return false;
-    writeSet.delete(key(snapshot.keyOf(docId)));
+    writeSet.delete(key(name));
     deleted += 1;
     yield;
   }
   return true;
+}
+
+/** The keys of the next batch, for a ring's gateway to delete. */
+export function* batchOf(snapshot: Snapshot): Work<readonly Buffer[]> {
+  const names: Buffer[] = [];
+  let bytes = 0;
+  for (const name of keysOf(snapshot)) {
+    bytes += name.length;
+    if (names.push(name) >= BATCH.keys || bytes >= BATCH.bytes) break;
+    yield;
+  }
+  return names;
+}
+
+function* keysOf(snapshot: Snapshot): Iterable<Buffer> {
+  const { visible, end } = snapshot;
+  for (let docId = 0; docId < end; docId += visible[docId >>> 5] === 0 ? 32 : 1)
+    if (isVisible(visible, docId)) yield snapshot.keyOf(docId);
 }

@@ -53,7 +53,7 @@ export function awaitedIndexOf(call: Call, target: Target): SearchIndex | undefi
 function usesAny(call: Call, schema: IndexSchema, fields: readonly Field[]): boolean {
   const names = new Set<string | undefined>(fields.map(({ name }) => name));
   if (call.name === 'ft.search') {
-    const request = parseSearch(call.args, schema, settingsOf(call.writeSet));
+    const request = parseSearch(call.args, schema, settingsOf(call));
     const shown = request.content?.properties.map(({ source }) => source) ?? [];
     return (
       [request.sortBy?.name, ...shown].some((name) => names.has(name)) || searchesAny(request, schema, fields)
@@ -62,9 +62,9 @@ function usesAny(call: Call, schema: IndexSchema, fields: readonly Field[]): boo
   const pipelineUses = (request: AggregateRequest): boolean =>
     request.steps.flatMap(namesIn).some((name) => names.has(name)) || searchesAny(request, schema, fields);
   if (call.name === 'ft.aggregate')
-    return pipelineUses(parseAggregate(call.args, schema, settingsOf(call.writeSet)));
+    return pipelineUses(parseAggregate(call.args, schema, settingsOf(call)));
   if (call.name === 'ft.hybrid') {
-    const request = parseHybrid(call.args, schema, settingsOf(call.writeSet));
+    const request = parseHybrid(call.args, schema, settingsOf(call));
     return pipelineUses(request) || searchesAny({ ...request, query: request.vectorQuery }, schema, fields);
   }
   if (call.name === 'ft.tagvals') return names.has(call.args[2]?.toString('latin1'));

@@ -4,7 +4,9 @@
  * FT.ALTER, when the former index has the count (protocol, Q10).
  */
 import type { Reply } from '../../../common/reply.ts';
-import { infoOf } from '../schema/info.ts';
+import { FailureCounts } from '../index/failure-counts.ts';
+import { type IndexStats, infoOf } from '../schema/info.ts';
+import type { Cursors } from './cursors.ts';
 import type { Segment } from '../index/segment.ts';
 import { SnapshotBuilder } from '../index/snapshot-builder.ts';
 import type { SearchIndex } from '../index/search-index.ts';
@@ -39,38 +41,34 @@ export const ftInfo: SearchCommand = (call) => {
     return infoReply(call, target, index.segment, { documents: index.segment.live.count, progress });
   }
   const { segment } = builder;
-  const isFormer = segment.isFilled && segment !== index?.segment;
-  const reached = index === undefined ? 0 : (progress ?? CATCHING_UP);
+  const reached = progressOf(call, target, segment);
   function* query({ count }: Snapshot): Work<Reply> {
-    return infoReply(call, target, segment, { documents: count, progress: isFormer ? reached : undefined });
+    return infoReply(call, target, segment, { documents: count, progress: reached });
   }
-  return runJob(call, jobOf(host, builder, { settings: settingsOf(writeSet), timeoutMs: 0, query }));
+  return runJob(call, jobOf(host, builder, { settings: settingsOf(call), timeoutMs: 0, query }));
 };
 
-function infoReply(
-  {
-    host: {
-      state: { cursors },
-    },
-  }: Call,
-  target: Target,
-  { fields, end, memory }: Segment,
-  counts: { readonly documents: number; readonly progress: number | undefined },
-): Reply {
+/** The progress of the build after FT.ALTER, if the segment that answers is the former one. */
+export function progressOf({ host, writeSet }: Call, { index }: Target, segment: Segment): number | undefined {
+  if (!segment.isFilled || segment === index?.segment) return undefined;
+  return index === undefined ? 0 : (host.indexesFor(writeSet)?.progressOf(index) ?? CATCHING_UP);
+}
+
+type OwnStats = Omit<IndexStats, 'documents' | 'progress' | 'cursors'>;
+
+export function statsOf({ host }: Call, target: Target, { fields, end, memory }: Segment): OwnStats {
   noteUse(target);
-  const { schema, index } = target;
-  const { uses = 1, dialects = new Set<number>(), failures, fieldFailures = new Map() } = index ?? {};
-  return infoOf(schema, {
-    docCount: end,
-    bytes: memory.bytes,
-    indexingMs: 0,
-    uses,
-    dialects,
-    cursors: { ofIndex: cursors.countOf(schema.name), ofIndexMax: CURSORS_MAX, all: cursors.size },
-    failures,
-    fieldFailures,
-    isOutOfMemory: false,
-    ...fields.stats,
-    ...counts,
-  });
+  const { uses = 1, dialects = new Set<number>(), failures = new FailureCounts() } = target.index ?? {};
+  return { docCount: end, bytes: memory.bytes, uses, dialects, ...failures.in(host.scope?.partitions), ...fields.stats };
+}
+
+export const cursorStatsOf = (cursors: Cursors, name: string): IndexStats['cursors'] => ({
+  ofIndex: cursors.countOf(name),
+  ofIndexMax: CURSORS_MAX,
+  all: cursors.size,
+});
+
+function infoReply(call: Call, target: Target, segment: Segment, counts: Pick<IndexStats, 'documents' | 'progress'>): Reply {
+  const cursors = cursorStatsOf(call.host.state.cursors, target.schema.name);
+  return infoOf(target.schema, { cursors, ...statsOf(call, target, segment), ...counts });
 }

@@ -4,7 +4,7 @@ import { wrongArity } from '../../resp/errors.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
 import { aggregate, parseAggregate } from '../aggregation/aggregate.ts';
-import { fieldNamed } from '../schema/index-schema.ts';
+import { fieldNamed, type IndexSchema, type TagField } from '../schema/index-schema.ts';
 import { searchError, unsupported } from '../errors.ts';
 import { hybrid } from '../hybrid/hybrid.ts';
 import { parseHybrid } from '../hybrid/request.ts';
@@ -13,10 +13,10 @@ import { parseSearch, search } from '../results/search.ts';
 import type { Work } from '../work.ts';
 import { type Call, type SearchCommand, argAt } from './call.ts';
 import { settingsOf } from './config.ts';
-import type { Cursor } from './cursors.ts';
+import type { Cursors } from './cursors.ts';
 import { runQuery } from './querying.ts';
 import { QUERY_MS_MAX, runJob } from './running.ts';
-import { checkAccess, type Target, queried } from './target.ts';
+import { type Asker, checkAccess, type Target, queried, UNKNOWN_INDEX } from './target.ts';
 
 export function noteUse({ index }: Target, dialect?: number): void {
   if (index === undefined) return;
@@ -26,7 +26,7 @@ export function noteUse({ index }: Target, dialect?: number): void {
 
 export const ftSearch: SearchCommand = (call) => {
   const target = queried(call);
-  const settings = settingsOf(call.writeSet);
+  const settings = settingsOf(call);
   const request = parseSearch(call.args, target.schema, settings);
   const query = (snapshot: Snapshot): Work<Reply> => {
     noteUse(target, request.dialect);
@@ -39,16 +39,12 @@ export const ftAggregate: SearchCommand = (call) => {
   const target = queried(call);
   const { schema } = target;
   const { random } = call.writeSet;
-  const settings = settingsOf(call.writeSet);
+  const settings = settingsOf(call);
   const request = parseAggregate(call.args, schema, settings);
   function* query(snapshot: Snapshot): Work<Reply> {
     noteUse(target, request.dialect);
-    const { cursor } = request;
     const rows = yield* aggregate(request, snapshot, random);
-    const page = yield* rows.page(0, Math.min(rows.length, cursor?.count ?? Infinity));
-    if (cursor === undefined) return page;
-    if (rows.length < cursor.count) return [page, 0];
-    return [page, call.host.state.cursors.open({ schema, rows, ...cursor }, snapshot.memory, random)];
+    return yield* call.host.state.cursors.firstPage({ schema, rows }, request.cursor, snapshot.memory, random);
   }
   return runQuery(call, { target, settings, timeoutMs: request.timeoutMs, query });
 };
@@ -56,7 +52,7 @@ export const ftAggregate: SearchCommand = (call) => {
 export const ftHybrid: SearchCommand = (call) => {
   const target = queried(call);
   const { random } = call.writeSet;
-  const settings = settingsOf(call.writeSet);
+  const settings = settingsOf(call);
   const request = parseHybrid(call.args, target.schema, settings);
   const query = (snapshot: Snapshot): Work<Reply> => {
     noteUse(target, request.dialect);
@@ -66,9 +62,18 @@ export const ftHybrid: SearchCommand = (call) => {
 };
 
 export const ftCursor: SearchCommand = (call) => {
-  const { cursors } = call.host.state;
+  const { step, host } = call;
+  const work = cursorWorkOf(call, host.state.cursors, step?.token);
+  const nothing = (): void => undefined;
+  const deadline = host.state.clock() + QUERY_MS_MAX;
+  return runJob(call, { work, deadline, isSound: () => true, preserve: nothing, close: nothing });
+};
+
+/** `token` is the same only for repetitions of one command. */
+export function* cursorWorkOf(call: Asker & Pick<Call, 'args'>, cursors: Cursors, token: string | undefined): Work<Reply> {
+  const { args } = call;
   const action = argAt(call, 1).toUpperCase();
-  const id = integerOf(argument(call.args, 3));
+  const id = integerOf(argument(args, 3));
   if (id === undefined) throw searchError('Bad cursor ID');
   if (action === 'GC') return cursors.forgetIdle();
   if (action !== 'READ' && action !== 'DEL') throw searchError('Unknown subcommand');
@@ -76,33 +81,31 @@ export const ftCursor: SearchCommand = (call) => {
   if (cursor === undefined)
     throw searchError(action === 'READ' ? 'Cursor not found' : 'Cursor does not exist');
   checkAccess(call, cursor.schema, 'read');
-  if (action === 'READ') return readCursor(call, cursor);
-  cursors.close(cursor);
-  return OK;
-};
-
-function readCursor(call: Call, cursor: Cursor): Reply {
-  const { args, step, host } = call;
-  // A transaction or script may be evaluated twice, which would advance the cursor twice. Only a standalone command has
-  // a unique token (`step.token`) by which the cursor detects a repeat.
-  if (step === undefined) throw unsupported('FT.CURSOR READ in a transaction or script');
+  if (action === 'DEL') {
+    cursors.close(cursor);
+    return OK;
+  }
+  // A transaction or script may be evaluated twice, which would advance the cursor twice.
+  if (token === undefined) throw unsupported('FT.CURSOR READ in a transaction or script');
   const count = args.length === 4 ? 0 : integerOf(argument(args, 5));
   if (count === undefined || count < 0) throw searchError('Bad value for COUNT');
   if (count > 0) cursor.count = Number(count);
-  const work = host.state.cursors.read(cursor, step.token);
-  const nothing = (): void => undefined;
-  const deadline = host.state.clock() + QUERY_MS_MAX;
-  return runJob(call, { work, deadline, isSound: () => true, preserve: nothing, close: nothing });
+  return yield* cursors.read(cursor, token);
+}
+
+export function tagFieldOf(args: readonly Buffer[], schema: IndexSchema): TagField {
+  const field = fieldNamed(schema, argument(args, 2).toString('latin1'));
+  if (field?.kind !== 'TAG') throw searchError(field === undefined ? 'No such field' : 'Not a tag field');
+  return field;
 }
 
 export const ftTagvals: SearchCommand = (call) => {
   if (call.args.length !== 3) return wrongArity(call.name);
-  const target = queried(call, 'Unknown Index name');
-  const field = fieldNamed(target.schema, argument(call.args, 2).toString('latin1'));
-  if (field?.kind !== 'TAG') throw searchError(field === undefined ? 'No such field' : 'Not a tag field');
+  const target = queried(call, UNKNOWN_INDEX);
+  const field = tagFieldOf(call.args, target.schema);
   return runQuery(call, {
     target,
-    settings: settingsOf(call.writeSet),
+    settings: settingsOf(call),
     *query(snapshot) {
       return new Members(yield* snapshot.fields.tags(field).values(snapshot));
     },

@@ -67,7 +67,7 @@ export function builderOf(call: Call, target: Target): SnapshotBuilder | Simple 
     host.state.awaited.add(index);
     return interimReply('wait', step.progress);
   }
-  const builder = new SnapshotBuilder(index.segment, writeSet, keys.changed);
+  const builder = new SnapshotBuilder(index.segment, writeSet, keys.changed, host.scope);
   return step !== undefined && host.isTentative(writeSet) ? again() : builder;
 }
 

@@ -24,7 +24,7 @@ const SHARE_MS_MIN = 1;
 export const QUERY_MS_MAX = 300_000;
 
 /** A timeout is an error here. RediSearch by default returns a partial result, which looks like a complete one. */
-const TIMED_OUT = searchError('Timeout limit was reached');
+export const TIMED_OUT = searchError('Timeout limit was reached');
 
 export const TOO_SLOW = new CommandError(
   fault(

@@ -110,7 +110,7 @@ export const ftAliasDelIfPresent: SearchCommand = (call) =>
   indexOfAlias(call, argAt(call, 1)) === undefined ? OK : ftAliasDel(call);
 
 export const ftList: SearchCommand = (call) => {
-  const names = catalogOf(call.writeSet.allKeys()).flatMap(([key]) =>
+  const names = catalogOf(call.writeSet.partitionKeys()).flatMap(([key]) =>
     isSchemaKey(key) ? [nameIn(key)] : [],
   );
   const isShown = (name: string): boolean =>
@@ -120,5 +120,5 @@ export const ftList: SearchCommand = (call) => {
 
 export const ftCatalog: SearchCommand = (call) => {
   checkAccess(call, ALL_KEYS, 'read');
-  return commandsIn(catalogOf(call.writeSet.allKeys()));
+  return commandsIn(catalogOf(call.writeSet.partitionKeys()));
 };

@@ -21,6 +21,12 @@ export interface Target {
 /** Changing an index changes what its readers find, so it requires permission to write the indexed keys. */
 export type Access = 'read' | 'write';
 
+/** The error of the older commands for an index that does not exist. */
+export const UNKNOWN_INDEX = 'Unknown Index name';
+
+/** Who sends which command. */
+export type Asker = Pick<Call, 'name'> & { readonly writeSet: Pick<Call['writeSet'], 'user'> };
+
 const NO_PERMISSION = new CommandError(
   new Failure('NOPERM User does not have the required permissions to query the index'),
 );
@@ -64,17 +70,17 @@ export function queried(call: Call, missing?: string): Target {
 }
 
 /** Must be called before a command uses the fields or the documents of an index. */
-export function checkParsed({ schema: { parseError } }: Target): void {
+export function checkParsed({ schema: { parseError } }: Pick<Target, 'schema'>): void {
   if (parseError !== undefined) throw parseError;
 }
 
-export function checkAccess(call: Call, schema: Pick<IndexSchema, 'prefixes'>, access: Access): void {
+export function checkAccess(call: Asker, schema: Pick<IndexSchema, 'prefixes'>, access: Access): void {
   if (!mayAccess(call, schema, access)) throw NO_PERMISSION;
 }
 
 /** A single ACL selector must allow the command, database 0, and every key under the prefixes (protocol, Q16). */
 export function mayAccess(
-  { writeSet: { user }, name }: Call,
+  { writeSet: { user }, name }: Asker,
   { prefixes }: Pick<IndexSchema, 'prefixes'>,
   access: Access,
 ): boolean {

@@ -4,7 +4,7 @@ import type { DocIdList, VisibleDocs } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Pattern } from '../query/query.ts';
 import { Dictionary } from '../structures/dictionary.ts';
-import { expand, withPrefix } from '../structures/expansion.ts';
+import { expand, type Expansion, withPrefix } from '../structures/expansion.ts';
 import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { PostingLists } from '../structures/posting-lists.ts';
 import { hasVisibleDoc, type Scope } from '../structures/doc-id-lists.ts';
@@ -49,20 +49,21 @@ export class TagIndex {
       }
   }
 
-  /**
-   * Returns a doc id list for each tag that matches the pattern and occurs in the snapshot. The lists may also contain
-   * docs that are not visible in the snapshot.
-   */
-  *listsOf(
-    { kind, text }: Pattern,
-    snapshot: Scope & Pick<VisibleDocs, 'settings'>,
-  ): Work<{ lists: DocIdList[]; isCut: boolean }> {
+  get dictionary(): Pick<Dictionary, 'idOf' | 'textOf'> {
+    return this.#tags;
+  }
+
+  /** Finds the tags that match the pattern and occur in the snapshot. */
+  expand({ kind, text }: Pattern, snapshot: Scope & Pick<VisibleDocs, 'settings'>): Work<Expansion> {
     const cut = kind === 'term' ? text.slice(0, TAG_BYTES_MAX) : text;
     const pattern = { kind, text: this.#isCaseSensitive ? cut : lowerCaseOf(cut) };
     const isWanted = (id: number): boolean => hasVisibleDoc(this.#docIds.of(id), snapshot);
-    const { ids, isCut } = yield* expand(this.#tags, pattern, snapshot.settings, isWanted);
-    snapshot.memory.take(ids.length * VIEW_BYTES);
-    return { lists: ids.map((id) => this.#docIds.of(id)), isCut };
+    return expand(this.#tags, pattern, snapshot.settings, isWanted);
+  }
+
+  /** The docs that have a tag, also those that are no longer visible. */
+  docIdsOf(id: number): DocIdList {
+    return this.#docIds.of(id);
   }
 
   /** The tags of the visible docs, in byte order. */

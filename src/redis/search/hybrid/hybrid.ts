@@ -1,11 +1,12 @@
 /** FT.HYBRID: runs a text query and a vector query on one snapshot, and sends their best results through a pipeline. */
 import { Double, Pairs, type Reply } from '../../../common/reply.ts';
 import type { Prng } from '../../../common/util/prng.ts';
-import { type Found, runPipeline } from '../aggregation/aggregate.ts';
+import { type Found, inputOf, type PipelineInput, runPipeline } from '../aggregation/aggregate.ts';
 import { Result } from '../aggregation/stage.ts';
 import { compareSortKeys } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
-import { match } from '../matching/matches.ts';
+import { match, type Matches } from '../matching/matches.ts';
+import { tiesAmong } from '../results/order.ts';
 import { sortedPlaces } from '../results/sorting.ts';
 import { textOf } from '../schema/info.ts';
 import type { Work } from '../work.ts';
@@ -23,20 +24,34 @@ const SIMILARITIES: Readonly<Record<HybridRequest['metric'], (distance: number) 
 /** The memory of a hit, and of its merged result. */
 const HIT_BYTES = 256;
 
-interface Ranking {
-  /** By doc id. */
-  readonly hits: ReadonlyMap<number, Hit>;
+/** A doc with its score, or its distance. */
+export interface Ranked {
+  readonly docId: number;
+  readonly value: number;
+}
+
+/** The best results of both queries, in their order. */
+export interface Rankings {
+  readonly text: readonly Ranked[];
+  readonly vectors: readonly Ranked[];
   readonly warnings: readonly string[];
 }
 
-export function* hybrid(
+export function hybrid(request: HybridRequest, snapshot: Snapshot, random: Prng, clock: () => number): Work<Reply> {
+  return fuse(request, inputOf(request, snapshot, random), rankingsOf(request, snapshot), clock);
+}
+
+export function* fuse(
   request: HybridRequest,
-  snapshot: Snapshot,
-  random: Prng,
+  input: Omit<PipelineInput, 'find'>,
+  rankings: Work<Rankings>,
   clock: () => number,
 ): Work<Reply> {
   const beganAt = clock();
-  const results = yield* runPipeline(request, snapshot, random, (slots) => merged(request, snapshot, slots));
+  function* find(slots: number): Work<Found> {
+    return merged(request, yield* rankings, input, slots);
+  }
+  const results = yield* runPipeline(request, { find, ...input });
   const warnings = results.failure === undefined ? results.warnings : [results.failure];
   return new Pairs([
     ['total_results', results.total],
@@ -46,58 +61,54 @@ export function* hybrid(
   ]);
 }
 
-/** The best come first, and of equal ones the older. */
-function* merged(request: HybridRequest, snapshot: Snapshot, slots: number): Work<Found> {
-  const { combination, textScoreName, vectorScoreName } = request;
-  const text = yield* textRankingOf(request, snapshot);
-  const vectors = yield* vectorRankingOf(request, snapshot);
-  snapshot.memory.take((text.hits.size + vectors.hits.size) * HIT_BYTES);
-  const rows = Array.from(new Set([...text.hits.keys(), ...vectors.hits.keys()]), (docId) => ({
+/** The best come first, and of equal ones the older, or in a ring the one with the lower key. */
+function merged(
+  { combination, textScoreName, vectorScoreName, metric }: HybridRequest,
+  rankings: Rankings,
+  { memory, compareDocs = (a, b) => a - b }: Pick<PipelineInput, 'memory' | 'compareDocs'>,
+  slots: number,
+): Found {
+  memory.take((rankings.text.length + rankings.vectors.length) * HIT_BYTES);
+  const text = hitsOf(rankings.text, (score) => score);
+  const vectors = hitsOf(rankings.vectors, SIMILARITIES[metric]);
+  const rows = Array.from(new Set([...text.keys(), ...vectors.keys()]), (docId) => ({
     docId,
-    score: combinedScoreOf(combination, text.hits.get(docId), vectors.hits.get(docId)),
-  })).sort((one, other) => compareSortKeys(one.score, other.score, -1) || one.docId - other.docId);
+    score: combinedScoreOf(combination, text.get(docId), vectors.get(docId)),
+  })).sort((one, other) => compareSortKeys(one.score, other.score, -1) || compareDocs(one.docId, other.docId));
   return {
     length: rows.length,
-    warnings: [...new Set([...text.warnings, ...vectors.warnings])],
+    warnings: rankings.warnings,
     resultAt(place) {
       const { docId, score } = rows[place] ?? { docId: 0, score: 0 };
       const result = Object.assign(new Result(docId, slots), { score });
       let slot = 0;
-      if (textScoreName !== undefined) result.values[slot++] = text.hits.get(docId)?.score;
-      if (vectorScoreName !== undefined) result.values[slot++] = vectors.hits.get(docId)?.score;
+      if (textScoreName !== undefined) result.values[slot++] = text.get(docId)?.score;
+      if (vectorScoreName !== undefined) result.values[slot++] = vectors.get(docId)?.score;
       if (combination.scoreName !== undefined) result.values[slot] = score;
       return result;
     },
   };
 }
 
-function* textRankingOf(
-  { query, matchOptions, combination }: HybridRequest,
-  snapshot: Snapshot,
-): Work<Ranking> {
-  const matches = yield* match(query, matchOptions, snapshot);
-  const scores = yield* matches.scores();
-  const byScore = (a: number, b: number): number => compareSortKeys(scores[a], scores[b], -1) || a - b;
-  const best = yield* sortedPlaces(scores.length, combination.window, byScore, snapshot.memory);
-  return { hits: hitsOf(best, matches.docIds, (place) => scores[place] ?? 0), warnings: matches.warnings };
+export function* rankingsOf(request: HybridRequest, snapshot: Snapshot): Work<Rankings> {
+  const { query, vectorQuery, matchOptions, combination } = request;
+  function* best({ docIds }: Matches, valueAt: (place: number) => number, sign: number): Work<Ranked[]> {
+    const ties = tiesAmong(docIds, snapshot);
+    const compare = (a: number, b: number): number => compareSortKeys(valueAt(a), valueAt(b), sign) || ties(a, b);
+    const places = yield* sortedPlaces(docIds.length, combination.window, compare, snapshot.memory);
+    return Array.from(places, (place) => ({ docId: docIds[place] ?? 0, value: valueAt(place) }));
+  }
+  const words = yield* match(query, matchOptions, snapshot);
+  const scores = yield* words.scores();
+  const text = yield* best(words, (place) => scores[place] ?? 0, -1);
+  const near = yield* match(vectorQuery, matchOptions, snapshot);
+  const vectors = yield* best(near, (place) => near.distances.get(DISTANCE)?.(place) ?? NaN, 1);
+  return {
+    text,
+    vectors: vectors.filter(({ value }) => !Number.isNaN(value)),
+    warnings: [...new Set([...words.warnings, ...near.warnings])],
+  };
 }
 
-function* vectorRankingOf(request: HybridRequest, snapshot: Snapshot): Work<Ranking> {
-  const { vectorQuery, matchOptions, combination, metric } = request;
-  const { docIds, distances, warnings } = yield* match(vectorQuery, matchOptions, snapshot);
-  const distanceAt = (place: number): number => distances.get(DISTANCE)?.(place) ?? NaN;
-  const byDistance = (a: number, b: number): number =>
-    compareSortKeys(distanceAt(a), distanceAt(b), 1) || a - b;
-  const best = yield* sortedPlaces(docIds.length, combination.window, byDistance, snapshot.memory);
-  const measured = best.filter((place) => !Number.isNaN(distanceAt(place)));
-  return { hits: hitsOf(measured, docIds, (place) => SIMILARITIES[metric](distanceAt(place))), warnings };
-}
-
-const hitsOf = (
-  places: Uint32Array,
-  docIds: ArrayLike<number>,
-  scoreAt: (place: number) => number,
-): Ranking['hits'] =>
-  new Map(
-    Array.from(places, (place, index) => [docIds[place] ?? 0, { rank: index + 1, score: scoreAt(place) }]),
-  );
+const hitsOf = (ranking: readonly Ranked[], scoreOf: (value: number) => number): ReadonlyMap<number, Hit> =>
+  new Map(ranking.map(({ docId, value }, index) => [docId, { rank: index + 1, score: scoreOf(value) }]));

@@ -12,14 +12,7 @@ import type { LiveDocs } from './live-docs.ts';
 
 const BLOCK_DOCS = 256;
 
-export interface DueDocs {
-  /** The docs whose whole document has expired. */
-  readonly gone: readonly number[];
-  /** The docs of hashes in which some fields have expired. */
-  readonly changed: readonly number[];
-}
-
-const NONE: DueDocs = { gone: [], changed: [] };
+const NONE: readonly number[] = [];
 
 const sooner = (one: number, other: number): number =>
   one === NEVER || other === NEVER ? one + other : Math.min(one, other);
@@ -68,24 +61,24 @@ export class Expiries {
     if (this.#firsts.at(docId) !== NEVER) this.#firsts.set(docId, NEVER);
   }
 
-  endOf(docId: number): number {
-    return this.#ends.at(docId);
+  timesOf(docId: number): ExpiryTimes {
+    return { first: this.#firsts.at(docId), end: this.#ends.at(docId) };
   }
 
-  dueAt(now: number, live: Pick<LiveDocs, 'has'>): DueDocs {
+  /** The docs whose document, or some of whose fields, have expired. */
+  dueAt(now: number, live: Pick<LiveDocs, 'has'>): readonly number[] {
     const isDue = (time: number): boolean => time !== NEVER && time <= now;
     if (!isDue(this.#next)) return NONE;
-    const gone: number[] = [];
-    const changed: number[] = [];
+    const due: number[] = [];
     this.#next = NEVER;
     for (let block = 0; block < this.#blocks.length; block += 1) {
       if (isDue(this.#blocks.at(block)))
         this.#visit(block, live, (docId) => {
-          if (isDue(this.#firsts.at(docId))) (isDue(this.#ends.at(docId)) ? gone : changed).push(docId);
+          if (isDue(this.#firsts.at(docId))) due.push(docId);
         });
       this.#next = sooner(this.#next, this.#blocks.at(block));
     }
-    return { gone, changed };
+    return due;
   }
 
   save(image: ImageWriter): void {

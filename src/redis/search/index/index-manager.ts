@@ -1,5 +1,6 @@
 /**
- * All search indexes of one table. Every replica derives them in memory from committed data (protocol, Q5 to Q8).
+ * All search indexes of one table, or in a ring of all tables of a slave.
+ * Every replica derives them in memory from committed data (protocol, Q5 to Q8).
  *
  *     a commit ─► `mark`, `define` ─► `work`, a slice in each tick ─► `catchUp`, before each search
  *
@@ -22,6 +23,8 @@ import { parseStoredSchema } from '../schema/parser.ts';
 import { type GuardedView, QuarantinedDocument, refusalWithout } from './guarded-view.ts';
 import { IndexMemory } from './index-memory.ts';
 import type { BackfillScan } from './backfill-scan.ts';
+import { isOfKeyType } from './documents.ts';
+import type { PartitionOf } from './partition-docs.ts';
 import { covers, PrefixTree } from './prefix-tree.ts';
 import type { Segment } from './segment.ts';
 import { SearchIndex } from './search-index.ts';
@@ -34,6 +37,8 @@ export interface IndexSource {
   scan(): Iterable<readonly [Key, Entry]>;
   /** A clock in milliseconds that keeps running during a step of the slave's state machine. */
   clock(): number;
+  /** Set in a ring. */
+  readonly partitionOf?: PartitionOf | undefined;
   readonly bytesMax: number;
   /** The minimum amount of garbage that justifies a compaction. */
   readonly garbageMin: number;
@@ -117,11 +122,17 @@ export class IndexManager {
     return this.#memory.byAge;
   }
 
+  /** The indexes by name, and the former ones. */
+  get all(): readonly SearchIndex[] {
+    return [...this.byName.values(), ...this.#replacements.keys()];
+  }
+
   /** Creates or replaces an index from its stored schema. Drops the index if `record` is undefined. */
   define(name: string, record: Buffer | undefined, isNew = false): void {
     const old = this.byName.get(name);
+    const { pool } = this.#memory;
     const index =
-      record && new SearchIndex(parseStoredSchema(name, commandIn(record)), record, this.#memory.pool);
+      record && new SearchIndex(parseStoredSchema(name, commandIn(record)), record, pool, this.#source.partitionOf);
     const former = index && old?.formerFor(index.schema);
     for (const one of [old?.former, old]) if (one !== undefined && one !== former) this.#drop(one);
     this.byName.delete(name);
@@ -148,11 +159,19 @@ export class IndexManager {
     const candidates = this.#tree.candidatesFor(bytes, from, to);
     if (candidates.length === 0) return;
     const name = bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
-    for (const index of candidates) {
-      if (!covers(index.schema, name)) continue;
-      if (index.unloaded === undefined || index === this.#memory.retried) index.mark(name, isCollection);
-      if (index.hasWork || index.broken !== undefined) this.#busy.add(index);
-      this.#makeRoom(OVERDRAFT_SHARE);
+    for (const index of candidates) if (covers(index.schema, name)) this.markIn(index, name, isCollection);
+  }
+
+  markIn(index: SearchIndex, name: Key, isCollection: boolean): void {
+    if (this.#isKept(index)) index.mark(name, isCollection);
+    this.#noteChange(index);
+  }
+
+  /** Indexes a key of a partition that has just been added to the source. */
+  add(name: Key, entry: Entry): void {
+    for (const index of this.covering(name)) {
+      if (this.#isKept(index) && isOfKeyType(entry, index.schema)) index.add(name, this.#source.committed);
+      this.#noteChange(index);
     }
   }
 
@@ -218,7 +237,7 @@ export class IndexManager {
 
   /** Must be called when the indexes are no longer used, since the garbage collector does not see the size of graphs. */
   dropGraphs(): void {
-    for (const index of [...this.byName.values(), ...this.#replacements.keys()]) this.#dropGraphsOf(index);
+    for (const index of this.all) this.#dropGraphsOf(index);
   }
 
   /** The progress of the index's build, from 0 to 1. Undefined if the index is not being built. */
@@ -241,6 +260,15 @@ export class IndexManager {
   /** Rebuilds the indexes that were unloaded because this document was in quarantine. */
   release(name: Key): void {
     for (const index of [...this.#unloaded]) if (index.quarantinedKey === name) this.#reset(index, undefined);
+  }
+
+  #isKept(index: SearchIndex): boolean {
+    return !index.isDropped && (index.unloaded === undefined || index === this.#memory.retried);
+  }
+
+  #noteChange(index: SearchIndex): void {
+    if (index.hasWork || index.broken !== undefined) this.#busy.add(index);
+    this.#makeRoom(OVERDRAFT_SHARE);
   }
 
   /** Without room for a compaction, only an index that is mostly garbage is worth making its searches wait. */

@@ -62,6 +62,7 @@ export class IndexMemory {
   }
 
   noteSerial(name: string, serial: number | undefined): void {
+    if (serial === this.#serials.get(name)) return;
     if (serial === undefined) this.#serials.delete(name);
     else this.#serials.set(name, serial);
     this.#sorted = undefined;

@@ -7,9 +7,9 @@
 import type { Key } from '../../../common/ids.ts';
 import type { CommandError } from '../../keyspace/command-error.ts';
 import type { IndexSchema } from '../schema/index-schema.ts';
-import type { Failures } from '../schema/info.ts';
-import type { IndexingFailure } from '../fields/indexed-values.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
+import { FailureCounts } from './failure-counts.ts';
+import type { PartitionOf } from './partition-docs.ts';
 import { Segment } from './segment.ts';
 import type { GuardedView } from './guarded-view.ts';
 import { isExtension } from '../schema/extension.ts';
@@ -75,20 +75,21 @@ export class SearchIndex {
   retry: Retry | undefined;
   uses = 0;
   readonly dialects = new Set<number>();
-  failures: Failures | undefined;
-  readonly fieldFailures = new Map<number, Failures>();
+  readonly failures = new FailureCounts();
   /** Hears of each write that concerns the index, for its saved image. A reset ends that. */
   onChange: ((name: Key, isCollection: boolean) => void) | undefined;
   /** The segment into which a saved image is being read. It replaces `segment`, unless the build ends first. */
   loading: Segment | undefined;
   readonly #pool: MemoryPool;
+  readonly #partitionOf: PartitionOf | undefined;
   #compaction: Compaction | undefined;
 
-  constructor(schema: IndexSchema, record: Buffer, pool: MemoryPool) {
+  constructor(schema: IndexSchema, record: Buffer, pool: MemoryPool, partitionOf?: PartitionOf) {
     this.schema = schema;
     this.record = record;
     this.#pool = pool;
-    this.segment = this.#counting(new Segment(schema, pool));
+    this.#partitionOf = partitionOf;
+    this.segment = this.#counting(this.#newSegment());
   }
 
   get bytes(): number {
@@ -150,6 +151,13 @@ export class SearchIndex {
     this.newMarks += 1;
   }
 
+  /** Indexes a document that has come with its partition. That adds no backlog for searches to wait for, if possible. */
+  add(name: Key, committed: GuardedView): void {
+    if (this.segment.isAdding || !this.segment.isFilled) return this.mark(name, true);
+    this.segment.fill(name, committed);
+    this.#compaction?.next.mark(name, true);
+  }
+
   /** Indexes one stale key, and advances the compaction if one is running. */
   work(committed: GuardedView): void {
     this.segment.refreshNext(committed);
@@ -169,7 +177,7 @@ export class SearchIndex {
 
   beginCompaction(): void {
     if (this.#compaction !== undefined || this.segment.backlog > INHERITED_MARKS_MAX) return;
-    const next = new Segment(this.schema, this.#pool);
+    const next = this.#newSegment();
     for (const name of this.segment.staleNames()) next.mark(name, true);
     this.#compaction = { next, ids: keyIdsOf(this.segment) };
   }
@@ -180,7 +188,7 @@ export class SearchIndex {
 
   beginLoad(): Segment {
     this.endLoad();
-    return (this.loading = new Segment(this.schema, this.#pool));
+    return (this.loading = this.#newSegment());
   }
 
   endLoad(): void {
@@ -193,8 +201,7 @@ export class SearchIndex {
     this.segment.close();
     this.segment = this.#counting(loaded);
     this.loading = undefined;
-    this.failures = undefined;
-    this.fieldFailures.clear();
+    this.failures.clear();
   }
 
   /** Starts again with an empty segment. */
@@ -206,9 +213,8 @@ export class SearchIndex {
     this.isNew = false;
     this.isEstablished = false;
     this.quarantinedKey = undefined;
-    this.failures = undefined;
-    this.fieldFailures.clear();
-    this.segment = this.#counting(new Segment(this.schema, this.#pool));
+    this.failures.clear();
+    this.segment = this.#counting(this.#newSegment());
   }
 
   /** A loop or a command may still hold a former index that is dropped for its memory. It stays empty and unbuilt. */
@@ -239,17 +245,12 @@ export class SearchIndex {
     );
   }
 
+  #newSegment(): Segment {
+    return new Segment(this.schema, this.#pool, this.#partitionOf);
+  }
+
   #counting(segment: Segment): Segment {
-    segment.onFailure = (lastKey, { field, message: lastMessage }: IndexingFailure) => {
-      const after = (before: Failures | undefined): Failures => ({
-        count: (before?.count ?? 0) + 1,
-        lastMessage,
-        lastKey,
-      });
-      this.failures = after(this.failures);
-      if (field !== undefined)
-        this.fieldFailures.set(field.place, after(this.fieldFailures.get(field.place)));
-    };
+    segment.onFailure = (name, failure) => this.failures.note(this.#partitionOf?.(name) ?? 0, name, failure);
     return segment;
   }
 }

@@ -34,6 +34,7 @@ import { Expiries, type ExpiryTimes, expiryTimesOf } from './expiries.ts';
 import type { GuardedView } from './guarded-view.ts';
 import { type KeyState, KeyTable } from './key-table.ts';
 import { LiveDocs } from './live-docs.ts';
+import { PartitionDocs, type PartitionOf } from './partition-docs.ts';
 import { ProvisionalDocs, versionOf } from './provisional-docs.ts';
 import type { Work } from '../work.ts';
 
@@ -52,6 +53,8 @@ export class Segment {
   readonly docs: DocTable;
   readonly fields: FieldIndexes;
   readonly live = new LiveDocs();
+  /** Set in a ring. */
+  readonly partitions: PartitionDocs | undefined;
   readonly expiries: Expiries;
   /** By key id: the hashes that have no doc, but may pass the FILTER or fit the schema once a field has expired. */
   readonly rejectedExpiries: Expiries;
@@ -76,7 +79,7 @@ export class Segment {
   readonly #writer: DocWriter;
   readonly #provisional: ProvisionalDocs;
 
-  constructor(schema: IndexSchema, pool: MemoryPool) {
+  constructor(schema: IndexSchema, pool: MemoryPool, partitionOf?: PartitionOf) {
     const memory = (this.memory = new MemoryAccount(pool));
     this.schema = schema;
     this.listsKeys = !schema.prefixes.includes('');
@@ -90,6 +93,7 @@ export class Segment {
     this.rejectedExpiries = new Expiries(memory);
     this.#writer = new DocWriter(schema, this.fields, this.docs, memory);
     this.#provisional = new ProvisionalDocs(memory);
+    this.partitions = partitionOf && new PartitionDocs(partitionOf, this);
   }
 
   /** The number of docs, dead ones included. */
@@ -187,6 +191,12 @@ export class Segment {
     return docId;
   }
 
+  /** Whether the index would have a doc for this entry. */
+  accepts(name: Key, entry: Entry | undefined, view: ReadView): boolean {
+    const values = isOfKeyType(entry, this.schema) ? this.#read(name, entry, view) : undefined;
+    return values !== undefined && !('message' in values);
+  }
+
   /** Must not be called while a large document is being added. */
   save(image: ImageWriter): void {
     for (const weight of [this.liveWeight, this.#keysWeight, this.#writer.weight]) image.number(weight);
@@ -256,7 +266,9 @@ export class Segment {
   #idOf(name: Key): number {
     const { size } = this.keys;
     const id = this.keys.names.add(name);
-    if (id === size) this.#keysWeight += KEY_WEIGHT + name.length;
+    if (id < size) return id;
+    this.#keysWeight += KEY_WEIGHT + name.length;
+    this.partitions?.addKey(name);
     return id;
   }
 
@@ -299,12 +311,16 @@ export class Segment {
   #setDoc(id: number, name: Key, { docId, digest }: Doc, times: ExpiryTimes): void {
     this.#setKey(id, { docId, digest, weight: KEY_WEIGHT + name.length + this.docs.weightOf(docId) });
     this.live.add(docId, this.fields.lengthOf(docId));
+    this.partitions?.add(docId, this.fields.lengthOf(docId));
     this.expiries.set(docId, times);
   }
 
   #setKey(id: number, state: KeyState): void {
     const old = this.keys.docIdOf(id);
-    if (old !== undefined) this.live.delete(old, this.fields.lengthOf(old));
+    if (old !== undefined) {
+      this.live.delete(old, this.fields.lengthOf(old));
+      this.partitions?.delete(old, this.fields.lengthOf(old));
+    }
     this.liveWeight += state.weight - this.keys.weightOf(id);
     this.keys.set(id, state);
   }

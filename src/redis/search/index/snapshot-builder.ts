@@ -9,7 +9,7 @@
  * The first two stages run in the constructor. The last stage can pause, as can the query that follows.
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
-import { databaseOf, type Key, nameOf, keyIn } from '../../../common/ids.ts';
+import { databaseOf, type Key, nameOf, keyIn, type Partition } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { SearchSettings } from '../../keyspace/configured.ts';
 import type { Changed, Entry } from '../../keyspace/entry.ts';
@@ -20,12 +20,20 @@ import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Work } from '../work.ts';
 import type { Segment } from './segment.ts';
 import { documentOf, entryAt, isOfKeyType } from './documents.ts';
-import { endOf } from './expiries.ts';
+import { endOf, type ExpiryTimes } from './expiries.ts';
 import type { LiveDocs } from './live-docs.ts';
 import { covers } from './prefix-tree.ts';
 import type { Snapshot } from './snapshot.ts';
 
 const ALL_KEYS = { has: (): boolean => true };
+
+/** The part of a slave's index that a query of a ring sees. */
+export interface PartitionScope {
+  readonly partitions: readonly Partition[];
+  /** Each partition has its own time, and needs its own entry for what has expired. */
+  readonly clocks: ReadonlyMap<Partition, Pick<WriteSet, 'expiredUpTo' | 'noteLapse'>>;
+  readonly latestTime: number;
+}
 
 export class SnapshotBuilder {
   readonly segment: Segment;
@@ -36,6 +44,9 @@ export class SnapshotBuilder {
    * the same data.
    */
   #view: ReadView;
+  readonly #scope: PartitionScope | undefined;
+  /** The set whose bitmap `#docIds` has borrowed. */
+  readonly #live: LiveDocs;
   readonly #docIds: LiveDocs;
   /** The keys that need provisional docs. */
   readonly #pending: Key[] = [];
@@ -44,10 +55,12 @@ export class SnapshotBuilder {
    * `segment` must be up to date. The expiry time of each document that is treated as expired is recorded in the write
    * set. The reply then waits until that time is committed, so that a failover cannot bring the document back (H1).
    */
-  constructor(segment: Segment, writeSet: WriteSet, changed: Changed) {
+  constructor(segment: Segment, writeSet: WriteSet, changed: Changed, scope?: PartitionScope) {
     this.segment = segment;
     this.#view = writeSet;
-    this.#docIds = segment.live.borrow();
+    this.#scope = scope;
+    this.#live = (scope && segment.partitions?.liveIn(scope.partitions)) ?? segment.live;
+    this.#docIds = this.#live.borrow();
     const database = writeSet.databaseMap.stored(0);
     for (const [key, entry] of changed) {
       noteWork();
@@ -60,13 +73,13 @@ export class SnapshotBuilder {
 
   /** Keeps the snapshot valid across a pause. Must be called before any further write is committed. */
   preserveIn(frozen: ReadView): void {
-    this.segment.live.preserve();
+    this.#live.preserve();
     this.#view = frozen;
   }
 
   *snapshot(settings: SearchSettings, memory: MemoryAccount): Work<Snapshot> {
     const { segment } = this;
-    const { schema, fields } = segment;
+    const { schema, fields, keys, docs } = segment;
     for (const name of this.#pending) {
       const docId = yield* this.#provisionalDocIdOf(name);
       if (segment.broken !== undefined) throw segment.broken.error;
@@ -85,7 +98,8 @@ export class SnapshotBuilder {
       end: segment.end,
       count,
       totalLength,
-      keyOf: (docId) => segment.keys.names.bytesOf(segment.docs.keyIdOf(docId)),
+      keyOf: (docId) => keys.names.bytesOf(docs.keyIdOf(docId)),
+      compareKeys: this.#scope && ((a, b) => keys.names.compare(docs.keyIdOf(a), docs.keyIdOf(b))),
       docIdOf: (name) => segment.docIdAmong(this.#docIds, name),
       documentOf: (docId) => {
         const name = segment.nameOfDoc(docId);
@@ -124,30 +138,37 @@ export class SnapshotBuilder {
 
   #expire(writeSet: WriteSet): void {
     const { segment } = this;
-    const { gone, changed } = segment.expiries.dueAt(writeSet.expiredUpTo, segment.live);
-    for (const docId of gone) {
-      this.#hide(docId);
-      writeSet.noteLapse(segment.expiries.endOf(docId));
-    }
-    for (const docId of changed) {
-      if (!this.#docIds.has(docId)) continue;
-      this.#hide(docId);
-      writeSet.noteLapse(writeSet.expiredUpTo);
-      this.#pending.push(segment.nameOfDoc(docId));
+    const { expiries, docs, live } = segment;
+    for (const docId of expiries.dueAt(this.#latestTimeOf(writeSet), live)) {
+      const lapse = this.#lapseOf(writeSet, docs.keyIdOf(docId), expiries.timesOf(docId));
+      const isShown = this.#docIds.has(docId);
+      if (lapse !== undefined) this.#hide(docId);
+      if (lapse === 'changed' && isShown) this.#pending.push(segment.nameOfDoc(docId));
     }
   }
 
   #reconsiderRejected(writeSet: WriteSet, written: Changed): void {
-    const { segment } = this;
-    const { gone, changed } = segment.rejectedExpiries.dueAt(writeSet.expiredUpTo, ALL_KEYS);
-    for (const id of gone) writeSet.noteLapse(segment.rejectedExpiries.endOf(id));
-    for (const id of changed) {
-      noteWork();
-      const name = segment.keys.nameOf(id);
-      if (written.has(keyIn(writeSet.databaseMap.stored(0), name))) continue;
-      writeSet.noteLapse(writeSet.expiredUpTo);
-      this.#pending.push(name);
+    const { rejectedExpiries, keys } = this.segment;
+    for (const id of rejectedExpiries.dueAt(this.#latestTimeOf(writeSet), ALL_KEYS)) {
+      if (this.#lapseOf(writeSet, id, rejectedExpiries.timesOf(id)) !== 'changed') continue;
+      const name = keys.nameOf(id);
+      if (!written.has(keyIn(writeSet.databaseMap.stored(0), name))) this.#pending.push(name);
     }
+  }
+
+  #latestTimeOf({ expiredUpTo }: WriteSet): number {
+    return this.#scope?.latestTime ?? expiredUpTo;
+  }
+
+  /** Whether the whole document has expired, or some of its fields, or nothing that the query sees. Notes the lapse. */
+  #lapseOf(writeSet: WriteSet, keyId: number, { first, end }: ExpiryTimes): 'gone' | 'changed' | undefined {
+    noteWork();
+    const partition = this.segment.partitions?.ofKey(keyId);
+    const clock = partition === undefined ? writeSet : this.#scope?.clocks.get(partition);
+    if (clock === undefined || !isPast(first, clock.expiredUpTo)) return undefined;
+    const isWhole = isPast(end, clock.expiredUpTo);
+    clock.noteLapse(isWhole ? end : clock.expiredUpTo);
+    return isWhole ? 'gone' : 'changed';
   }
 
   #hide(docId: number): void {

@@ -8,10 +8,10 @@ import type { Distances } from '../vectors/vector-index.ts';
 import type { Work } from '../work.ts';
 import { evaluate, evaluateOptionals } from './evaluation.ts';
 import type { MatchOptions } from './options.ts';
-import { emptyNode, matchedBy, type Plan, type Word } from './plan.ts';
+import { matchedBy, type Plan, type Word } from './plan.ts';
 import { Planner } from './planner.ts';
 import { scoresOf } from './scores.ts';
-import { plainIdf } from './statistics.ts';
+import { corpusOf, plainIdf } from './statistics.ts';
 import type { DocIdList } from '../index/visible-docs.ts';
 
 export type { MatchOptions };
@@ -41,8 +41,7 @@ export interface Matches {
 
 export function* match(query: Query, options: MatchOptions, snapshot: Snapshot): Work<Matches> {
   const planner = new Planner(options, snapshot);
-  const scope = { textFields: undefined, isVerbatim: options.isVerbatim };
-  const plan = (yield* planner.plan(query, scope)) ?? emptyNode();
+  const plan = yield* planner.planOf(query);
   const docIds = yield* evaluate(plan, undefined, snapshot);
   if (planner.distances.size > 0) yield* evaluateOptionals(plan, snapshot);
   const distances = new Map<string, DistanceAt>();
@@ -56,6 +55,10 @@ export function* match(query: Query, options: MatchOptions, snapshot: Snapshot):
     termsOf: (docId) => termsOf(plan, docId, described, snapshot),
   };
 }
+
+/** The distances by which a KNN query has chosen its matches. Undefined for any other query. */
+export const nearnessOf = (query: Query, { distances }: Matches): DistanceAt | undefined =>
+  query.kind === 'nearest' ? distances.get(query.distanceName ?? '') : undefined;
 
 function distancesBeside(docIds: DocIdList, found: Distances): DistanceAt {
   if (found.docIds === docIds) return (place) => found.distances[place];
@@ -80,21 +83,18 @@ function* termsOf(
     if (docIds[seek(docIds, docId, 0)] !== docId) continue;
     addAll(pending, node.children.toReversed());
     if (node.operator.kind !== 'word') continue;
-    const term = described.get(node.operator.term) ?? (yield* describe(node.operator, snapshot));
+    const term = described.get(node.operator.term) ?? (yield* describe(node.operator, node, snapshot));
     described.set(node.operator.term, term);
     terms.push(term);
   }
   return terms;
 }
 
-function* describe({ term, docIds }: Word, snapshot: Snapshot): Work<MatchedTerm> {
+function* describe({ term, docIds }: Word, plan: Plan, snapshot: Snapshot): Work<MatchedTerm> {
   const { vocabulary, documentFrequencies } = snapshot.fields.text;
   const isStem = vocabulary.isStem(term);
   const text = vocabulary.dictionary.textOf(term).slice(isStem ? STEM_PREFIX.length : 0);
   snapshot.memory.take(text.length);
-  return {
-    text,
-    isStem,
-    idf: plainIdf(yield* documentFrequencies.of(docIds, term, snapshot), snapshot.count),
-  };
+  const documents = plan.documents ?? (yield* documentFrequencies.of(docIds, term, snapshot));
+  return { text, isStem, idf: plainIdf(documents, corpusOf(snapshot).count) };
 }

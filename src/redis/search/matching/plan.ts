@@ -62,6 +62,8 @@ export interface Plan {
   matched: DocIdList | undefined;
   /** The inverse document frequency of a word or tag, once scores are asked for. */
   idf: number;
+  /** In a ring: the number of documents that have the word or tag at all slaves. */
+  documents: number | undefined;
 }
 
 export const nodeOf = (
@@ -76,6 +78,7 @@ export const nodeOf = (
   weight,
   matched: undefined,
   idf: 1,
+  documents: undefined,
 });
 
 export function unionNodeOf(

@@ -33,10 +33,15 @@ export class Planner {
     this.#snapshot = snapshot;
   }
 
+  *planOf(query: Query): Work<Plan> {
+    const scope = { textFields: undefined, isVerbatim: this.#options.isVerbatim };
+    return (yield* this.plan(query, scope)) ?? emptyNode();
+  }
+
   *plan(query: Query, outer: Scope): Planning {
     this.#snapshot.memory.take(NODE_BYTES);
     const scope = scopeOf(query, outer);
-    if (query.kind === 'term') return this.terms.word(query, scope);
+    if (query.kind === 'term') return yield* this.terms.word(query, scope);
     if ('text' in query) return yield* this.terms.pattern(query, scope);
     if ('children' in query) return yield* this.#compound(query, scope);
     if ('child' in query) return yield* this.#unary(query, scope);

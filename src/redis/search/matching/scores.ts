@@ -12,7 +12,7 @@ import type { MatchOptions } from './options.ts';
 import { matchedBy, type Plan } from './plan.ts';
 import { Proximity } from './proximity.ts';
 import type { Scorer } from './scorers.ts';
-import { addStatistics, bm25Idf, plainIdf } from './statistics.ts';
+import { addStatistics, bm25Idf, corpusOf, plainIdf } from './statistics.ts';
 import { Traversal } from './traversal.ts';
 
 const K1 = Math.fround(1.2);
@@ -31,7 +31,7 @@ export function* scoresOf(plan: Plan, options: MatchOptions, snapshot: Snapshot)
     return yield* plainScoresOf(plan, options, snapshot);
   const scores = yield* plainScoresOf(plan, { ...options, scorer: 'BM25STD' }, snapshot);
   const traversal = new Traversal(snapshot);
-  let highest = 0;
+  let highest = snapshot.lexicon?.corpus?.highestScore ?? 0;
   yield* traversal.visit(
     matchedBy(plan),
     (_, place) => void (highest = Math.max(highest, scores[place] ?? 0)),
@@ -76,8 +76,8 @@ function* plainScoresOf(
 }
 
 /** The TFIDF scorers and BM25STD divide by a word count, so they give 0 in an index without text, which is common. */
-const isAlwaysZero = (scorer: Scorer, { totalLength }: Snapshot): boolean =>
-  totalLength === 0 && scorer !== 'BM25' && scorer !== 'DISMAX';
+const isAlwaysZero = (scorer: Scorer, snapshot: Snapshot): boolean =>
+  corpusOf(snapshot).totalLength === 0 && scorer !== 'BM25' && scorer !== 'DISMAX';
 
 /**
  * Implements the scorers that depend on the query's terms. Each scoring method stores its result in the node's `score`.
@@ -91,7 +91,8 @@ class Relevance {
   readonly #averageLength: number;
 
   constructor(scorer: Scorer, traversal: Traversal) {
-    const { schema, fields, totalLength, count } = traversal.snapshot;
+    const { schema, fields } = traversal.snapshot;
+    const { totalLength, count } = corpusOf(traversal.snapshot);
     this.#scorer = scorer;
     this.#fields = fields;
     this.#text = fields.text;

@@ -4,7 +4,11 @@
  */
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Work } from '../work.ts';
+import type { CorpusSize } from './corpus.ts';
 import type { Plan } from './plan.ts';
+
+/** The documents over which scores are computed: in a ring, those of all slaves. */
+export const corpusOf = (snapshot: Snapshot): CorpusSize => snapshot.lexicon?.corpus ?? snapshot;
 
 export type Idf = (documents: number, total: number) => number;
 
@@ -22,13 +26,15 @@ export const bm25Idf: Idf = (documents, total) =>
  */
 export function* addStatistics(plan: Plan, idf: Idf, snapshot: Snapshot): Work<number> {
   const { operator } = plan;
+  const { count } = corpusOf(snapshot);
   if ('docIds' in operator) {
     const key = operator.kind === 'word' ? operator.term : operator.key;
-    const documents = yield* snapshot.fields.text.documentFrequencies.of(operator.docIds, key, snapshot);
-    plan.idf = idf(documents, snapshot.count);
+    const documents =
+      plan.documents ?? (yield* snapshot.fields.text.documentFrequencies.of(operator.docIds, key, snapshot));
+    plan.idf = idf(documents, count);
     return documents;
   }
-  if (operator.kind === 'not') return snapshot.count;
+  if (operator.kind === 'not') return count;
   const counted: Counted[] = [];
   for (const child of plan.children) {
     counted.push({ child, documents: yield* addStatistics(child, idf, snapshot) });
@@ -36,7 +42,7 @@ export function* addStatistics(plan: Plan, idf: Idf, snapshot: Snapshot): Work<n
   }
   if (operator.kind === 'union' || operator.kind === 'expansion')
     return counted.reduce((sum, { documents }) => sum + documents, 0);
-  if (operator.kind !== 'intersection') return snapshot.count;
+  if (operator.kind !== 'intersection') return count;
   if (!operator.isInOrder)
     plan.children = counted.sort((a, b) => rankOf(a) - rankOf(b)).map(({ child }) => child);
   return counted.reduce((least, { documents }) => Math.min(least, documents), Infinity);

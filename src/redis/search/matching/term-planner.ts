@@ -6,6 +6,7 @@ import type { TextField } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Pattern, Query, Tags } from '../query/query.ts';
+import { NO_DOC_IDS } from '../structures/doc-id-lists.ts';
 import { expand, type Expansion } from '../structures/expansion.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import { expandFuzzy } from '../text/fuzzy.ts';
@@ -13,8 +14,9 @@ import type { ByField } from '../text/occurrences.ts';
 import type { TextIndex } from '../text/text-index.ts';
 import { STEM_PREFIX } from '../text/vocabulary.ts';
 import type { Work } from '../work.ts';
+import { type LocalLookup, plainTermsOf, type PlannedTerm } from './corpus.ts';
 import type { MatchOptions } from './options.ts';
-import { NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
+import { NODE_BYTES, nodeOf, type Operator, type Plan, unionNodeOf } from './plan.ts';
 
 /** The options for words that a query node sets or inherits from its ancestors. */
 export interface Scope {
@@ -24,6 +26,8 @@ export interface Scope {
 
 /** The longest tag whose document frequency is cached. Limited because the cache keys are on the heap. */
 const KEY_LENGTH_MAX = 256;
+
+const NOWHERE: Operator = { kind: 'tag', docIds: NO_DOC_IDS, key: undefined };
 
 export const isAmong = (field: TextField, fields: readonly TextField[] | undefined): boolean =>
   fields?.some(({ place }) => place === field.place) ?? true;
@@ -46,26 +50,26 @@ export class TermPlanner {
   /**
    * A word also matches other words with the same stem, and the stem itself. The weight applies only to the exact word.
    */
-  word({ text, weight }: Query & Pattern, { textFields, isVerbatim }: Scope): Plan | undefined {
-    const exact = this.#lookUp(text, this.#maskOf(textFields), weight);
+  *word({ text, weight }: Query & Pattern, { textFields, isVerbatim }: Scope): Work<Plan | undefined> {
+    const exact = yield* this.#lookUp(text, this.#maskOf(textFields), weight);
     const stemmed = textFields?.filter(({ flags }) => !flags.has('NOSTEM'));
     if (isVerbatim || text === '' || stemmed?.length === 0) return exact;
     const stem = this.#index.vocabulary.stemOf(text, this.#options.language);
     const fields = this.#maskOf(stemmed);
     const children = [
       exact,
-      this.#lookUp(STEM_PREFIX + stem, fields),
-      stem === text ? undefined : this.#lookUp(stem, fields),
+      yield* this.#lookUp(STEM_PREFIX + stem, fields),
+      stem === text ? undefined : yield* this.#lookUp(stem, fields),
     ].filter((child) => child !== undefined);
     return children.length === 1 ? children[0] : unionNodeOf('union', children);
   }
 
   *pattern(query: Extract<Query, { text: string }>, { textFields }: Scope): Work<Plan | undefined> {
     const fields = this.#maskOf(textFields);
-    const { ids, isCut } = yield* this.#expand(query, textFields, fields);
-    this.isCut ||= isCut;
+    const missed: number[] = [];
+    const expansion = yield* this.#expand(query, textFields, (term) => this.#occurs(term, fields, missed));
     const children: Plan[] = [];
-    for (const term of ids) {
+    for (const term of yield* this.#words(expansion, missed)) {
       children.push(this.#wordNodeOf(term, fields));
       yield;
     }
@@ -84,15 +88,23 @@ export class TermPlanner {
 
   *#tag({ field, weight }: Query & Tags, pattern: Pattern): Work<Plan | undefined> {
     const snapshot = this.#snapshot;
-    const { lists, isCut } = yield* snapshot.fields.tags(field).listsOf(pattern, snapshot);
-    this.isCut ||= isCut;
-    snapshot.memory.take(lists.length * NODE_BYTES);
+    const index = snapshot.fields.tags(field);
     const isExact = pattern.kind === 'term';
     const tag = field.flags.has('CASESENSITIVE') ? pattern.text : lowerCaseOf(pattern.text);
     const key = isExact && tag.length <= KEY_LENGTH_MAX ? `${field.place} ${tag}` : undefined;
-    const children = lists.map((docIds) =>
-      nodeOf({ kind: 'tag', docIds, key }, docIds.length, isExact ? weight : 1),
-    );
+    const terms = yield* this.#planned({
+      dictionary: index.dictionary,
+      missed: [],
+      documentsOf: (id) => this.#index.documentFrequencies.of(index.docIdsOf(id), key, snapshot),
+      ...(yield* index.expand(pattern, snapshot)),
+    });
+    snapshot.memory.take(terms.length * NODE_BYTES);
+    const children = terms.map(({ id, documents }) => {
+      const docIds = id === undefined ? NO_DOC_IDS : index.docIdsOf(id);
+      const node = nodeOf({ kind: 'tag', docIds, key }, docIds.length, isExact ? weight : 1);
+      node.documents = documents;
+      return node;
+    });
     yield;
     return children.length === 1 ? children[0] : unionNodeOf('expansion', children, weight);
   }
@@ -104,12 +116,11 @@ export class TermPlanner {
   #expand(
     query: Extract<Query, { text: string }>,
     named: Scope['textFields'],
-    fields: ByField<boolean>,
+    occurs: (term: number) => boolean,
   ): Work<Expansion> {
-    const { settings, visible } = this.#snapshot;
+    const { settings } = this.#snapshot;
     const { vocabulary } = this.#index;
     const { dictionary } = vocabulary;
-    const occurs = (term: number): boolean => this.#index.occursIn(term, fields, visible);
     if (query.kind === 'fuzzy') return expandFuzzy(dictionary, query, settings.maxPrefixExpansions, occurs);
     const readsTrie = query.kind !== 'prefix' && this.#index.fields.some(hasSuffixTrie);
     if (readsTrie && named?.every(hasSuffixTrie) === false)
@@ -132,14 +143,51 @@ export class TermPlanner {
     );
   }
 
-  #lookUp(text: string, fields: ByField<boolean>, weight = 1): Plan | undefined {
-    const term = this.#index.vocabulary.dictionary.idOf(text);
-    if (term === undefined || !this.#index.occursIn(term, fields, this.#snapshot.visible)) return undefined;
-    return this.#wordNodeOf(term, fields, weight);
+  *#lookUp(text: string, fields: ByField<boolean>, weight = 1): Work<Plan | undefined> {
+    const id = this.#index.vocabulary.dictionary.idOf(text);
+    const missed: number[] = [];
+    const ids = id !== undefined && this.#occurs(id, fields, missed) ? [id] : [];
+    const [term] = yield* this.#words({ ids, isCut: false }, missed);
+    return term && this.#wordNodeOf(term, fields, weight);
   }
 
-  #wordNodeOf(term: number, wanted: ByField<boolean>, weight = 1): Plan {
+  /** In a ring, a term that does not occur in these fields is added to `missed`: it may at another slave. */
+  #occurs(term: number, fields: ByField<boolean>, missed: number[]): boolean {
+    const { visible, lexicon, memory } = this.#snapshot;
+    if (this.#index.occursIn(term, fields, visible)) return true;
+    if (lexicon === undefined) return false;
+    memory.take(Float64Array.BYTES_PER_ELEMENT);
+    missed.push(term);
+    return false;
+  }
+
+  #words({ ids, isCut }: Expansion, missed: readonly number[]): Work<readonly PlannedTerm[]> {
+    const index = this.#index;
+    return this.#planned({
+      ids,
+      isCut,
+      missed,
+      dictionary: index.vocabulary.dictionary,
+      documentsOf: (id) => index.documentFrequencies.of(index.docIdsOf(id), id, this.#snapshot),
+    });
+  }
+
+  *#planned(local: LocalLookup): Work<readonly PlannedTerm[]> {
+    const { lexicon } = this.#snapshot;
+    const { terms, isCut } = lexicon === undefined ? plainTermsOf(local) : yield* lexicon.termsOf(local);
+    this.isCut ||= isCut;
+    return terms;
+  }
+
+  /** A word that only other slaves know matches nothing here, and only keeps its place in the plan. */
+  #wordNodeOf({ id: term, documents }: PlannedTerm, wanted: ByField<boolean>, weight = 1): Plan {
     this.#snapshot.memory.take(NODE_BYTES);
+    const node = term === undefined ? nodeOf(NOWHERE, 0, weight) : this.#nodeOfKnown(term, wanted, weight);
+    node.documents = documents;
+    return node;
+  }
+
+  #nodeOfKnown(term: number, wanted: ByField<boolean>, weight: number): Plan {
     const docIds = this.#index.docIdsOf(term);
     const fields = this.#index.mayOccurOutside(term, wanted) ? wanted : undefined;
     return nodeOf({ kind: 'word', term, docIds, fields }, docIds.length, weight);

@@ -5,6 +5,7 @@
 import { fieldNamed } from '../schema/index-schema.ts';
 import { compareSortKeys, singleOf, type Value, weightOf } from '../expressions/value.ts';
 import type { Snapshot } from '../index/snapshot.ts';
+import type { DocIdList } from '../index/visible-docs.ts';
 import type { Matches } from '../matching/matches.ts';
 import { type Query, childrenOf } from '../query/query.ts';
 import type { Work } from '../work.ts';
@@ -37,25 +38,39 @@ export function* pageOf(matches: Matches, request: SearchRequest, snapshot: Snap
   const { length } = matches.docIds;
   const end = Math.min(offset + count, snapshot.settings.maxSearchResults, length);
   if (end <= offset) return { places: new Uint32Array(0), scores: undefined, sortKeyAt: noKey };
-  const isRanked = sortBy === undefined && (request.isCounted || hasWords(request.query));
-  const scores = (isRanked && length > 1) || flags.has('WITHSCORES') ? yield* matches.scores() : undefined;
+  const { compareKeys } = snapshot;
+  const isRanked = isRankedBy(request);
+  const needsScores = (isRanked && (length > 1 || compareKeys !== undefined)) || flags.has('WITHSCORES');
+  const scores = needsScores ? yield* matches.scores() : undefined;
   const sortKeyAt = sortBy ? yield* sortKeysOf(sortBy.name, matches, request, snapshot) : noKey;
-  const compare = sortBy ? byKey(sortKeyAt, sortBy.isDescending) : byScore(isRanked ? scores : undefined);
-  const places = yield* sortedPlaces(sortBy || isRanked ? length : end, end, compare, snapshot.memory);
+  const ties = tiesAmong(matches.docIds, snapshot);
+  const compare = sortBy
+    ? byKey(sortKeyAt, sortBy.isDescending, ties)
+    : byScore(isRanked ? scores : undefined, ties);
+  const places = yield* sortedPlaces(sortBy || isRanked || compareKeys ? length : end, end, compare, snapshot.memory);
   return { places: places.subarray(offset), scores, sortKeyAt };
 }
 
 const noKey: KeyAt = () => undefined;
 
 /** With WITHOUTCOUNT, results are ranked by score only if the query contains words. */
+export const isRankedBy = ({ sortBy, isCounted, query }: SearchRequest): boolean =>
+  sortBy === undefined && (isCounted || hasWords(query));
+
 const hasWords = (query: Query): boolean => 'text' in query || childrenOf(query).some(hasWords);
 
-function byScore(scores: Float64Array | undefined): Comparison {
-  return scores === undefined ? () => 0 : (a, b) => (scores[b] ?? 0) - (scores[a] ?? 0);
+const byPlace: Comparison = (a, b) => a - b;
+
+/** The order of matches that are otherwise equal: the older first, or in a ring by key (protocol, Q14). */
+export const tiesAmong = (docIds: DocIdList, { compareKeys }: Snapshot): Comparison =>
+  compareKeys === undefined ? byPlace : (a, b) => compareKeys(docIds[a] ?? 0, docIds[b] ?? 0);
+
+export function byScore(scores: ArrayLike<number> | undefined, ties: Comparison): Comparison {
+  return scores === undefined ? ties : (a, b) => (scores[b] ?? 0) - (scores[a] ?? 0) || ties(a, b);
 }
 
 /** DESC also reverses the order of ties. */
-function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
+export function byKey(keyAt: KeyAt, isDescending: boolean, ties: Comparison): Comparison {
   const sign = isDescending ? -1 : 1;
   let last = -1;
   let right: Value | undefined;
@@ -64,7 +79,7 @@ function byKey(keyAt: KeyAt, isDescending: boolean): Comparison {
     // Cache the right-hand key, because most comparisons are against the worst result so far.
     if (b !== last) right = keyAt(b);
     last = b;
-    return compareSortKeys(left, right, sign) || sign * (a - b);
+    return compareSortKeys(left, right, sign) || sign * ties(a, b);
   };
 }
 

@@ -3,9 +3,10 @@
  * each result is stored once, mostly as encoded bytes. The protocol-specific framing is added when the reply is
  * written.
  */
-import { noteWork } from '../../../common/memory/drawing.ts';
+import { draw, noteWork } from '../../../common/memory/drawing.ts';
 import {
   Double,
+  Encoded,
   Failure,
   Listing,
   type ListingWriter,
@@ -16,11 +17,12 @@ import {
 } from '../../../common/reply.ts';
 import { flat } from '../../../common/util/add-to.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
+import { totalLength } from '../../../common/util/slices.ts';
 import { replyTooLarge } from '../../keyspace/reply-size.ts';
 import { CommandError } from '../../keyspace/command-error.ts';
 import { general } from '../../../common/libc/numbers.ts';
-import { REPLY_BYTES_MAX } from '../../resp/scanner.ts';
-import { weightOf } from '../../resp/writer.ts';
+import { decodeReply, REPLY_BYTES_MAX } from '../../resp/scanner.ts';
+import { encodeReply, weightOf } from '../../resp/writer.ts';
 import * as nodes from '../../datatypes/json/document/node.ts';
 import { unquoted } from '../../datatypes/json/text/strings.ts';
 import { isArray, MultiValue, replyOf, singleOf, type Value } from '../expressions/value.ts';
@@ -56,7 +58,6 @@ export class ResultList {
   readonly #headNames: readonly Buffer[];
   readonly #memory: MemoryAccount;
   readonly #results: Result[] = [];
-  #elements = 0;
   #weight = 0;
 
   constructor(headNames: readonly HeadName[], memory: MemoryAccount) {
@@ -77,7 +78,7 @@ export class ResultList {
     const isEncodable = attributes?.every((reply) => Buffer.isBuffer(reply)) === true;
     const objects = 2 + head.length + (isEncodable ? 0 : (attributes?.length ?? 0));
     this.#charge(objects * OBJECT_BYTES + weightOf(head) + weightOf(attributes));
-    this.#push({
+    this.#results.push({
       head,
       attributes: isEncodable ? encodeStrings(attributes) : attributes && pairsOf(attributes),
     });
@@ -87,18 +88,19 @@ export class ResultList {
   addHash(head: readonly Reply[], record: PackedElements): void {
     const attributes = encodeHash(record);
     this.#charge((2 + head.length) * OBJECT_BYTES + weightOf(head) + attributes.bytes.length);
-    this.#push({ head, attributes });
+    this.#results.push({ head, attributes });
   }
 
-  reply({ total, warnings, isExpanded }: Envelope): PerProtocol {
-    const resp3 = new Pairs([
-      ['attributes', []],
-      ['format', isExpanded ? EXPAND : STRING],
-      ['results', this.#maps()],
-      ['total_results', total],
-      ['warning', warnings.map((warning) => new Simple(warning))],
-    ]);
-    return new PerProtocol(isExpanded ? NEEDS_RESP3 : this.#flatList(total), resp3);
+  reply(envelope: Envelope): PerProtocol {
+    return enveloped(envelope, this.#flatList(envelope.total), this.#maps());
+  }
+
+  /** The bytes that one result has in the reply, for `replyOfEncoded` at a ring's gateway. */
+  encodedAt(place: number, protocol: 2 | 3): Buffer {
+    const results = this.#results.slice(place, place + 1);
+    const list = encodeReply(protocol === 3 ? this.#maps(results) : this.#flatList(0, results), protocol);
+    const headerEnd = list.indexOf('\n') + 1;
+    return list.subarray(protocol === 3 ? headerEnd : list.indexOf('\n', headerEnd) + 1);
   }
 
   #charge(weight: number): void {
@@ -107,19 +109,18 @@ export class ResultList {
     this.#weight += weight;
   }
 
-  #push(result: Result): void {
-    this.#elements += result.head.length + Number(result.attributes !== undefined);
-    this.#results.push(result);
+  #weightOf(results: readonly Result[]): number {
+    return OBJECT_BYTES + (results === this.#results ? this.#weight : 0);
   }
 
-  #flatList(total: number): Listing {
+  #flatList(total: number, results = this.#results): Listing {
     return new Listing({
-      weight: OBJECT_BYTES + this.#weight,
-      elements: () => [total, ...flat(this.#results.map(partsOf))],
+      weight: this.#weightOf(results),
+      elements: () => [total, ...flat(results.map(partsOf))],
       writeTo: (writer) => {
-        writer.writeHeader('*', 1 + this.#elements);
+        writer.writeHeader('*', 1 + results.reduce((sum, result) => sum + elementsOf(result), 0));
         writer.write(total, 2);
-        for (const { head, attributes } of this.#results) {
+        for (const { head, attributes } of results) {
           noteWork();
           for (const part of head) writer.write(part, 2);
           if (attributes !== undefined) writeAttributes(writer, attributes, 2);
@@ -128,14 +129,14 @@ export class ResultList {
     });
   }
 
-  #maps(): Listing {
+  #maps(results = this.#results): Listing {
     const named = (part: Reply, at: number): [Buffer, Reply] => [this.#headNames[at] ?? ATTRIBUTES, part];
     return new Listing({
-      weight: OBJECT_BYTES + this.#weight,
-      elements: () => this.#results.map((result) => new Pairs([...partsOf(result).map(named), [VALUES, []]])),
+      weight: this.#weightOf(results),
+      elements: () => results.map((result) => new Pairs([...partsOf(result).map(named), [VALUES, []]])),
       writeTo: (writer) => {
-        writer.writeHeader('*', this.#results.length);
-        for (const result of this.#results) this.#writeMap(writer, result);
+        writer.writeHeader('*', results.length);
+        for (const result of results) this.#writeMap(writer, result);
       },
     });
   }
@@ -154,6 +155,33 @@ export class ResultList {
     writer.write(VALUES, 3);
     writer.writeHeader('*', 0);
   }
+}
+
+const elementsOf = ({ head, attributes }: Result): number => head.length + Number(attributes !== undefined);
+
+function enveloped({ total, warnings, isExpanded }: Envelope, flatList: Reply, maps: Reply): PerProtocol {
+  const resp3 = new Pairs([
+    ['attributes', []],
+    ['format', isExpanded ? EXPAND : STRING],
+    ['results', maps],
+    ['total_results', total],
+    ['warning', warnings.map((warning) => new Simple(warning))],
+  ]);
+  return new PerProtocol(isExpanded ? NEEDS_RESP3 : flatList, resp3);
+}
+
+/** The reply with results from `encodedAt`. In RESP2, each of them has `width` elements. */
+export function replyOfEncoded(
+  envelope: Envelope,
+  results: readonly Buffer[],
+  { width, protocol }: { readonly width: number; readonly protocol: 2 | 3 },
+): Reply {
+  const header = protocol === 3 ? `*${results.length}` : `*${1 + width * results.length}\r\n:${envelope.total}`;
+  if (totalLength(results) > REPLY_BYTES_MAX) return replyTooLarge;
+  draw(totalLength(results));
+  const bytes = Buffer.concat([bytesOfText(`${header}\r\n`), ...results]);
+  const list = new Encoded(bytes, protocol, () => decodeReply(bytes));
+  return enveloped(envelope, list, list).in(protocol);
 }
 
 function writeAttributes(writer: ListingWriter, attributes: EncodedPairs | Pairs, protocol: 2 | 3): void {

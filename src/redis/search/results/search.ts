@@ -34,6 +34,9 @@ const HEAD: readonly HeadPart[] = [
   },
 ];
 
+export const headOf = ({ flags }: SearchRequest): readonly HeadPart[] =>
+  HEAD.filter(({ flag }) => flag === undefined || flags.has(flag));
+
 export function* search(request: SearchRequest, snapshot: Snapshot): Work<Reply> {
   const matches = yield* match(request.query, request.matchOptions, snapshot);
   const page = yield* pageOf(matches, request, snapshot);
@@ -42,9 +45,9 @@ export function* search(request: SearchRequest, snapshot: Snapshot): Work<Reply>
   return results.reply({ total, warnings: matches.warnings, isExpanded: request.isExpanded });
 }
 
-function* resultsOf(found: Found): Work<ResultList> {
+export function* resultsOf(found: Found): Work<ResultList> {
   const { request, snapshot, matches, page } = found;
-  const parts = HEAD.filter(({ flag }) => flag === undefined || request.flags.has(flag));
+  const parts = headOf(request);
   const names = parts.map(({ name }) => name);
   const results = new ResultList(names, snapshot.memory);
   const reader = request.content && new AttributeReader(request.content, found);

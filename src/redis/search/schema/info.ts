@@ -28,7 +28,6 @@ export interface IndexStats {
   readonly bytes: number;
   /** The progress of the index build, from 0 to 1. Undefined if no build is running. */
   readonly progress: number | undefined;
-  readonly indexingMs: number;
   readonly uses: number;
   /** The dialects that queries have used. */
   readonly dialects: ReadonlySet<number>;
@@ -36,7 +35,6 @@ export interface IndexStats {
   readonly failures: Failures | undefined;
   /** The indexing failures of each field, keyed by `Field.place`. */
   readonly fieldFailures: ReadonlyMap<number, Failures>;
-  readonly isOutOfMemory: boolean;
 }
 
 /** An entry whose value is undefined is left out. */
@@ -69,7 +67,7 @@ export function infoOf(schema: IndexSchema, stats: IndexStats): Reply {
     attributes: fields.map(attributeOf),
     ...sizesOf(fields, stats),
     hash_indexing_failures: failures?.count ?? 0,
-    total_indexing_time: new Double(stats.indexingMs),
+    total_indexing_time: ZERO,
     indexing: progress === undefined ? 0 : 1,
     percent_indexed: new Double(progress ?? 1),
     number_of_uses: stats.uses,
@@ -87,7 +85,7 @@ export function infoOf(schema: IndexSchema, stats: IndexStats): Reply {
     ),
     'Index Errors': mapOf({
       ...errorsOf(failures),
-      'background indexing status': stats.isOutOfMemory ? textOf('OOM failure') : OK,
+      'background indexing status': OK,
     }),
     'field statistics': fields.map((field) =>
       mapOf({ ...namesOf(field), 'Index Errors': mapOf(errorsOf(stats.fieldFailures.get(field.place))) }),

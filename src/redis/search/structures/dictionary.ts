@@ -87,6 +87,11 @@ export class Dictionary {
     return this.#arena.bytesOf(id);
   }
 
+  /** Compares the texts of two ids in byte order. */
+  compare(id: number, otherId: number): number {
+    return this.#arena.compareIds(id, otherId);
+  }
+
   /** Yields the ids of all texts ≥ `text`, in text order. Texts may be added during the iteration. */
   *from(text: string): Generator<number, void, undefined> {
     let { page, at } = this.#placeOf(partOf(bytesOfText(text)));

@@ -18,6 +18,7 @@ export class StringArena {
   #chunks: Buffer[] = [EMPTY];
   /** How much of the last chunk is used. */
   #used = 0;
+  readonly #compared = { bytes: EMPTY, from: 0, to: 0 };
 
   constructor(memory: MemoryAccount) {
     this.#memory = memory;
@@ -57,6 +58,16 @@ export class StringArena {
     const order = at < end ? (chunk[offset + at] ?? 0) - (bytes[from + at] ?? 0) : length - (to - from);
     if (order === 0) return 0;
     return order < 0 ? -at - 1 : at + 1;
+  }
+
+  /** Compares two stored texts in byte order, without allocating. */
+  compareIds(id: number, otherId: number): number {
+    const from = this.#extents.offsetOf(otherId);
+    const part = this.#compared;
+    part.bytes = this.#chunkOf(otherId);
+    part.from = from;
+    part.to = from + this.#extents.lengthOf(otherId);
+    return this.compare(id, part, 0);
   }
 
   save(image: ImageWriter): void {

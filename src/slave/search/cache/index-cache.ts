@@ -18,12 +18,17 @@ import { SavedIndexes } from './saved-indexes.ts';
 /** No further index is saved once a round has taken this long, since the log moves on until its commit. */
 const ROUND_MS = 200;
 
+/** Indexes that get graphs, and are not saved, as in a ring. */
+type Graphed = Pick<Subject, 'manager'>;
+
+const isSaved = (subject: Subject | Graphed | undefined): subject is Subject => subject !== undefined && 'replica' in subject;
+
 export class IndexCache {
   saved: SavedIndexes | undefined;
   readonly #graphs: GraphKeeper;
   readonly #context: CacheContext;
   readonly #saves = new TimeShare('indexCache');
-  #subject: Subject | undefined;
+  #subject: Subject | Graphed | undefined;
   #isBusy = false;
   #isGraphing = false;
   /** Whether the folder may have files that nothing needs. */
@@ -39,7 +44,7 @@ export class IndexCache {
   }
 
   /** `subject` is undefined if the slave has no indexes, or must give up their files. */
-  tend(subject: Subject | undefined): void {
+  tend(subject: Subject | Graphed | undefined): void {
     if (subject?.manager !== this.#subject?.manager || !this.#hasFollowed) this.#follow(subject);
     if (subject === undefined && !this.#hasGarbage) return;
     const nowMs = this.#context.clock();
@@ -52,7 +57,7 @@ export class IndexCache {
     runTask(task, undefined, () => (this.#isBusy = false));
   }
 
-  #follow(subject: Subject | undefined): void {
+  #follow(subject: Subject | Graphed | undefined): void {
     this.saved?.close();
     this.saved = undefined;
     this.#subject?.manager.dropGraphs();
@@ -73,7 +78,7 @@ export class IndexCache {
 
   #nextTask(isReview: boolean, nowMs: number): Task | undefined {
     const subject = this.#subject;
-    if (subject !== undefined && this.saved === undefined) return this.#load(subject);
+    if (isSaved(subject) && this.saved === undefined) return this.#load(subject);
     const { saved } = this;
     if (isReview && saved?.prune() === true) this.#hasGarbage = true;
     const due = isReview ? this.#dueSaves(nowMs) : [];
@@ -82,7 +87,7 @@ export class IndexCache {
   }
 
   #dueSaves(nowMs: number): readonly SearchIndex[] {
-    if (nowMs < this.#pausedUntil || this.#saves.pauseMs(nowMs) > 0) return [];
+    if (this.saved === undefined || nowMs < this.#pausedUntil || this.#saves.pauseMs(nowMs) > 0) return [];
     return this.#subject?.manager.oldestFirst.filter((index) => this.saved?.isSaveDue(index)) ?? [];
   }
 
@@ -122,7 +127,7 @@ export class IndexCache {
     const { files } = this.#context;
     const names = yield* files.names();
     // The files are kept until the indexes have tried to load them.
-    if (this.#subject !== undefined && this.saved === undefined) return;
+    if (isSaved(this.#subject) && this.saved === undefined) return;
     this.saved?.forgetUnless(new Set(names));
     const indexes = [...(this.#subject?.manager.byName.values() ?? [])];
     const graphs = indexes.flatMap(({ segments }) => segments.flatMap(graphFilesOf));

@@ -7,10 +7,13 @@ import { refusalWithoutKeys } from '../../../redis/commands/run.ts';
 import { afterReceipt, PublishReceipt } from '../../../redis/mesh/receipt.ts';
 import { ANYWHERE } from '../../../redis/frontend/scripting/calls.ts';
 import type { Beginning } from '../../../redis/frontend/scripting/interpreter.ts';
-import { type Key, keysIn, type Slot } from '../../../common/ids.ts';
+import { type Key, keysIn, type Slot, slot } from '../../../common/ids.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
 import { type Sharding, slotOfKey } from '../../../common/slot.ts';
+import { NEEDS_GATEWAY } from '../../../redis/search/errors.ts';
+import { needsDocuments } from '../../../redis/search/steps.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
+import { isOfRing } from '../../search/indexing.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { type Client, whenIdle } from '../links/client.ts';
 import type { ScriptMessages } from '../notifications/script-messages.ts';
@@ -21,6 +24,9 @@ interface Host {
   readonly state: State;
   wall(): Stamp;
 }
+
+/** A ring's commands on the search catalog go to partition 0, where no key is sure to be. */
+const NO_KEYS: readonly Key[] = [];
 
 export class CommandKeys {
   readonly #host: Host;
@@ -38,6 +44,11 @@ export class CommandKeys {
   of(client: Client, spec: CommandSpec, args: readonly Buffer[]): readonly Key[] | undefined {
     const { connection } = client;
     const { database } = connection;
+    if (spec.group === 'search' && isOfRing(this.#host.state)) {
+      if (!needsDocuments(spec.name)) return NO_KEYS;
+      connection.reply(NEEDS_GATEWAY.failure);
+      return undefined;
+    }
     const keys = keysIn(database, keysOf(spec, args));
     if (keys.length > 0) return keys;
     if (isOnOnlyPartition(spec) && (this.#host.state.view?.settings.partitions ?? 1) === 1) return [ANYWHERE];
@@ -85,6 +96,6 @@ export class CommandKeys {
 
 export function slotFor(keys: readonly Key[], sharding: Sharding): Slot | Failure {
   const first = keys.at(0);
-  if (first === undefined) return CLUSTERDOWN;
+  if (first === undefined) return keys === NO_KEYS ? slot(0) : CLUSTERDOWN;
   return keys.length === 1 ? slotOfKey(first, sharding) : (slotOfKeys(keys, sharding) ?? CLUSTERDOWN);
 }

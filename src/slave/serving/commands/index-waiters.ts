@@ -4,7 +4,7 @@ import { encodeNotice } from '../../../redis/frontend/blocking/link-messages.ts'
 import type { Dispatcher } from '../../../redis/frontend/session/dispatcher.ts';
 import type { SlaveClient } from './piazza-commands.ts';
 
-/** Only a cluster with one partition has indexes. */
+/** The notice wakes all waiting commands, whatever their partitions are. */
 const INDEXED = encodeNotice({ kind: 'indexed', partition: partition(0) });
 
 export function wakeIndexWaiters({ indexWaiters, clients }: Dispatcher<SlaveClient>): void {

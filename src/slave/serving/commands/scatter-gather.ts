@@ -26,6 +26,7 @@ import type { SlaveClient } from './piazza-commands.ts';
 import { cursorPageOf, pageAtCursor } from '../reads/cursors.ts';
 import { isElsewhere, KeysListing, type WantedKeys } from '../reads/keys-listing.ts';
 import { databasesIn, keysPageOf } from '../reads/scan.ts';
+import { catalogFlush } from '../../search/ring/catalog-commands.ts';
 import type { State } from '../../state.ts';
 import { SuspendedCommand } from '../../../redis/resp/suspension/suspended-command.ts';
 
@@ -111,7 +112,7 @@ function lookAgain(looking: Looking, arrived: readonly Question[]): void {
 function replyOf(state: State, question: Question, now: Instant, since: Instant): Reply {
   invariant(question.kind !== 'series', 'a slave does not answer a label query for some partitions');
   const replica = state.replicas[question.partition];
-  if (question.kind === 'delete' || question.kind === 'flush' || isElsewhere(state, question.partition))
+  if (isWriting(question) || isElsewhere(state, question.partition))
     return question.kind === 'databases' ? [] : [undefined, 0, []];
   if (replica === undefined || !isOwnerNow(replica, now, since)) return CLUSTERDOWN;
   const time = { now: clockOf(replica, now) };
@@ -159,11 +160,12 @@ export function flushOwned(
 
 function ask(deps: ScatterGatherDeps, question: Question, hear: (reply: Reply) => void): void {
   const { state, data } = deps;
-  if (question.kind !== 'delete' && question.kind !== 'flush')
+  if (!isWriting(question) || (question.kind === 'indexes' && isElsewhere(state, question.partition)))
     return hear(replyOf(state, question, deps.now(), deps.since));
   // If another slave owns the partition by now, there is nothing left to delete here.
   const answer = (reply: Reply): void => hear(isMoved(reply) ? Number(question.kind === 'flush') : reply);
   const client = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });
+  if (question.kind === 'indexes') return data.write(client, catalogFlush(state));
   data.write(client, question.kind === 'flush' ? emptyingWrite(state, question) : deletionOf(question));
 }
 
@@ -182,6 +184,9 @@ function deletionOf({ partition, database, keys }: Question & { readonly kind: '
     keys: names,
   };
 }
+
+const isWriting = (question: Question): question is Question & { readonly kind: 'delete' | 'flush' | 'indexes' } =>
+  question.kind === 'delete' || question.kind === 'flush' || question.kind === 'indexes';
 
 const isMoved = (reply: Reply): boolean => reply instanceof Failure && refusalIn(reply.text) === 'MOVED';
 

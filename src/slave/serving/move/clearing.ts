@@ -52,7 +52,7 @@ export function clearSome(
   const replica = state.replicas[partition];
   if (replica === undefined) return CLUSTERDOWN;
   writeSet.isFromSource = true;
-  if (state.view?.settings.partitions === 1 && (database ?? 0) === 0) flushCatalog(writeSet, true);
+  if (partition === 0 && (database ?? 0) === 0) flushCatalog(writeSet, true);
   let deleted = 0;
   let cost = 0;
   for (const key of keysOf(

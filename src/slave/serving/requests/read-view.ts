@@ -274,7 +274,10 @@ export class PartitionReadView implements ReadView {
   }
 
   below(changed: Changed): Committed | undefined {
-    if (!this.holdsAll) return undefined;
+    return this.holdsAll ? this.partitionBelow(changed) : undefined;
+  }
+
+  partitionBelow(changed: Changed): Committed {
     return this.#isCommitted
       ? committedOf(this.#state, this.#replica)
       : latestOf(this.#state, this.#replica, changed);
@@ -300,7 +303,7 @@ export class PartitionReadView implements ReadView {
   }
 }
 
-const NOTHING = { databases: () => [], countIn: () => 0, has: () => false, entriesIn: () => [] };
+export const NO_KEYS = { databases: () => [], countIn: () => 0, has: () => false, entriesIn: () => [] };
 
 /** Adds the uncommitted writes to `changed`, and returns the committed data that they apply to. */
 export function latestOf(state: State, replica: Replica, changed: Changed): Committed {
@@ -309,5 +312,5 @@ export function latestOf(state: State, replica: Replica, changed: Changed): Comm
     if (!changed.has(key)) changed.set(key, stored);
   }
   const committed = committedOf(state, replica);
-  return replica.prepared.hasFlush ? { ...committed, ...NOTHING } : committed;
+  return replica.prepared.hasFlush ? { ...committed, ...NO_KEYS } : committed;
 }

@@ -1,0 +1,177 @@
+/**
+ * Asks the owners for their shares of a query, until each partition is covered exactly once (protocol, Q22).
+ *
+ *     the partitions that are left, by owner ─► a share of some of them, step by step ─► a pause, if any are left
+ *
+ * Invariant: a partition is left, or is in exactly one complete share. The rows of an incomplete share are dropped.
+ */
+import { fault, isLostPartition, refusalIn } from '../../common/fault.ts';
+import { type Partition, partition as partitionAt, type SlaveId } from '../../common/ids.ts';
+import type { MemoryAccount } from '../../common/memory/account.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import { addTo } from '../../common/util/add-to.ts';
+import { totalLength } from '../../common/util/slices.ts';
+import { ownerOf } from '../../common/view.ts';
+import { decoded, encoded } from '../../common/wire/layout.ts';
+import { invalidReply } from '../../redis/commands/scatter-gather.ts';
+import { CommandError } from '../../redis/keyspace/command-error.ts';
+import { encodeCommand } from '../../redis/resp/writer.ts';
+import type { Share } from '../../redis/search/ring/gathered.ts';
+import {
+  type Catalog,
+  type Question,
+  SEARCH_MESSAGE,
+  type SearchMessage,
+  SHARE_STEP,
+  type ShareStep,
+  SUMMARY,
+} from '../../redis/search/ring/messages.ts';
+import { ask, type Search } from './context.ts';
+import { awaited, type Procedure } from './procedure.ts';
+
+/** Thrown if a slave knows of a later change of the index. The command then begins anew. */
+export const CHANGED_INDEX = new CommandError(fault('TRYAGAIN', 'the index keeps changing while it is searched'));
+
+export interface Asking {
+  readonly search: Search;
+  readonly catalog: Catalog;
+  /** The command, with the index's own name. */
+  readonly args: readonly Buffer[];
+  readonly memory: MemoryAccount;
+}
+
+/** Why an owner has not given a share. */
+type Setback = Exclude<ShareStep['kind'], 'rows'> | Failure;
+
+interface Reading {
+  readonly slave: SlaveId | undefined;
+  readonly wanted: readonly Partition[];
+  covered: readonly Partition[];
+  count: number;
+  readonly chunks: Buffer[];
+}
+
+interface Heard {
+  readonly reading: Reading;
+  readonly reply: Reply;
+}
+
+const unserved = (partition: number): Failure =>
+  fault('CLUSTERDOWN', `no slave can answer for partition ${partition} right now`);
+
+/** The shares come in the order of their partitions. */
+export function* cover(asking: Asking, question: Question): Procedure<readonly Share[]> {
+  const { search } = asking;
+  const { clock, requestTimeoutMs } = search.gateway;
+  const left = new Set(search.gateway.view()?.configurations.map((_, index) => partitionAt(index)) ?? [partitionAt(0)]);
+  const shares: Share[] = [];
+  let servedAt = clock.now();
+  while (true) {
+    const { size } = left;
+    const setbacks: Setback[] = [];
+    for (const result of yield* round(asking, question, left)) {
+      if (typeof result === 'string' || result instanceof Failure) setbacks.push(result);
+      else if (result.partitions.every((partition) => left.delete(partition))) shares.push(result);
+      else throw new CommandError(invalidReply);
+    }
+    const [first] = left;
+    if (first === undefined) return shares.sort((a, b) => (a.partitions[0] ?? 0) - (b.partitions[0] ?? 0));
+    if (setbacks.includes('changed')) throw CHANGED_INDEX;
+    if (left.size < size || setbacks.includes('indexing') || setbacks.includes('again')) servedAt = clock.now();
+    if (clock.now() - servedAt > requestTimeoutMs) throw new CommandError(unserved(first));
+    const isReady = setbacks.every((setback) => setback === 'again');
+    const error = yield* awaited<Failure | undefined>((then) => search.pause(isReady, then));
+    if (error !== undefined) throw new CommandError(error);
+  }
+}
+
+/** Asks all owners at once, and each for its next step as soon as it has answered. */
+function* round(asking: Asking, question: Question, left: Iterable<Partition>): Procedure<readonly (Share | Setback)[]> {
+  const { search, catalog, args, memory } = asking;
+  const view = search.gateway.view();
+  const byOwner = new Map<SlaveId | undefined, Partition[]>();
+  for (const partition of left) addTo(byOwner, view && ownerOf(view, partition)?.slave, partition);
+  const inbox = new Inbox(search);
+  for (const [slave, wanted] of byOwner) {
+    const request = { kind: 'begin', partitions: wanted, catalog, question, isResp3: search.protocol === 3 } as const;
+    inbox.send({ slave, wanted, covered: [], count: 0, chunks: [] }, request, args);
+  }
+  const results: (Share | Setback)[] = [];
+  while (results.length < byOwner.size) {
+    const { reading, reply } = yield* inbox.next();
+    const step = stepIn(reply);
+    if (step instanceof Failure || step.kind !== 'rows') {
+      memory.release(totalLength(reading.chunks));
+      results.push(step instanceof Failure ? step : step.kind);
+      continue;
+    }
+    take(reading, step, memory);
+    if (step.job === undefined) results.push(shareOf(reading, step.summary, memory));
+    else inbox.send(reading, { kind: 'resume', job: step.job, partition: firstOf(reading) });
+  }
+  return results;
+}
+
+const firstOf = ({ covered, wanted }: Reading): Partition => covered[0] ?? wanted[0] ?? partitionAt(0);
+
+/** @throws CommandError unless the reply is a step, or a refusal after which the partitions may be asked again. */
+function stepIn(reply: Reply): ShareStep | Failure {
+  if (reply instanceof Failure) {
+    if (refusalIn(reply.text) === undefined || isLostPartition(reply.text)) throw new CommandError(reply);
+    return reply;
+  }
+  const step = Buffer.isBuffer(reply) ? decoded(SHARE_STEP, reply) : undefined;
+  if (step === undefined) throw new CommandError(invalidReply);
+  return step;
+}
+
+function take(reading: Reading, { covered, count, chunk }: ShareStep & { readonly kind: 'rows' }, memory: MemoryAccount): void {
+  if (covered.length > 0) reading.covered = covered;
+  memory.take(chunk.length);
+  reading.count += count;
+  if (chunk.length > 0) reading.chunks.push(chunk);
+}
+
+function shareOf({ slave, covered, count, chunks }: Reading, bytes: Buffer | undefined, memory: MemoryAccount): Share {
+  memory.take(SUMMARY_FACTOR * (bytes?.length ?? 0));
+  const summary = bytes && decoded(SUMMARY, bytes);
+  if (summary === undefined || covered.length === 0) throw new CommandError(invalidReply);
+  return { slave, partitions: covered, count, chunks, summary };
+}
+
+/** The memory of a decoded summary, for each of its bytes. */
+const SUMMARY_FACTOR = 8;
+
+/** Sends requests, and hands out their replies as they come. */
+class Inbox {
+  readonly #search: Search;
+  readonly #unsent: (() => void)[] = [];
+  readonly #heard: Heard[] = [];
+  #onHeard: (() => void) | undefined;
+
+  constructor(search: Search) {
+    this.#search = search;
+  }
+
+  /** The request goes to the owner of the reading's first partition, when the procedure next waits. */
+  send(reading: Reading, message: SearchMessage, args: readonly Buffer[] = []): void {
+    const bytes = encodeCommand(['PIAZZA', 'SEARCHPART', encoded(SEARCH_MESSAGE, message), ...args]);
+    const hear = (reply: Reply): void => {
+      const onHeard = this.#onHeard;
+      this.#onHeard = undefined;
+      // The reply may be part of a link's input buffer.
+      this.#heard.push({ reading, reply: Buffer.isBuffer(reply) ? Buffer.from(reply) : reply });
+      onHeard?.();
+    };
+    this.#unsent.push(() => ask(this.#search, { kind: 'snapshot', partition: firstOf(reading), bytes }, hear));
+  }
+
+  *next(): Procedure<Heard> {
+    yield (resume) => {
+      for (const send of this.#unsent.splice(0)) send();
+      if (this.#heard.length > 0) resume();
+      else this.#onHeard = resume;
+    };
+    return this.#heard.shift() as Heard; // The wait has ended with a reply.
+  }
+}

@@ -1,0 +1,186 @@
+/**
+ * The search indexes of a ring's slave. Each covers all tables of which the slave is a member (protocol, Q22).
+ *
+ *     a table leaves, or is replaced ─► a sweep marks its keys as stale
+ *     a table comes ─► a scan indexes its documents, after any sweep ─► its partition is ready
+ *
+ * Invariant: every document of a ready partition is indexed or stale, and no other key of that partition has a live doc
+ * unless it is stale.
+ */
+import { type Key, nameOf, type Partition, partition as partitionAt } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { SLICE_MS } from '../../../common/scheduler.ts';
+import { partitionOfKey, type Sharding } from '../../../common/slot.ts';
+import { UNSWAPPED } from '../../../redis/keyspace/database-map.ts';
+import type { Entry } from '../../../redis/keyspace/entry.ts';
+import { IndexManager } from '../../../redis/search/index/index-manager.ts';
+import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
+import { advance, DOCS_PER_STEP, type Work } from '../../../redis/search/work.ts';
+import { isMember, type Replica } from '../../replication/replica.ts';
+import { noteBroken, unlessBroken } from '../../replication/table-damage.ts';
+import { committedOf } from '../../serving/reads/scan.ts';
+import type { State } from '../../state.ts';
+import { lookup, type Table } from '../../tables/tables.ts';
+import { searchStateOf, sourceOf } from '../index-source.ts';
+import { Definitions } from './definitions.ts';
+import { RingFinder } from './ring-finder.ts';
+
+/** A table from when it comes until it leaves. */
+interface Covered {
+  readonly replica: Replica;
+  readonly table: Table;
+  isScanned: boolean;
+}
+
+export class RingIndexes {
+  readonly manager: IndexManager;
+  readonly definitions: Definitions;
+  /** When the whole catalog last came, or else its first definition. */
+  heardAt: number;
+  readonly #state: State;
+  readonly #covered: (Covered | undefined)[] = [];
+  /** The tables that have left, until their keys are marked. */
+  readonly #unswept = new Set<Covered>();
+  #changes: Work | undefined;
+
+  constructor(state: State, sharding: Sharding) {
+    const { host } = state;
+    this.#state = state;
+    this.heardAt = host.now;
+    // An unreadable key counts as absent, since its table is then damaged, and leaves.
+    const finder = new RingFinder(sharding, (partition, key) => {
+      const table = this.#covered[partition]?.table;
+      return table && unlessBroken(host, table, () => lookup(host.tables, table, key));
+    });
+    this.manager = new IndexManager(
+      sourceOf(state, {
+        databaseMap: UNSWAPPED,
+        find: (key) => finder.find(key),
+        scan: () => this.#allEntries(),
+        partitionOf: (name) => partitionOfKey(name, sharding),
+      }),
+    );
+    this.definitions = new Definitions(this.manager);
+    this.review();
+  }
+
+  get hasWork(): boolean {
+    return this.#changes !== undefined || this.manager.hasWork;
+  }
+
+  /** Whether all tables are indexed, or will be when the builds end. */
+  get isSettled(): boolean {
+    return this.#changes === undefined;
+  }
+
+  /** Valid after `review`. */
+  isReady(partition: Partition): boolean {
+    return this.#covered[partition]?.isScanned === true;
+  }
+
+  /** Notices tables that have come or left. Must be called before the indexes are worked on or searched. */
+  review(): void {
+    const { replicas } = this.#state;
+    for (let index = 0; index < replicas.length; index += 1) {
+      const replica = replicas[index];
+      const isWanted = replica !== undefined && isMember(replica) && !replica.table.isDamaged;
+      if (this.#covered[index]?.table !== (isWanted ? replica.table : undefined))
+        this.#replace(partitionAt(index), isWanted ? replica : undefined);
+    }
+  }
+
+  work(): void {
+    const state = this.#state;
+    const search = searchStateOf(state);
+    const slice = (): (() => boolean) => search.sliceTimer(SLICE_MS.indexing);
+    this.review();
+    if (this.hasWork) {
+      unlessBroken(state.host, undefined, () => {
+        this.#advanceChanges(slice());
+        this.manager.work(slice);
+      });
+      state.isReportDue = true;
+    }
+    this.manager.reload(state.host.now);
+  }
+
+  #advanceChanges(isLate: () => boolean): void {
+    const changes = this.#changes;
+    if (changes === undefined) return;
+    // After an error the generator is finished, and a new one takes up the tables that are left.
+    this.#changes = this.#applyChanges();
+    this.#changes = advance(changes, isLate).done === true ? undefined : changes;
+  }
+
+  #replace(partition: Partition, replica: Replica | undefined): void {
+    const old = this.#covered[partition];
+    const hasIndexes = this.manager.byName.size > 0;
+    if (old !== undefined) old.table.ringIndexes = undefined;
+    if (old !== undefined && hasIndexes) this.#unswept.add(old);
+    for (const index of this.manager.all) index.failures.forget(partition);
+    this.#covered[partition] = replica && { replica, table: replica.table, isScanned: !hasIndexes };
+    if (replica !== undefined) replica.table.ringIndexes = this.manager;
+    if (hasIndexes) this.#changes ??= this.#applyChanges();
+  }
+
+  *#applyChanges(): Work {
+    while (true) {
+      const unscanned = this.#covered.filter((covered) => covered?.isScanned === false);
+      // Searches wait only for the partitions that this slave owns.
+      const next = unscanned.find((covered) => covered?.replica.role.kind === 'owner') ?? unscanned[0];
+      if (this.#unswept.size > 0) yield* this.#sweep([...this.#unswept]);
+      else if (next === undefined) return;
+      else yield* this.#scan(next);
+    }
+  }
+
+  *#sweep(left: readonly Covered[]): Work {
+    const partitions = new Set(left.map(({ table }) => table.partition));
+    for (const index of this.manager.all) yield* this.#sweepIndex(index, partitions);
+    for (const covered of left) this.#unswept.delete(covered);
+  }
+
+  /** A segment that replaces this one meanwhile has no other keys from before the sweep. */
+  *#sweepIndex(index: SearchIndex, partitions: ReadonlySet<Partition | undefined>): Work {
+    const { segment } = index;
+    for (let id = 0, { size } = segment.keys; id < size; id += 1) {
+      const isLeft = partitions.has(segment.partitions?.ofKey(id)) && segment.mayExist(id);
+      if (isLeft) this.manager.markIn(index, segment.keys.nameOf(id), true);
+      if (isLeft || id % DOCS_PER_STEP === 0) yield;
+    }
+  }
+
+  *#scan(covered: Covered): Work {
+    for (const [key, entry] of this.#entriesOf(covered)) {
+      this.manager.add(nameOf(key), entry);
+      yield;
+    }
+    covered.isScanned = this.#isCovered(covered);
+    this.review();
+    if (covered.replica.role.kind === 'owner') this.#state.onIndexed?.();
+  }
+
+  #isCovered(covered: Covered): boolean {
+    return this.#covered[covered.table.partition] === covered && !covered.table.isDamaged;
+  }
+
+  *#allEntries(): Iterable<readonly [Key, Entry]> {
+    for (const covered of this.#covered) if (covered !== undefined) yield* this.#entriesOf(covered);
+  }
+
+  /** Ends early if the table leaves, or proves damaged. */
+  *#entriesOf(covered: Covered): Iterable<readonly [Key, Entry]> {
+    noteProgress();
+    try {
+      for (const found of committedOf(this.#state, covered.replica).entriesIn(0, 0)) {
+        yield found;
+        if (!this.#isCovered(covered)) return;
+      }
+    } catch (error) {
+      noteBroken(this.#state.host, covered.table, error);
+    }
+  }
+}
+
+export const ringIndexesOf = (state: State, sharding: Sharding): RingIndexes =>
+  (state.ringIndexes ??= new RingIndexes(state, sharding));

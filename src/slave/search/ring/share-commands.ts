@@ -1,0 +1,183 @@
+/**
+ * `PIAZZA SEARCHPART`: answers a gateway for those of the wanted partitions that this slave owns and has indexed, and
+ * says which they are (protocol, Q22). Ownership is checked before and after the snapshot is taken (P4).
+ */
+import { supports } from '../../../common/feature-version.ts';
+import type { Partition } from '../../../common/ids.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { type Sharding, slotsOf } from '../../../common/slot.ts';
+import type { Instant } from '../../../common/time.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { decoded, encoded } from '../../../common/wire/layout.ts';
+import type { Read } from '../../../redis/keyspace/data.ts';
+import { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { keptArgs } from '../../../redis/resp/kept-args.ts';
+import type { Ticket } from '../../../redis/resp/reply-queue.ts';
+import type { Call } from '../../../redis/search/commands/call.ts';
+import { beginShare, resumeShare } from '../../../redis/search/commands/shares.ts';
+import { type Catalog, SEARCH_MESSAGE, SHARE_STEP, type ShareRequest, type ShareStep } from '../../../redis/search/ring/messages.ts';
+import { SEARCH_SETTINGS_PRESET } from '../../../redis/search/settings.ts';
+import type { Replica } from '../../replication/replica.ts';
+import type { DataCommands, DataHost } from '../../serving/commands/data-commands.ts';
+import { Client, nobody } from '../../serving/links/client.ts';
+import { ownersTime, readHere } from '../../serving/reads/committed-reads.ts';
+import { isConfirmedOwner, isOwnerNow } from '../../serving/requests/authority.ts';
+import { refusalForDamage } from '../../serving/requests/damage-replies.ts';
+import type { ReadCommand } from '../../serving/requests/request.ts';
+import { replicasAmong, type State } from '../../state.ts';
+import { ringIndexesOf } from './ring-indexes.ts';
+import { type Covering, ShareHost } from './share-host.ts';
+
+type Outcome = ShareStep | Failure;
+
+const malformed = new Failure('ERR invalid search from a gateway');
+const REFUSED: ShareStep = { kind: 'refused' };
+
+const NO_CATALOG: Catalog = { epoch: 0, seq: 0, settings: SEARCH_SETTINGS_PRESET, definitions: [] };
+
+/** A share is never sent again, so it needs no token. */
+const STEP = { token: '', progress: '' };
+
+const replyOf = (outcome: Outcome): Reply => (outcome instanceof Failure ? outcome : encoded(SHARE_STEP, outcome));
+
+export class ShareCommands {
+  readonly #host: DataHost;
+  readonly #state: State;
+  readonly #data: DataCommands;
+
+  constructor(host: DataHost, data: DataCommands) {
+    this.#host = host;
+    this.#state = host.state;
+    this.#data = data;
+  }
+
+  take({ connection }: Client, rest: readonly Buffer[]): void {
+    const { view } = this.#state;
+    // A job outlives the request's buffer.
+    const [bytes = EMPTY, ...args] = keptArgs(rest);
+    const message = decoded(SEARCH_MESSAGE, bytes);
+    if (message === undefined || view?.settings.partitions === 1) return connection.reply(malformed);
+    if (view === undefined || !supports(view, 'ring-search')) return connection.reply(replyOf(REFUSED));
+    const { settings: sharding } = view;
+    if (message.kind === 'catalog') return connection.reply(this.#hear(message.catalog, sharding));
+    if (message.kind === 'resume') return connection.reply(replyOf(this.#resume(message, sharding)));
+    const ticket = connection.defer();
+    this.#data.tellUse(this.#host.now());
+    this.#data.whenSure((since) => this.#begin({ request: message, args, sharding, since }, ticket));
+  }
+
+  #hear(catalog: Catalog, sharding: Sharding): Reply {
+    const state = this.#state;
+    if (catalog.definitions.length === 0 && state.ringIndexes === undefined) return OK;
+    const indexes = ringIndexesOf(state, sharding);
+    indexes.review();
+    indexes.definitions.takeAll(catalog);
+    indexes.heardAt = this.#host.now();
+    state.isReportDue = true;
+    this.#wake();
+    return OK;
+  }
+
+  /** Indexing is done in ticks, which a step of the state machine brings forward. */
+  #wake(): void {
+    if (this.#state.ringIndexes?.hasWork === true) this.#host.feedSoon(() => ({ kind: 'requests', requests: [] }));
+  }
+
+  #begin(asked: Asked, ticket: Ticket): void {
+    const { request, sharding, since } = asked;
+    const { catalog, partitions } = request;
+    const indexes = ringIndexesOf(this.#state, sharding);
+    indexes.review();
+    const isKnown = catalog.definitions.every((one) => indexes.definitions.takeOne(one, catalog));
+    this.#wake();
+    const owned = replicasAmong(this.#state, [...new Set(partitions)]).filter((one) => this.#mayRead(one, since));
+    const ready = owned.filter(({ partition }) => indexes.isReady(partition));
+    const damaged = owned.find(({ table }) => table.isDamaged);
+    if (!isKnown) ticket.answer(replyOf({ kind: 'changed' }));
+    else if (ready.length > 0) this.#run(asked, ready, ticket);
+    else if (damaged !== undefined) ticket.answer(refusalForDamage(this.#state, damaged));
+    else ticket.answer(replyOf(owned.length > 0 ? { kind: 'indexing' } : REFUSED));
+  }
+
+  #mayRead(replica: Replica, since: Instant): boolean {
+    return isOwnerNow(replica, this.#host.now(), since) || isConfirmedOwner(replica, since);
+  }
+
+  #run({ request, args, sharding, since }: Asked, ready: readonly Replica[], ticket: Ticket): void {
+    const at = { now: this.#host.now(), wall: this.#host.wall() };
+    const partitions = new Map(ready.map((one) => [one.partition, { table: one.table, now: ownersTime(one, at) }]));
+    let lapses: ShareHost['lapses'] = new Map();
+    const outcome = this.#evaluate(ready[0], { sharding, partitions, catalog: request.catalog }, args, (call, host) => {
+      ({ lapses } = host);
+      return beginShare(call, request);
+    });
+    if (outcome instanceof Failure || outcome.kind !== 'rows') return ticket.answer(replyOf(outcome));
+    const isSound = ready.every((replica) => this.#mayRead(replica, since) && !replica.table.isDamaged);
+    if (!isSound || !this.#host.isAwake()) return ticket.answer(replyOf(REFUSED));
+    const step = { ...outcome, covered: [...partitions.keys()] };
+    this.#commit(lapses, sharding, (failure) => ticket.answer(failure ?? replyOf(step)));
+  }
+
+  #resume({ job, partition }: { readonly job: string; readonly partition: Partition }, sharding: Sharding): Outcome {
+    const covering = { sharding, partitions: new Map(), catalog: NO_CATALOG };
+    return this.#evaluate(this.#state.replicas[partition], covering, [RESUME, Buffer.from(job)], (call) => resumeShare(call, job));
+  }
+
+  /** Runs a step once, as a read of one replica, and so under the guards of every command. */
+  #evaluate(
+    replica: Replica | undefined,
+    covering: Omit<Covering, 'manager'>,
+    args: readonly Buffer[],
+    run: (call: Call, host: ShareHost) => Outcome,
+  ): Outcome {
+    if (replica === undefined) return REFUSED;
+    const state = this.#state;
+    const at = { now: this.#host.now(), wall: this.#host.wall() };
+    const { manager } = ringIndexesOf(state, covering.sharding);
+    let outcome: Outcome = REFUSED;
+    const read = (own: WriteSet): Reply => {
+      const host = new ShareHost(state, { manager, ...covering }, own);
+      const name = (args[0] ?? EMPTY).toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
+      outcome = run({ name, args, writeSet: new WriteSet(host.view), host, step: STEP }, host);
+      return OK;
+    };
+    const reply = readHere(state, replica, { ...readOf(replica.partition, covering.sharding, read), args }, at);
+    if (reply === 'later') return REFUSED;
+    return reply instanceof Failure ? reply : outcome;
+  }
+
+  /** Calls `then` when each partition has committed an entry of its time, as a read of an expired field does (H1). */
+  #commit(lapses: ReadonlyMap<Partition, number>, sharding: Sharding, then: (failure?: Failure) => void): void {
+    let left = lapses.size;
+    let failure: Failure | undefined;
+    const answer = (reply: Reply): void => {
+      if (reply instanceof Failure) failure = reply;
+      if ((left -= 1) === 0) then(failure);
+    };
+    const asker = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });
+    asker.isServer = true;
+    if (left === 0) then();
+    for (const [partition, time] of lapses)
+      this.#data.ask(asker, { grows: false, ...readOf(partition, sharding, (writeSet) => void writeSet.noteLapse(time)) });
+  }
+}
+
+interface Asked {
+  readonly request: ShareRequest;
+  /** The client's command. */
+  readonly args: readonly Buffer[];
+  readonly sharding: Sharding;
+  /** When the request came. */
+  readonly since: Instant;
+}
+
+const RESUME = Buffer.from('SEARCHPART');
+const NAME_BYTES_MAX = 32;
+
+const readOf = (partition: Partition, { partitions }: Sharding, read: (writeSet: WriteSet) => Reply): ReadCommand => ({
+  partition,
+  slot: slotsOf(partition, partitions).first,
+  keys: [],
+  args: [RESUME],
+  run: { kind: 'read', read: ((_, writeSet: WriteSet) => read(writeSet)) as Read }, // A read gets a write set too.
+});

@@ -1,0 +1,147 @@
+/** Search at a ring's gateway, beside one Redis. `SEARCH_SEED` and `SEARCH_QUERIES` choose other and more queries. */
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { prng } from '../../src/common/util/prng.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
+import { Program, until } from '../support/processes/program.ts';
+import { type Command, EXPANSIONS_MAX, RandomSearches } from '../support/random-searches.ts';
+
+const SEED = Number(process.env['SEARCH_SEED'] ?? 1);
+const QUERIES = Number(process.env['SEARCH_QUERIES'] ?? 150);
+const DOCUMENTS = 300;
+
+const send = (redis: Redis, [name, ...args]: Command): Promise<unknown> =>
+  redis.call(String(name), ...args).catch((error: Error) => `error: ${error.message}`);
+
+const textOf = (reply: unknown): string =>
+  JSON.stringify(reply).replace(/"execution_time"[,:]"?[\d.e-]+/, '');
+
+describe('search in a ring', function () {
+  this.timeout(120_000 + 100 * QUERIES);
+  const clients: Redis[] = [];
+  const generators = [false, true].map((isJson) => new RandomSearches(prng(SEED), isJson ? 'j' : 'h', isJson));
+  let cluster: ClusterProcesses, single: PiazzaServer, ring: Redis;
+
+  function connect({ host = HOST, port }: { host?: string; port: number }, options: { protocol?: 2 | 3; username?: string; password?: string } = {}): Redis {
+    return clients[clients.push(new Redis({ host, port, protocol: 2, ...options })) - 1];
+  }
+
+  const say = (line: string, redis = ring): Promise<unknown> => send(redis, line.split(' '));
+
+  /** One Redis gets the documents in the order of their keys, so its ties are those of a ring. */
+  async function fill(redis: Redis, commands: readonly Command[]): Promise<void> {
+    await say(`FT.CONFIG SET MAXPREFIXEXPANSIONS ${EXPANSIONS_MAX}`, redis);
+    const replies = await Promise.all(commands.map((command) => send(redis, command)));
+    expect(replies.join()).not.to.include('error');
+  }
+
+  async function expectEqualAnswers(count: number): Promise<void> {
+    for (const protocol of [2, 3] as const) {
+      const [one, other] = [connect(single, { protocol }), connect(cluster.ports, { protocol })];
+      for (let left = count; left > 0; left -= 1) {
+        const query = generators[left % 2].query();
+        const [wanted, found] = await Promise.all([send(one, query), send(other, query)]);
+        expect(textOf(found), query.map((arg) => (typeof arg === 'string' ? arg : '…')).join(' ')).to.equal(textOf(wanted));
+      }
+    }
+  }
+
+  async function client(...args: readonly string[]): Promise<void> {
+    const program = new Program('piazza-client', ['--connect', `${HOST}:${cluster.ports.port}`, ...args]);
+    expect((await program.ended).status, program.tail).to.equal(0);
+  }
+
+  before(async () => {
+    [cluster, [single]] = await Promise.all([
+      ClusterProcesses.start({ slaves: 3, coordination: ['--partitions', '16', '--allow-flush', 'yes'] }),
+      startPiazzaServers(1),
+    ]);
+    ring = connect(cluster.ports);
+    const commands = generators.flatMap((generator) => [
+      generator.definition,
+      ...Array.from({ length: DOCUMENTS }, (_, number) => generator.document(number)),
+    ]);
+    await Promise.all([ring, connect(single)].map((redis) => fill(redis, commands)));
+  });
+
+  after(async () => {
+    for (const redis of clients) redis.disconnect();
+    await Promise.all([cluster?.end(), single && removeAll([single])]);
+  });
+
+  it('answers seeded queries as one Redis does', () => expectEqualAnswers(QUERIES));
+
+  it('does so while a slave dies, and while another joins', async () => {
+    await cluster.kill(cluster.ids[0]);
+    await expectEqualAnswers(QUERIES / 5);
+    await cluster.addSlave();
+    await expectEqualAnswers(QUERIES / 5);
+    await cluster.startSlave(cluster.ids[0]);
+    await expectEqualAnswers(QUERIES / 5);
+  });
+
+  it('does so after a backup, a flush and a restore', async () => {
+    const file = join(cluster.dir, 'all.rdb');
+    await client('backup', file);
+    expect([await say('FLUSHALL'), await say('FT._LIST')]).to.deep.equal(['OK', []]);
+    await client('restore', file);
+    await expectEqualAnswers(QUERIES / 5);
+  });
+
+  it('counts each document and each failure once, and gives all rows through a cursor', async () => {
+    await say('HSET h:bad n text');
+    const info = (await say('FT.INFO h')) as unknown[];
+    const counts = ['num_docs', 'hash_indexing_failures'].map((name) => info[info.indexOf(name) + 1]);
+    expect(counts).to.deep.equal([DOCUMENTS, 1]);
+    const names = new Set<string>();
+    for (let line = 'FT.AGGREGATE h * LOAD 1 @name WITHCURSOR COUNT 70'; !line.endsWith(' 0');) {
+      const [[, ...rows], cursor] = (await say(line)) as [string[][], number];
+      for (const [, name] of rows) names.add(name);
+      line = `FT.CURSOR READ h ${cursor}`;
+    }
+    expect(names.size).to.equal(DOCUMENTS);
+  });
+
+  it('finds the writes before it in a pipeline, and none behind it', async () => {
+    const writes = Array.from({ length: 40 }, (_, at) => `HSET p:${at} n ${at}`);
+    const count = 'FT.SEARCH other * LIMIT 0 0';
+    const lines = ['FT.CREATE p PREFIX 1 p: SCHEMA n NUMERIC', 'FT.ALIASADD other p', ...writes, count, 'DEL p:1', 'FT.DEL p p:2', count];
+    const replies = await Promise.all(lines.map((line) => say(line)));
+    expect(replies.slice(-4)).to.deep.equal([[40], 1, 1, [38]]);
+  });
+
+  it('drops an index with all its documents, and spares other keys', async () => {
+    await say('FT.CREATE d PREFIX 1 d: FILTER @n>=0 SCHEMA n NUMERIC');
+    await Promise.all(Array.from({ length: 9_000 }, (_, at) => say(`HSET d:${at} n ${at - 1}`)));
+    await say('SET d:text x');
+    expect(await say('FT.DROPINDEX d DD')).to.equal('OK');
+    expect(await say('KEYS d:*')).to.have.members(['d:0', 'd:text']);
+    expect(await say('FT.SEARCH d *')).to.include('no such index');
+  });
+
+  it('needs the right to the keys of the index', async () => {
+    await say('ACL SETUSER reader on >secret %R~h:* +@all');
+    const reader = connect(cluster.ports, { username: 'reader', password: 'secret' });
+    expect(await say('FT.SEARCH h * LIMIT 0 0', reader)).to.deep.equal([DOCUMENTS]);
+    for (const line of ['FT.SEARCH j *', 'FT.DROPINDEX h DD', 'FT.DROPINDEX h', 'FT.CREATE mine SCHEMA t TAG'])
+      expect(await say(line, reader), line).to.include('NOPERM');
+  });
+
+  it('is refused in a script, and at a slave', async () => {
+    expect(await say("EVAL return(redis.call('FT.SEARCH','h','*')) 0")).to.include('not supported in transactions');
+    expect(await say('FT.SEARCH h *', connect(cluster.location(cluster.ids[1])))).to.include('send it to the gateway');
+  });
+
+  it('builds an index at all slaves before its first search, and frees it after a drop', async () => {
+    const slavesWith = async (name: string): Promise<number> =>
+      (await cluster.status()).slaves.filter(({ indexes }) => indexes?.listed.some((index) => index.name === name)).length;
+    await say('FT.CREATE unused SCHEMA t TAG');
+    await until('all slaves have the index', async () => (await slavesWith('unused')) === cluster.ids.length);
+    await say('FT.DROPINDEX unused');
+    await until('no slave has the index', async () => (await slavesWith('unused')) === 0);
+  });
+});
