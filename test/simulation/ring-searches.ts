@@ -139,7 +139,7 @@ export class RingSearchTrial {
   }
 
   #nextVersion({ key, versions }: Written): Command {
-    const word = this.#ring.world.pick([undefined, ...WORDS]);
+    const word = this.#ring.world.chance(20) ? undefined : this.#ring.world.pick(WORDS);
     const version = versions.push(word) - 1;
     return word === undefined ? ['DEL', key] : ['HSET', key, 'word', word, 'version', version];
   }

@@ -36,6 +36,8 @@ export interface Search extends Sender, Asker {
   readonly protocol: 2 | 3;
   readonly state: SearchState;
   readonly random: Prng;
+  /** No other command at this gateway has it. */
+  readonly token: string;
   /** Returns an account that is closed when the command ends. */
   account(): MemoryAccount;
   /** Waits before partitions are asked again. `isReady`: only for a turn. Calls `then` with the error that ends the wait. */

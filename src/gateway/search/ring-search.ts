@@ -5,7 +5,7 @@
 import { MemoryAccount } from '../../common/memory/account.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import { SLICE_MS } from '../../common/scheduler.ts';
-import { below, prng } from '../../common/util/prng.ts';
+import { type Prng, prng } from '../../common/util/prng.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { BACKOFF_MS_MAX, cutShort } from '../../redis/frontend/search/stepwise-search.ts';
 import type { DispatcherConnection as Connection } from '../../redis/frontend/session/dispatcher.ts';
@@ -33,8 +33,7 @@ const QUERIES = new Map<string, RingCommand>([
   ['ft.get', ftGet],
   ['ft.mget', ftGet],
   ['ft.del', ftDel],
-  // A gateway reads each page once, so any new token will do.
-  ['ft.cursor', (search) => cursorWorkOf(search, search.state.cursors, `${below(search.random, 2 ** 30)}-${below(search.random, 2 ** 30)}`)],
+  ['ft.cursor', (search) => cursorWorkOf(search, search.state.cursors, search.token)],
 ]);
 
 /** How often a command begins anew because its index has changed. */
@@ -67,12 +66,15 @@ export class RingSearch {
   readonly relay: CatalogRelay;
   readonly #deps: RingSearchDeps;
   readonly #state: SearchState;
+  readonly #random: Prng;
+  #commands = 0;
   #running = 0;
   #isReviewing = false;
 
   constructor(deps: RingSearchDeps) {
     this.#deps = deps;
     this.#state = new SearchState({ clock: deps.workClock, sliceSteps: SLICE_STEPS });
+    this.#random = prng(Math.floor(deps.random() * 2 ** 32));
     this.relay = new CatalogRelay(deps);
   }
 
@@ -120,7 +122,8 @@ export class RingSearch {
       database,
       protocol,
       state: this.#state,
-      random: prng(Math.floor(deps.random() * 2 ** 32)),
+      random: this.#random,
+      token: `${(this.#commands += 1)}`,
       run,
       account: () => {
         const account = new MemoryAccount(this.#state.pool);

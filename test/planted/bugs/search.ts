@@ -123,7 +123,7 @@ export const search: readonly Bug[] = [
     edits: [
       {
         file: `${SEARCH}/index/snapshot-builder.ts`,
-        find: 'writeSet.noteLapse(segment.expiries.endOf(docId));',
+        find: 'clock.noteLapse(isWhole ? end : clock.expiredUpTo);',
         replace: '',
       },
     ],
