@@ -36,6 +36,7 @@ import { translation } from './bugs/translation.ts';
 import { users } from './bugs/users.ts';
 import { zones } from './bugs/zones.ts';
 import { sickness } from './bugs/sickness.ts';
+import { ringSearch } from './bugs/ring-search.ts';
 import { search } from './bugs/search.ts';
 
 export const bugs: readonly Bug[] = [
@@ -46,6 +47,7 @@ export const bugs: readonly Bug[] = [
   ...waits,
   ...crossPartition,
   ...search,
+  ...ringSearch,
   ...pages,
   ...streams,
   ...fields,

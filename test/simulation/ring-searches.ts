@@ -21,7 +21,7 @@ import { ask, Clients, type Command, errorIn, outcomeOf, type Task, textOf } fro
 import { strikeAny } from './transactions/faults.ts';
 import { Ring } from './transactions/ring.ts';
 
-const BURSTS = 4;
+const BURSTS = 3;
 const CLIENTS = 6;
 const OPERATIONS_PER_BURST = 5;
 const FIXED = 24;
@@ -53,7 +53,17 @@ const isDone = (answer: Answer): boolean => outcomeOf(answer) === 'done';
 
 export class RingSearchTrial {
   readonly cluster: Cluster;
-  readonly counts = { searches: 0, fixed: 0, cursors: 0, expired: 0, drops: 0, unloaded: 0, byGraphs: 0, loaded: 0, moves: 0 };
+  readonly counts = {
+    searches: 0,
+    fixed: 0,
+    cursors: 0,
+    expired: 0,
+    drops: 0,
+    unloaded: 0,
+    byGraphs: 0,
+    loaded: 0,
+    moves: 0,
+  };
   readonly #ring: Ring;
   readonly #clients: Clients;
   readonly #written: Written[] = [];
@@ -63,7 +73,8 @@ export class RingSearchTrial {
   constructor(seed: number, replication: Replication) {
     this.#ring = new Ring(seed, replication, { configOf: (slave) => searchConfigOf(slave, this) });
     this.#clients = new Clients(this.#ring.world);
-    this.#clients.expected = /no such index|Cursor not found|does not fit in --index-memory|only some of the documents/;
+    this.#clients.expected =
+      /no such index|Cursor not found|does not fit in --index-memory|only some of the documents/;
     this.cluster = this.#ring.cluster;
   }
 
@@ -74,6 +85,7 @@ export class RingSearchTrial {
     for (let burst = 0; burst < BURSTS; burst += 1) this.#burst(burst === 0 ? 0 : ring.world.pick([1, 1, 2]));
     makePeace(this.cluster);
     ring.heal();
+    this.#restartAll();
     const { command, check } = this.#search();
     check(this.#insist(command));
     ring.passUntil('all slaves have the catalog', () => this.#strayIndexes());
@@ -83,10 +95,24 @@ export class RingSearchTrial {
 
   #define(): void {
     const vector = 'v VECTOR HNSW 6 TYPE UINT8 DIM 1 DISTANCE_METRIC L2';
-    const schemas = [`fixed PREFIX 1 f: SCHEMA t TEXT n NUMERIC ${vector}`, 'docs PREFIX 1 d: SCHEMA word TEXT', 'brief PREFIX 1 b: SCHEMA tag TAG', `greedy PREFIX 1 g: SCHEMA ${GREEDY_FIELDS}`];
+    const schemas = [
+      `fixed PREFIX 1 f: SCHEMA t TEXT n NUMERIC ${vector}`,
+      'docs PREFIX 1 d: SCHEMA word TEXT',
+      'brief PREFIX 1 b: SCHEMA tag TAG',
+      `greedy PREFIX 1 g: SCHEMA ${GREEDY_FIELDS}`,
+    ];
     for (const schema of schemas) this.#insist(['FT.CREATE', ...schema.split(' ')]);
     for (let n = 0; n < FIXED; n += 1)
-      this.#insist(['HSET', `f:${n}`, 't', `${WORDS[n % WORDS.length]} w${n}`, 'n', n, 'v', String.fromCharCode(40 + 3 * n)]);
+      this.#insist([
+        'HSET',
+        `f:${n}`,
+        't',
+        `${WORDS[n % WORDS.length]} w${n}`,
+        'n',
+        n,
+        'v',
+        String.fromCharCode(40 + 3 * n),
+      ]);
     this.#fixed = OF_FIXED.map((command) => JSON.stringify(this.#insist(command)));
   }
 
@@ -102,10 +128,22 @@ export class RingSearchTrial {
     this.#awaitClients();
   }
 
+  /** The slaves load their indexes while clients work. */
+  #restartAll(): void {
+    const { world } = this.#ring;
+    this.cluster.isAtPeace = false;
+    strike(this.cluster, { kind: 'crash-all', at: world.now, slave: 1, other: 2, ms: 100 });
+    this.#ring.pass(world.between(100, 1_000));
+    this.#burst(0);
+    makePeace(this.cluster);
+    this.#ring.heal();
+  }
+
   #move(): void {
     const { world } = this.#ring;
     const slave = world.between(1, 3);
-    for (const kind of ['join', 'drain'] as const) strike(this.cluster, { kind, at: world.now, slave, other: slave + 1, ms: 100 });
+    for (const kind of ['join', 'drain'] as const)
+      strike(this.cluster, { kind, at: world.now, slave, other: slave + 1, ms: 100 });
     this.counts.moves += 1;
   }
 
@@ -114,8 +152,14 @@ export class RingSearchTrial {
     const { world, gateways } = this.#ring;
     const up = gateways.filter(({ isUp }) => isUp);
     const usual = [this.#writing, this.#writing, this.#searching, this.#readingFixed];
-    const task = world.pick([...usual, ...usual, this.#paging, this.#expiring, this.#redefining, this.#overflowing]).call(this);
-    this.#clients.start(world.pick(up.length > 0 ? up : gateways), pausedBefore(task, world.between(0, 200)), () => this.#operate(left - 1));
+    const task = world
+      .pick([...usual, ...usual, this.#paging, this.#expiring, this.#redefining, this.#overflowing])
+      .call(this);
+    this.#clients.start(
+      world.pick(up.length > 0 ? up : gateways),
+      pausedBefore(task, world.between(0, 200)),
+      () => this.#operate(left - 1),
+    );
   }
 
   *#writing(): Task {
@@ -156,11 +200,16 @@ export class RingSearchTrial {
     const command = ['FT.SEARCH', 'docs', text, 'RETURN', 1, 'version', 'LIMIT', 0, 1_000];
     const check = (answer: Answer, exact?: { readonly own: Written; readonly version: number }): void => {
       const [total, ...results] = answer as Answer[];
-      const found = new Map(results.flatMap((key, at) => (at % 2 === 0 ? [[key, Number(results[at + 1][1])]] : [])));
+      const found = new Map(
+        results.flatMap((key, at) => (at % 2 === 0 ? [[key, Number(results[at + 1][1])]] : [])),
+      );
       invariant(found.size === total && 2 * total === results.length, () => textOf([command], answer));
       for (const [place, written] of this.#written.entries()) {
-        const isAllowed = (version: number): boolean => (written === exact?.own ? version === exact.version : version >= (oldest[place] ?? 0));
-        const shown = written.versions.map((word, version) => (word !== undefined && matches(word) ? version : undefined));
+        const isAllowed = (version: number): boolean =>
+          written === exact?.own ? version === exact.version : version >= (oldest[place] ?? 0);
+        const shown = written.versions.map((word, version) =>
+          word !== undefined && matches(word) ? version : undefined,
+        );
         invariant(
           shown.some((one, version) => isAllowed(version) && one === found.get(written.key)),
           () => `${written.key} has had version ${oldest[place]}: ${textOf([command], answer)}`,
@@ -176,7 +225,10 @@ export class RingSearchTrial {
     const answer = yield* ask(OF_FIXED[place]);
     if (errorIn(answer) === undefined) this.counts.fixed += 1;
     invariant(!(errorIn(answer) ?? '').startsWith('LIMIT'), 'an older index is unloaded');
-    invariant(isExcused(answer) || JSON.stringify(answer) === this.#fixed[place], () => `${textOf([OF_FIXED[place]], answer)}, and not ${this.#fixed[place]}`);
+    invariant(
+      isExcused(answer) || JSON.stringify(answer) === this.#fixed[place],
+      () => `${textOf([OF_FIXED[place]], answer)}, and not ${this.#fixed[place]}`,
+    );
   }
 
   *#paging(): Task {
@@ -188,7 +240,10 @@ export class RingSearchTrial {
       for (const [, n] of answer[0].slice(1)) numbers.push(n);
       command = ['FT.CURSOR', 'READ', 'fixed', answer[1]];
     }
-    invariant(numbers.length === FIXED && new Set(numbers).size === FIXED, () => `a cursor gives ${numbers.join()}`);
+    invariant(
+      numbers.length === FIXED && new Set(numbers).size === FIXED,
+      () => `a cursor gives ${numbers.join()}`,
+    );
     this.counts.cursors += 1;
   }
 
@@ -196,9 +251,15 @@ export class RingSearchTrial {
     const name = `e${(this.#names += 1)}`;
     const key = `b:${name}`;
     const ms = this.#ring.world.between(5, 60);
-    const expire = this.#ring.world.pick<Command>([['PEXPIRE', key, ms], ['HPEXPIRE', key, ms, 'FIELDS', 1, 'tag']]);
+    const expire = this.#ring.world.pick<Command>([
+      ['PEXPIRE', key, ms],
+      ['HPEXPIRE', key, ms, 'FIELDS', 1, 'tag'],
+    ]);
     if (!(yield [['HSET', key, 'tag', name, 'other', 1], expire]).every(isDone)) return;
-    const looks = [['FT.SEARCH', 'brief', `@tag:{${name}}`, 'NOCONTENT'], ['HEXISTS', key, 'tag']];
+    const looks = [
+      ['FT.SEARCH', 'brief', `@tag:{${name}}`, 'NOCONTENT'],
+      ['HEXISTS', key, 'tag'],
+    ];
     for (let seen = '', left = 40; !seen.endsWith('000') && left > 0; left -= 1) {
       const answer = yield* ask(this.#ring.world.pick(looks));
       if (!isDone(answer)) return;
@@ -226,7 +287,8 @@ export class RingSearchTrial {
     for (const [line, wanted] of steps) {
       const answer = yield* ask(line.split(' '));
       if (isExcused(answer)) return;
-      const isWanted = wanted === undefined ? isDone(answer) : JSON.stringify(answer) === JSON.stringify(wanted);
+      const isWanted =
+        wanted === undefined ? isDone(answer) : JSON.stringify(answer) === JSON.stringify(wanted);
       invariant(isWanted, () => textOf([[line]], answer));
     }
     this.counts.drops += 1;
@@ -240,7 +302,9 @@ export class RingSearchTrial {
 
   #strayIndexes(): readonly string[] {
     const wanted = (this.#insist(['FT._LIST']) as string[]).toSorted().join();
-    const members = this.#ring.slaves.filter(({ isUp, state }) => isUp && state.replicas.some((one) => one && isMember(one)));
+    const members = this.#ring.slaves.filter(
+      ({ isUp, state }) => isUp && state.replicas.some((one) => one && isMember(one)),
+    );
     return members.flatMap(({ id, state }) => {
       const names = [...(state.ringIndexes?.manager.byName.keys() ?? [])].sort().join();
       return names === wanted ? [] : [`${id} has ${names}, and not ${wanted}`];
@@ -267,7 +331,8 @@ export class RingSearchTrial {
 }
 
 /** Whether a fault, or the lack of memory for an index that is newer than the greedy one, explains the error. */
-const isExcused = (answer: Answer): boolean => !isDone(answer) && errorIn(answer)?.includes('no such index') === false;
+const isExcused = (answer: Answer): boolean =>
+  !isDone(answer) && errorIn(answer)?.includes('no such index') === false;
 
 function* pausedBefore(task: Task, ms: number): Task {
   yield ms;

@@ -222,7 +222,8 @@ if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 :
 else if (values.reverts) process.exitCode = runRevertTrials(seeds(), replications) ? 0 : 1;
 else if (values.waits) process.exitCode = runMachineTrials(WaitTrial, seeds(), replications) ? 0 : 1;
 else if (values.search) process.exitCode = runMachineTrials(SearchTrial, seeds(), replications) ? 0 : 1;
-else if (values['ring-search']) process.exitCode = runMachineTrials(RingSearchTrial, seeds(), replications) ? 0 : 1;
+else if (values['ring-search'])
+  process.exitCode = runMachineTrials(RingSearchTrial, seeds(), replications) ? 0 : 1;
 else if (values.transactions)
   process.exitCode = runMachineTrials(TransactionTrial, seeds(), replications) ? 0 : 1;
 else if (values.elections) process.exitCode = runMachineTrials(ElectionTrial, seeds(), ['successor']) ? 0 : 1;

@@ -24,7 +24,9 @@ export class RandomSearches {
 
   get definition(): Command {
     const fields = { ...FIELDS, v: 'VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2' };
-    const schema = Object.entries(fields).map(([name, kind]) => `${this.#isJson ? `$.${name} AS ` : ''}${name} ${kind}`);
+    const schema = Object.entries(fields).map(
+      ([name, kind]) => `${this.#isJson ? `$.${name} AS ` : ''}${name} ${kind}`,
+    );
     const on = `ON ${this.#isJson ? 'JSON' : 'HASH'} PREFIX 1 ${this.#index}:`;
     return `FT.CREATE ${this.#index} ${on} SCHEMA ${schema.join(' ')}`.split(' ');
   }
@@ -33,7 +35,13 @@ export class RandomSearches {
   document(number: number): Command {
     const key = this.#keyOf(number);
     const point = [this.#below(100_000) / 7, this.#below(100_000) / 7];
-    const all = { title: this.#text(3), body: this.#text(12), color: this.#pick(TAGS), n: this.#below(40), name: `k${number}` };
+    const all = {
+      title: this.#text(3),
+      body: this.#text(12),
+      color: this.#pick(TAGS),
+      n: this.#below(40),
+      name: `k${number}`,
+    };
     const fields = Object.entries(all).filter(([name]) => name === 'name' || this.#below(8) > 0);
     return this.#isJson
       ? ['JSON.SET', key, '$', JSON.stringify({ ...Object.fromEntries(fields), v: point })]
@@ -41,7 +49,15 @@ export class RandomSearches {
   }
 
   query(): Command {
-    const kinds = [this.#search, this.#search, this.#search, this.#aggregate, this.#aggregate, this.#hybrid, this.#other];
+    const kinds = [
+      this.#search,
+      this.#search,
+      this.#search,
+      this.#aggregate,
+      this.#aggregate,
+      this.#hybrid,
+      this.#other,
+    ];
     return this.#pick(kinds).call(this);
   }
 
@@ -57,15 +73,26 @@ export class RandomSearches {
       this.#pick(['NOCONTENT', 'RETURN 2 n title', 'HIGHLIGHT', 'SUMMARIZE LEN 2']),
       this.#pick(['SLOP 1', 'INFIELDS 1 body', 'INORDER', 'FILTER n 5 30']),
     ]);
-    return ['FT.SEARCH', this.#index, this.#matching(), ...options, ...this.#parameters(this.#pick([2, 2, 3, 4]))];
+    return [
+      'FT.SEARCH',
+      this.#index,
+      this.#matching(),
+      ...options,
+      ...this.#parameters(this.#pick([2, 2, 3, 4])),
+    ];
   }
 
   #aggregate(): Command {
     const head = this.#some(['WITHCOUNT', 'ADDSCORES', `SCORER ${this.#pick(SCORERS)}`]);
-    const loads = this.#pick(['LOAD 3 @n @__key @name', 'LOAD 3 @name @n @title', ...(this.#isJson ? [] : ['LOAD *'])]);
+    const loads = this.#pick([
+      'LOAD 3 @n @__key @name',
+      'LOAD 3 @name @n @title',
+      ...(this.#isJson ? [] : ['LOAD *']),
+    ]);
     const sort = `SORTBY 4 @${this.#pick(['n', 'color'])} ${this.#pick(['ASC', 'DESC'])} @title ${this.#pick(['ASC', 'DESC'])}`;
     const filter = 'FILTER exists(@n)&&@n%3!=0';
-    const groups = 'GROUPBY 1 @color REDUCE COUNT 0 AS c REDUCE SUM 1 @n AS s REDUCE COUNT_DISTINCT 1 @n AS d SORTBY 2 @color ASC';
+    const groups =
+      'GROUPBY 1 @color REDUCE COUNT 0 AS c REDUCE SUM 1 @n AS s REDUCE COUNT_DISTINCT 1 @n AS d SORTBY 2 @color ASC';
     const steps = this.#pick([
       [],
       [this.#limit()],
@@ -86,9 +113,17 @@ export class RandomSearches {
   }
 
   #hybrid(): Command {
-    const text = ['SEARCH', this.#clause(2), ...this.#some([`SCORER ${this.#pick(SCORERS)}`, 'YIELD_SCORE_AS t'])];
+    const text = [
+      'SEARCH',
+      this.#clause(2),
+      ...this.#some([`SCORER ${this.#pick(SCORERS)}`, 'YIELD_SCORE_AS t']),
+    ];
     const vector = `VSIM @v $q KNN 2 K ${1 + this.#below(30)}`.split(' ');
-    const tail = this.#some(['COMBINE LINEAR 6 ALPHA 0.3 BETA 0.7 WINDOW 7', 'LOAD 3 @__key @n @__score', 'LIMIT 2 20']);
+    const tail = this.#some([
+      'COMBINE LINEAR 6 ALPHA 0.3 BETA 0.7 WINDOW 7',
+      'LOAD 3 @__key @n @__score',
+      'LIMIT 2 20',
+    ]);
     return ['FT.HYBRID', this.#index, ...text, ...vector, ...tail, ...this.#parameters(2).slice(0, -2)];
   }
 
@@ -106,7 +141,9 @@ export class RandomSearches {
 
   #matching(): string {
     const filter = this.#below(6) === 0 ? '*' : this.#clause(2);
-    return this.#below(5) === 0 ? `${filter === '*' ? filter : `(${filter})`}=>[KNN ${this.#below(25)} @v $q AS far]` : filter;
+    return this.#below(5) === 0
+      ? `${filter === '*' ? filter : `(${filter})`}=>[KNN ${this.#below(25)} @v $q AS far]`
+      : filter;
   }
 
   #clause(depth: number): string {

@@ -15,3 +15,9 @@ export function inOrderOfSuccession(state: State, members: readonly SlaveId[]): 
 /** Whether the follower has more search indexes unloaded than the owner. */
 export const lacksIndexesOf = ({ sessions }: State, follower: SlaveId, owner: SlaveId): boolean =>
   unloadedIn(sessions.get(follower)?.report?.indexes) > unloadedIn(sessions.get(owner)?.report?.indexes);
+
+type Indexes = Parameters<typeof unloadedIn>[0];
+
+/** Whether a slave's new report may change the order of succession. A ring has none. */
+export const changesSuccession = ({ view }: State, before: Indexes, after: Indexes): boolean =>
+  view.settings.partitions === 1 && before?.counts.ready !== after?.counts.ready;

@@ -35,12 +35,17 @@ export class CatalogRelay {
 
 function* relay(sender: Sender): Procedure<Reply> {
   const catalog = yield* catalogOf(sender);
-  const bytes = encodeCommand(['PIAZZA', 'SEARCHPART', encoded(SEARCH_MESSAGE, { kind: 'catalog', catalog })]);
+  const bytes = encodeCommand([
+    'PIAZZA',
+    'SEARCHPART',
+    encoded(SEARCH_MESSAGE, { kind: 'catalog', catalog }),
+  ]);
   const slaves = [...(sender.gateway.view()?.slaves ?? [])].filter(([, { stage }]) => stage !== 'dead');
   let left = slaves.length;
   if (left > 0)
     yield (resume) => {
-      for (const [slave] of slaves) ask(sender, { kind: 'part', slave, bytes }, () => ((left -= 1) === 0 ? resume() : undefined));
+      for (const [slave] of slaves)
+        ask(sender, { kind: 'part', slave, bytes }, () => ((left -= 1) === 0 ? resume() : undefined));
     };
   return OK;
 }

@@ -50,13 +50,21 @@ export interface Search extends Sender, Asker {
 
 type Unnumbered<One> = One extends unknown ? Omit<One, 'request'> : never;
 
-export function ask({ gateway, client }: Sender, routed: Unnumbered<Routed>, then: (reply: Reply) => void): void {
+export function ask(
+  { gateway, client }: Sender,
+  routed: Unnumbered<Routed>,
+  then: (reply: Reply) => void,
+): void {
   const request = gateway.expect({ answer: then, answerRaw: (raw) => then(decodeReply(raw)) });
   gateway.ask(client, [{ request, ...routed }]);
 }
 
 /** A request that goes through the partition's lane, and so is sent again after a failover. */
-export const inLane = (partition: Partition, write: boolean, args: readonly (Buffer | string)[]): Unnumbered<Routed> => ({
+export const inLane = (
+  partition: Partition,
+  write: boolean,
+  args: readonly (Buffer | string)[],
+): Unnumbered<Routed> => ({
   kind: 'single',
   partition,
   write,

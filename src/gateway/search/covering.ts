@@ -30,7 +30,9 @@ import { ask, type Search } from './context.ts';
 import { awaited, type Procedure } from './procedure.ts';
 
 /** Thrown if a slave knows of a later change of the index. The command then begins anew. */
-export const CHANGED_INDEX = new CommandError(fault('TRYAGAIN', 'the index keeps changing while it is searched'));
+export const CHANGED_INDEX = new CommandError(
+  fault('TRYAGAIN', 'the index keeps changing while it is searched'),
+);
 
 export interface Asking {
   readonly search: Search;
@@ -63,37 +65,57 @@ const unserved = (partition: number): Failure =>
 export function* cover(asking: Asking, question: Question): Procedure<readonly Share[]> {
   const { search } = asking;
   const { clock, requestTimeoutMs } = search.gateway;
-  const left = new Set(search.gateway.view()?.configurations.map((_, index) => partitionAt(index)) ?? [partitionAt(0)]);
+  const partitions = search.gateway.view()?.configurations.length ?? 1;
+  const left = new Set(Array.from({ length: partitions }, (_, index) => partitionAt(index)));
   const shares: Share[] = [];
   let servedAt = clock.now();
   while (true) {
-    const { size } = left;
-    const setbacks: Setback[] = [];
-    for (const result of yield* round(asking, question, left)) {
-      if (typeof result === 'string' || result instanceof Failure) setbacks.push(result);
-      else if (result.partitions.every((partition) => left.delete(partition))) shares.push(result);
-      else throw new CommandError(invalidReply);
+    const results = yield* round(asking, question, left);
+    for (const share of results.filter(isShare)) {
+      if (!share.partitions.every((partition) => left.delete(partition)))
+        throw new CommandError(invalidReply);
+      shares.push(share);
     }
     const [first] = left;
-    if (first === undefined) return shares.sort((a, b) => (a.partitions[0] ?? 0) - (b.partitions[0] ?? 0));
-    if (setbacks.includes('changed')) throw CHANGED_INDEX;
-    if (left.size < size || setbacks.includes('indexing') || setbacks.includes('again')) servedAt = clock.now();
+    if (first === undefined) return shares.sort(byFirstPartition);
+    if (results.some((result) => isShare(result) || result === 'indexing' || result === 'again'))
+      servedAt = clock.now();
     if (clock.now() - servedAt > requestTimeoutMs) throw new CommandError(unserved(first));
-    const isReady = setbacks.every((setback) => setback === 'again');
-    const error = yield* awaited<Failure | undefined>((then) => search.pause(isReady, then));
-    if (error !== undefined) throw new CommandError(error);
+    yield* pauseAfter(search, results);
   }
 }
 
+const isShare = (result: Share | Setback): result is Share =>
+  typeof result === 'object' && !(result instanceof Failure);
+
+const byFirstPartition = (a: Share, b: Share): number => (a.partitions[0] ?? 0) - (b.partitions[0] ?? 0);
+
+function* pauseAfter(search: Search, results: readonly (Share | Setback)[]): Procedure<void> {
+  if (results.includes('changed')) throw CHANGED_INDEX;
+  const isReady = results.every((result) => isShare(result) || result === 'again');
+  const error = yield* awaited<Failure | undefined>((then) => search.pause(isReady, then));
+  if (error !== undefined) throw new CommandError(error);
+}
+
 /** Asks all owners at once, and each for its next step as soon as it has answered. */
-function* round(asking: Asking, question: Question, left: Iterable<Partition>): Procedure<readonly (Share | Setback)[]> {
+function* round(
+  asking: Asking,
+  question: Question,
+  left: Iterable<Partition>,
+): Procedure<readonly (Share | Setback)[]> {
   const { search, catalog, args, memory } = asking;
   const view = search.gateway.view();
   const byOwner = new Map<SlaveId | undefined, Partition[]>();
   for (const partition of left) addTo(byOwner, view && ownerOf(view, partition)?.slave, partition);
   const inbox = new Inbox(search);
   for (const [slave, wanted] of byOwner) {
-    const request = { kind: 'begin', partitions: wanted, catalog, question, isResp3: search.protocol === 3 } as const;
+    const request = {
+      kind: 'begin',
+      partitions: wanted,
+      catalog,
+      question,
+      isResp3: search.protocol === 3,
+    } as const;
     inbox.send({ slave, wanted, covered: [], count: 0, chunks: [] }, request, args);
   }
   const results: (Share | Setback)[] = [];
@@ -125,14 +147,22 @@ function stepIn(reply: Reply): ShareStep | Failure {
   return step;
 }
 
-function take(reading: Reading, { covered, count, chunk }: ShareStep & { readonly kind: 'rows' }, memory: MemoryAccount): void {
+function take(
+  reading: Reading,
+  { covered, count, chunk }: ShareStep & { readonly kind: 'rows' },
+  memory: MemoryAccount,
+): void {
   if (covered.length > 0) reading.covered = covered;
   memory.take(chunk.length);
   reading.count += count;
   if (chunk.length > 0) reading.chunks.push(chunk);
 }
 
-function shareOf({ slave, covered, count, chunks }: Reading, bytes: Buffer | undefined, memory: MemoryAccount): Share {
+function shareOf(
+  { slave, covered, count, chunks }: Reading,
+  bytes: Buffer | undefined,
+  memory: MemoryAccount,
+): Share {
   memory.take(SUMMARY_FACTOR * (bytes?.length ?? 0));
   const summary = bytes && decoded(SUMMARY, bytes);
   if (summary === undefined || covered.length === 0) throw new CommandError(invalidReply);
@@ -163,7 +193,9 @@ class Inbox {
       this.#heard.push({ reading, reply: Buffer.isBuffer(reply) ? Buffer.from(reply) : reply });
       onHeard?.();
     };
-    this.#unsent.push(() => ask(this.#search, { kind: 'snapshot', partition: firstOf(reading), bytes }, hear));
+    this.#unsent.push(() =>
+      ask(this.#search, { kind: 'snapshot', partition: firstOf(reading), bytes }, hear),
+    );
   }
 
   *next(): Procedure<Heard> {

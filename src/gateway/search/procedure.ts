@@ -42,7 +42,10 @@ export function runProcedure(procedure: Procedure<Reply>, runner: Runner): void 
 }
 
 /** As at a slave, an internal error fails only the command. */
-function sliceOf(procedure: Procedure<Reply>, isLate: () => boolean): IteratorResult<Wait | undefined, Reply> | Failure {
+function sliceOf(
+  procedure: Procedure<Reply>,
+  isLate: () => boolean,
+): IteratorResult<Wait | undefined, Reply> | Failure {
   try {
     return orMemoryFailure(() => {
       while (true) {
@@ -53,6 +56,8 @@ function sliceOf(procedure: Procedure<Reply>, isLate: () => boolean): IteratorRe
     });
   } catch (error) {
     if (error instanceof CommandError) return error.failure;
-    return new Failure(`ERR internal error in a search at the gateway: ${messageOf(error).replace(/\s+/g, ' ')}`);
+    return new Failure(
+      `ERR internal error in a search at the gateway: ${messageOf(error).replace(/\s+/g, ' ')}`,
+    );
   }
 }

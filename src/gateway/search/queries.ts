@@ -26,7 +26,10 @@ import { cover } from './covering.ts';
 import type { Procedure } from './procedure.ts';
 import { type Index, queriedIndexOf } from './target.ts';
 
-export function* gather(index: Index, question: Question = { kind: 'results', corpus: undefined }): Procedure<Gathered> {
+export function* gather(
+  index: Index,
+  question: Question = { kind: 'results', corpus: undefined },
+): Procedure<Gathered> {
   const { schema, catalog, memory } = index;
   return { schema, settings: catalog.settings, memory, shares: yield* cover(index, question) };
 }
@@ -42,7 +45,9 @@ function* gatherResults(index: Index, request: Counted, isScored: boolean): Proc
   const parts = yield* corporaOf(index, { kind: 'corpus' });
   let corpus = yield* sumOfCorpora(parts, Math.max(1, catalog.settings.maxPrefixExpansions), memory);
   if (isScored && request.matchOptions.scorer === 'BM25STD.NORM') {
-    const scores = (yield* corporaOf(index, { kind: 'highest', corpus })).map(({ highestScore = 0 }) => highestScore);
+    const scores = (yield* corporaOf(index, { kind: 'highest', corpus })).map(
+      ({ highestScore = 0 }) => highestScore,
+    );
     corpus = { ...corpus, highestScore: Math.max(...scores) };
   }
   return yield* gather(index, { kind: 'results', corpus });
@@ -51,7 +56,8 @@ function* gatherResults(index: Index, request: Counted, isScored: boolean): Proc
 /** The gateway's part of a query has the same time limit as each slave's. */
 function* timed<Result>({ search, catalog }: Index, request: Counted, work: Work<Result>): Work<Result> {
   const { clock } = search.state;
-  const deadline = clock() + Math.min((request.timeoutMs ?? catalog.settings.timeoutMs) || Infinity, QUERY_MS_MAX);
+  const deadline =
+    clock() + Math.min((request.timeoutMs ?? catalog.settings.timeoutMs) || Infinity, QUERY_MS_MAX);
   for (let step = work.next(); ; step = work.next()) {
     if (step.done === true) return step.value;
     if (clock() > deadline) throw TIMED_OUT;
@@ -74,7 +80,11 @@ export function* ftAggregate(search: Search): Procedure<Reply> {
   const index = yield* queriedIndexOf(search);
   const { schema } = index;
   const request = parseAggregate(index.args, schema, index.catalog.settings);
-  const gathered = yield* gatherResults(index, request, request.flags.has('ADDSCORES') || request.flags.has('WITHSCORES'));
+  const gathered = yield* gatherResults(
+    index,
+    request,
+    request.flags.has('ADDSCORES') || request.flags.has('WITHSCORES'),
+  );
   const memory = search.account();
   const rows = yield* timed(index, request, mergeAggregate(request, { gathered, memory, random }));
   return yield* state.cursors.firstPage({ schema, rows }, request.cursor, memory, random);
@@ -85,7 +95,11 @@ export function* ftHybrid(search: Search): Procedure<Reply> {
   const index = yield* queriedIndexOf(search);
   const request = parseHybrid(index.args, index.schema, index.catalog.settings);
   const gathered = yield* gatherResults(index, request, true);
-  return yield* timed(index, request, mergeHybrid(request, { gathered, memory: index.memory, random }, state.clock));
+  return yield* timed(
+    index,
+    request,
+    mergeHybrid(request, { gathered, memory: index.memory, random }, state.clock),
+  );
 }
 
 export function* ftTagvals(search: Search): Procedure<Reply> {
@@ -131,7 +145,8 @@ export function* ftInfo(search: Search): Procedure<Reply> {
   const gathered = yield* gather(index);
   const shares = gathered.shares.flatMap(({ summary }) => summary.stats ?? []);
   const slaves = [...new Map(gathered.shares.map(({ slave, summary }) => [slave, summary.stats])).values()];
-  const sumOf = (name: 'docCount' | 'records' | 'bytes'): number => slaves.reduce((sum, stats) => sum + (stats?.[name] ?? 0), 0);
+  const sumOf = (name: 'docCount' | 'records' | 'bytes'): number =>
+    slaves.reduce((sum, stats) => sum + (stats?.[name] ?? 0), 0);
   const highestOf = (name: 'terms' | 'uses'): number => Math.max(...shares.map((stats) => stats[name]));
   const progresses = shares.flatMap(({ progress }) => progress ?? []);
   return infoOf(index.schema, {

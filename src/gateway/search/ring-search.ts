@@ -1,6 +1,6 @@
 /**
- * Runs the search commands that need documents, at a ring's gateway (protocol, Q21 to Q24). Such a command begins when
- * its client's earlier commands are answered, and the later ones wait for it.
+ * Runs the search commands that need documents, at a ring's gateway (protocol, Q21 to Q24). The client's later
+ * commands wait meanwhile.
  */
 import { MemoryAccount } from '../../common/memory/account.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
@@ -130,7 +130,8 @@ export class RingSearch {
         progress.accounts.push(account);
         return account;
       },
-      pause: (isReady, then) => (isReady ? deps.indexWaiters.addReady(retry, then) : deps.indexWaiters.add(retry, then)),
+      pause: (isReady, then) =>
+        isReady ? deps.indexWaiters.addReady(retry, then) : deps.indexWaiters.add(retry, then),
       noteDeletion: () => void (progress.hasDeleted = true),
     };
   }

@@ -23,7 +23,14 @@ export function* indexOf(search: Search, access: Access): Procedure<Index | unde
   const { name, record } = definition;
   const schema = parseStoredSchema(name, commandIn(record));
   checkAccess(search, schema, access);
-  return { search, catalog, schema, record, args: search.args.with(1, bytesOfText(name)), memory: search.account() };
+  return {
+    search,
+    catalog,
+    schema,
+    record,
+    args: search.args.with(1, bytesOfText(name)),
+    memory: search.account(),
+  };
 }
 
 /** `missing` is the error for an unknown index, which differs by command. */

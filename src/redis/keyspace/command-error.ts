@@ -51,9 +51,7 @@ export const SPREAD = new CommandError(
   ),
 );
 export const NO_SEARCH = new CommandError(
-  new Failure(
-    'ERR in a ring, search commands are not supported in transactions and scripts',
-  ),
+  new Failure('ERR in a ring, search commands are not supported in transactions and scripts'),
 );
 export const TOO_MANY_KEYS = new CommandError(
   fault(

@@ -64,7 +64,10 @@ export const needsDocuments = (name: string): boolean =>
   name === 'ft.del' || (STEPPED.has(name) && !name.startsWith('ft.drop'));
 
 /** Whether a ring's gateway runs the command itself. It forwards the others to partition 0. */
-export function isForGateway({ name, group }: { readonly name: string; readonly group: string }, args: readonly Buffer[]): boolean {
+export function isForGateway(
+  { name, group }: { readonly name: string; readonly group: string },
+  args: readonly Buffer[],
+): boolean {
   if (group !== 'search' || needsDocuments(name)) return group === 'search';
   const [, , option = EMPTY, more] = args;
   if (!name.includes('drop') || more !== undefined) return false;

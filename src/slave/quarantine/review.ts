@@ -26,12 +26,16 @@ function isDeleted(state: State, name: Key): boolean {
   // A learner has not got all keys yet.
   if (replica === undefined || !isMember(replica) || !isRecovered(state, replica)) return false;
   const { table } = replica;
-  const isAbsent = (): boolean => lookup(host.tables, table, databaseMapOf(table).storedKey(name)) === undefined;
+  const isAbsent = (): boolean =>
+    lookup(host.tables, table, databaseMapOf(table).storedKey(name)) === undefined;
   return !table.isDamaged && unlessBroken(host, table, isAbsent) === true;
 }
 
 /** Whether the table has all writes that its log had after the start. */
-function isRecovered({ quarantine: { recoveredSeqs } }: State, { partition, log, committed }: Replica): boolean {
+function isRecovered(
+  { quarantine: { recoveredSeqs } }: State,
+  { partition, log, committed }: Replica,
+): boolean {
   const seq = Math.min(recoveredSeqs.get(partition) ?? Infinity, log.end.seq);
   recoveredSeqs.set(partition, seq);
   return committed >= seq;

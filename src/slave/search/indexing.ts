@@ -1,5 +1,7 @@
 /** Creates the search indexes of a single partition's table, and updates them, or those of a ring, in each tick. */
 import { INDEXES } from '../../common/ids.ts';
+import type { Sharding } from '../../common/slot.ts';
+import { UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { IndexManager } from '../../redis/search/index/index-manager.ts';
 import type { Replica } from '../replication/replica.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
@@ -7,11 +9,13 @@ import { committedOf } from '../serving/reads/scan.ts';
 import type { State } from '../state.ts';
 import { checkComplete, databaseMapOf, lookup } from '../tables/tables.ts';
 import { searchStateOf, sourceOf } from './index-source.ts';
+import { RingIndexes } from './ring/ring-indexes.ts';
 import { noteRecord, type TableIndexes } from './table-indexes.ts';
 import { SLICE_MS } from '../../common/scheduler.ts';
 
 /** Until its first view, a slave knows only which partitions it has. */
-export const isOfRing = ({ view, replicas }: State): boolean => (view?.settings.partitions ?? replicas.length) > 1;
+export const isOfRing = ({ view, replicas }: State): boolean =>
+  (view?.settings.partitions ?? replicas.length) > 1;
 
 /**
  * The only replica, if it is to be indexed. A learner (a replica still being copied) is not indexed, since it may hold
@@ -53,6 +57,16 @@ export function indexesOf(state: State, replica: Replica): IndexManager {
   return indexManager;
 }
 
+export const ringIndexesOf = (state: State, sharding: Sharding): RingIndexes =>
+  (state.ringIndexes ??= new RingIndexes({
+    sharding,
+    host: state.host,
+    replicas: state.replicas,
+    sourceOf: (data) => sourceOf(state, { databaseMap: UNSWAPPED, ...data }),
+    entriesOf: (replica) => committedOf(state, replica).entriesIn(0, 0),
+    onIndexed: () => state.onIndexed?.(),
+  }));
+
 export function isIndexingDue(state: State): boolean {
   if (state.ringIndexes !== undefined) return state.ringIndexes.hasWork;
   const table = indexedReplicaOf(state)?.table;
@@ -78,10 +92,21 @@ function endWaits(state: State): void {
   if (awaited.size < size) state.onIndexed?.();
 }
 
-function indexRing({ replicas: [first], ringIndexes }: State): void {
+function indexRing(state: State): void {
+  const {
+    replicas: [first],
+    ringIndexes,
+    host,
+  } = state;
   // A slave that has only partition 0 may have taken it for the only one, before its first view.
   if (first !== undefined) first.table.search = undefined;
-  ringIndexes?.work();
+  if (ringIndexes === undefined) return;
+  ringIndexes.review();
+  if (ringIndexes.hasWork) {
+    ringIndexes.work(() => searchStateOf(state).sliceTimer(SLICE_MS.indexing));
+    state.isReportDue = true;
+  }
+  ringIndexes.manager.reload(host.now);
 }
 
 function indexReplica(state: State, replica: Replica): void {

@@ -13,7 +13,9 @@ export function indexReportsOf(state: State): readonly IndexReport[] {
     (replica && unlessBroken(state.host, replica.table, () => indexesOf(state, replica)));
   return indexManager === undefined
     ? []
-    : [...indexManager.byName.values()].map((index) => reportOf(index, indexManager, state.ringIndexes?.isSettled ?? true));
+    : [...indexManager.byName.values()].map((index) =>
+        reportOf(index, indexManager, state.ringIndexes?.isSettled ?? true),
+      );
 }
 
 /** `isSettled` is false while a ring's slave indexes a partition that it has just got. */
@@ -22,14 +24,16 @@ function reportOf(index: SearchIndex, indexManager: IndexManager, isSettled: boo
   const { failures } = index.failures.in();
   const progress = indexManager.progressOf(index);
   const loaded = progress === undefined && isSettled ? 'ready' : 'building';
+  const refused = unloaded === OVER_LIMIT ? 'over-limit' : 'failed';
   return {
     name: schema.name,
     documents: unloaded === undefined ? segment.live.count : 0,
     bytes: bytes + (index.former?.bytes ?? 0),
     progress: progress ?? Number(unloaded === undefined),
-    state: unloaded === undefined ? loaded : unloaded === OVER_LIMIT ? 'over-limit' : 'failed',
+    state: unloaded === undefined ? loaded : refused,
     ...(index.quarantinedKey !== undefined && { isQuarantined: true }),
-    failures: failures?.count ?? 0,
-    ...(failures !== undefined && { lastFailure: failures.lastMessage }),
+    ...(failures === undefined
+      ? { failures: 0 }
+      : { failures: failures.count, lastFailure: failures.lastMessage }),
   };
 }

@@ -13,7 +13,10 @@ export interface FrozenTable {
   close(): void;
 }
 
-export function freezeTable(store: { snapshot(): Pick<StoreSnapshot, 'get' | 'close'> }, table: Table): FrozenTable {
+export function freezeTable(
+  store: { snapshot(): Pick<StoreSnapshot, 'get' | 'close'> },
+  table: Table,
+): FrozenTable {
   const { active, frozen } = table.memtables;
   // Ignore the store while it still holds records from before the table was emptied (by FLUSHALL, for example).
   const snapshot = table.hasLeftovers ? undefined : store.snapshot();

@@ -11,8 +11,9 @@ export function indexFindings({ status }: Observations): readonly Finding[] {
 
 function betterMasterAmong(reports: readonly NamedReport[]): readonly Finding[] {
   const readyAt = ({ slave }: NamedReport): number => slave?.indexes?.counts.ready ?? 0;
-  const master = reports.find(({ slave }) => slave !== undefined && slave.own.partitions > 0);
-  if (master === undefined) return [];
+  const [master, other] = reports.filter(({ slave }) => slave !== undefined && slave.own.partitions > 0);
+  // A ring has several owners, and no master.
+  if (master === undefined || other !== undefined) return [];
   const better = reports.find(
     (one) =>
       readyAt(one) > readyAt(master) && unloadedIn(one.slave?.indexes) < unloadedIn(master.slave?.indexes),

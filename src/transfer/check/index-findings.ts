@@ -17,9 +17,7 @@ export async function indexFindings(
   const findings: CheckFinding[] = [];
   const warn = (text: string): void => void findings.push({ severity: 'warning', text });
   // An index that FT.INFO does not fully describe is no obstacle, since the source's dump has its definition.
-  const obstacle = obstacleIn(
-    items.filter((item) => !isUnread(item)),
-  );
+  const obstacle = obstacleIn(items.filter((item) => !isUnread(item)));
   if (obstacle !== undefined) findings.push({ severity: 'obstacle', text: obstacle });
   const lack = items.find(isUnread)?.lack;
   if (lack !== undefined) warn(`not all search indexes were checked, and a move by scan would stop: ${lack}`);

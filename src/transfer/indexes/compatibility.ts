@@ -31,10 +31,7 @@ export const withoutSkipped = (items: readonly CatalogItem[], isSkipped: IsSkipp
   items.filter(({ index }) => index === undefined || !isSkipped(index));
 
 /** Returns the items that a cluster can hold, and adds the other indexes to `unsupported`. */
-export function fitting(
-  items: readonly CatalogItem[],
-  unsupported: UnsupportedData,
-): readonly CatalogItem[] {
+export function fitting(items: readonly CatalogItem[], unsupported: UnsupportedData): readonly CatalogItem[] {
   const unfit = new Set<string>();
   for (const item of items.filter(({ kind }) => kind === 'index')) {
     const why = schemaOf(item);

@@ -50,8 +50,7 @@ function argsFor(
   // Only valkey-search creates indexes in other databases.
   const isElsewhere = action === 'create' && database > 0;
   const index = named && isElsewhere ? Buffer.concat([Buffer.from(`db${database}:`), named]) : named;
-  if (index === undefined || isIndexSkipped(index.toString('latin1')))
-    return removalOf(action, args);
+  if (index === undefined || isIndexSkipped(index.toString('latin1'))) return removalOf(action, args);
   const why = isElsewhere ? onlyInDatabase0(database) : refusalOf(action, args);
   if (why !== undefined)
     throw new ApplyError(`Piazza cannot hold the search index ${nameText(index)}: ${why}; ${advice}`);

@@ -117,7 +117,7 @@ export const busy: readonly Bug[] = [
     leavesOut: 'A slave indexes the document that it has died of.',
     test: 'test/slave/quarantine/review.test.ts',
     edits: [
-      { file: 'src/slave/search/indexing.ts', find: 'quarantine.documents.has(name)', replace: 'false' },
+      { file: 'src/slave/search/index-source.ts', find: 'quarantine.documents.has(name)', replace: 'false' },
     ],
   },
   {

@@ -178,7 +178,7 @@ export const search: readonly Bug[] = [
     edits: [
       {
         file: `${CACHE}/log-origin.ts`,
-        find: ' || JSON.stringify(originAt(found)) !== JSON.stringify(origin)',
+        find: ' || JSON.stringify(originAt(found, table)) !== JSON.stringify(origin)',
         replace: '',
       },
     ],

@@ -52,6 +52,7 @@ class Ring {
   #answer(question: Question): Reply {
     const { partition } = question;
     if (question.kind === 'databases') return [0];
+    if (question.kind === 'indexes') return 1;
     if (question.kind === 'delete') {
       if (this.down.has(partition)) return fault('CLUSTERDOWN');
       const gone = new Set(question.keys.map((name) => key(name)));
@@ -204,7 +205,8 @@ describe('FLUSHALL', () => {
     const ring = new Ring([...names(300), ...names(20, '{same}')]);
     expect(ring.run(flush(PARTITIONS, 0, () => true))).to.have.property('text', 'OK');
     expect(ring.keys).to.deep.equal([]);
-    expect(ring.questions).to.equal(2 * PARTITIONS);
+    // One more drops the search indexes.
+    expect(ring.questions).to.equal(2 * PARTITIONS + 1);
   });
 
   it('deletes slot by slot while there may be slaves of earlier versions', () => {

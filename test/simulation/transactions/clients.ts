@@ -103,7 +103,10 @@ export class Clients {
     const isFault = error !== undefined && (DEFINITE.test(error) || error.startsWith('UNCERTAIN'));
     invariant(
       heard.length <= sent.length &&
-        (error === undefined || ORDINARY.test(error) || this.expected?.test(error) === true || (isFault && this.mayFail)),
+        (error === undefined ||
+          ORDINARY.test(error) ||
+          this.expected?.test(error) === true ||
+          (isFault && this.mayFail)),
       () => `an unexpected reply at ${this.#world.now}: ${textOf(sent, heard)}`,
     );
     if (heard.length < sent.length) return;

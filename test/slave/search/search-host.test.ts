@@ -214,7 +214,9 @@ describe('a search', () => {
 
   it('says what to do in a ring, and before an upgrade is finished', () => {
     expect(new SlaveDispatcher({ partitions: 4 }).say(COUNT)[0]).to.include('send it to the gateway');
-    expect(new SlaveDispatcher({ partitions: 4, level: 14 }).say(CREATE)[0]).to.include('run the new version');
+    expect(new SlaveDispatcher({ partitions: 4, level: 14 }).say(CREATE)[0]).to.include(
+      'run the new version',
+    );
     expect(new SlaveDispatcher({ level: 10 }).say(CREATE)[0]).to.include('needs a finished upgrade');
   });
 });

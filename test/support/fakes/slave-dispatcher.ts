@@ -1,5 +1,6 @@
 /** A slave that owns the first partition alone, with its commands and a client, for conversations that need real tables. */
 import { instant, stamp } from '../../../src/common/time.ts';
+import type { DataHost } from '../../../src/slave/serving/commands/data-commands.ts';
 import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
 import { DispatcherClient } from './dispatcher-client.ts';
 import { dispatcherOptionsOf } from './dispatcher-options.ts';
@@ -21,6 +22,7 @@ interface Options {
 
 export class SlaveDispatcher {
   readonly bench: SlaveBench;
+  readonly host: DataHost;
   readonly commands: SlaveCommands;
   readonly client: DispatcherClient;
   readonly clock = new HandClock();
@@ -41,6 +43,7 @@ export class SlaveDispatcher {
       atTurnEnd: (then: () => void) => this.#turns.push(then),
     };
     this.bench = bench;
+    this.host = host;
     this.commands = new SlaveCommands(host, {
       ...dispatcherOptionsOf(this.clock),
       scripts: bench.state.config.scripts,

@@ -135,11 +135,15 @@ function* flushByScan(
     if (failure !== undefined) return flushing.hasDeleted ? uncertain('partial') : failure;
   }
   if (isAtOnce(partitions, has)) return yield* flushRest(flushing);
-  if (partitions > 1 && (database ?? 0) === 0 && has('ring-search')) {
-    const [reply] = yield [{ kind: 'indexes', partition: partition(0) }];
-    if (reply instanceof Failure) return flushing.hasDeleted ? uncertain('partial') : reply;
-  }
+  if (partitions > 1 && has('ring-search')) return yield* flushIndexes(flushing);
   return (yield* swapsNow(partitions, isSlotBySlot)) === swaps ? OK : uncertain('partial');
+}
+
+/** A ring's search indexes go last, so that a flush which is cut short leaves no document without them (Q2). */
+function* flushIndexes({ database = 0, hasDeleted }: Flushing): ScatterGather {
+  const [reply] = database === 0 ? yield [{ kind: 'indexes', partition: partition(0) }] : [];
+  if (!(reply instanceof Failure)) return OK;
+  return hasDeleted ? uncertain('partial') : reply;
 }
 
 interface Flushing {

@@ -33,7 +33,11 @@ export interface PipelineInput extends Pick<Snapshot, 'memory' | 'settings'>, Om
   find(slots: number): Work<Found>;
 }
 
-export const aggregate = (request: AggregateRequest, snapshot: Snapshot, random: Prng): Work<AggregateResults> =>
+export const aggregate = (
+  request: AggregateRequest,
+  snapshot: Snapshot,
+  random: Prng,
+): Work<AggregateResults> =>
   runPipeline(request, {
     find: (slots) => matched(request, snapshot, slots),
     ...inputOf(request, snapshot, random),
@@ -97,7 +101,11 @@ function* run({ stages, lastStage }: Pipeline, documents: ResultSource, output: 
 }
 
 /** KNN matches are ordered by distance, all others by doc id. */
-export function* matched(request: AggregateRequest, snapshot: Snapshot, slots: number): Work<Found & { readonly matches: Matches }> {
+export function* matched(
+  request: AggregateRequest,
+  snapshot: Snapshot,
+  slots: number,
+): Work<Found & { readonly matches: Matches }> {
   const { flags, query, distanceNames } = request;
   const { memory } = snapshot;
   const matches = yield* match(query, request.matchOptions, snapshot);

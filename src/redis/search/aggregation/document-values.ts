@@ -55,7 +55,9 @@ export class SnapshotValues implements DocumentValues {
   }
 
   all(): Reader {
-    return this.#noted((result) => this.#pacer.loaded(loadAll(this.#documentOf(result), this.#isMultiValued)));
+    return this.#noted((result) =>
+      this.#pacer.loaded(loadAll(this.#documentOf(result), this.#isMultiValued)),
+    );
   }
 
   #noted(reader: Reader): Reader {
@@ -80,7 +82,11 @@ export class RowValues implements DocumentValues {
   readonly #pacer: Pacer;
   #readers = 0;
 
-  constructor(schema: IndexSchema, valuesOf: (docId: number) => readonly (Value | undefined)[], pacer: Pacer) {
+  constructor(
+    schema: IndexSchema,
+    valuesOf: (docId: number) => readonly (Value | undefined)[],
+    pacer: Pacer,
+  ) {
     this.schema = schema;
     this.#valuesOf = valuesOf;
     this.#pacer = pacer;

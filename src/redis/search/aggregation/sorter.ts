@@ -78,7 +78,10 @@ export class Sorter {
     }
     if (lastSign === 0) return b.score - a.score;
     const { compareDocs } = this.#resources;
-    return lastSign * (compareDocs === undefined || a.docId === b.docId ? a.docId - b.docId : compareDocs(a.docId, b.docId));
+    return (
+      lastSign *
+      (compareDocs === undefined || a.docId === b.docId ? a.docId - b.docId : compareDocs(a.docId, b.docId))
+    );
   }
 
   #remove(place: number): Result {

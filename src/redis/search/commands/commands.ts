@@ -7,7 +7,16 @@ import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
 import { NEEDS_GATEWAY, RING_TOO_EARLY } from '../errors.ts';
-import { isStepped, needsDocuments, stepIn, IS_BUILDING, interimReply, notingWait, QUEUED, type Step } from '../steps.ts';
+import {
+  isStepped,
+  needsDocuments,
+  stepIn,
+  IS_BUILDING,
+  interimReply,
+  notingWait,
+  QUEUED,
+  type Step,
+} from '../steps.ts';
 import { type SearchCommand, type SearchHost, type Call, argAt } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as schemas from './schemas.ts';

@@ -18,14 +18,17 @@ const OPTIONS = new Map(SEARCH_OPTIONS.map((one) => [one.option, one]));
 
 const FIXED = new Map(FIXED_SEARCH_OPTIONS.map(([option, , value]) => [option, value]));
 
-const defaultsOf = ({ configured }: Pick<WriteSet, 'configured'>): SearchSettings => configured?.search ?? SEARCH_SETTINGS_PRESET;
+const defaultsOf = ({ configured }: Pick<WriteSet, 'configured'>): SearchSettings =>
+  configured?.search ?? SEARCH_SETTINGS_PRESET;
 
 export const settingsOf = ({ host, writeSet }: Call): SearchSettings =>
   host.settings ?? settingsWith(writeSet.find(SETTINGS_KEY)?.value, writeSet.configured);
 
 /** The server's settings, overruled by those in the record of FT.CONFIG. */
 export function settingsWith(record: Buffer | undefined, configured: Configured | undefined): SearchSettings {
-  return record === undefined ? defaultsOf({ configured }) : { ...defaultsOf({ configured }), ...storedSettingsIn(record) };
+  return record === undefined
+    ? defaultsOf({ configured })
+    : { ...defaultsOf({ configured }), ...storedSettingsIn(record) };
 }
 
 export function storedSettingsIn(record: Buffer | undefined): Partial<SearchSettings> {

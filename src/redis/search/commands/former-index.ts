@@ -61,8 +61,7 @@ function usesAny(call: Call, schema: IndexSchema, fields: readonly Field[]): boo
   }
   const pipelineUses = (request: AggregateRequest): boolean =>
     request.steps.flatMap(namesIn).some((name) => names.has(name)) || searchesAny(request, schema, fields);
-  if (call.name === 'ft.aggregate')
-    return pipelineUses(parseAggregate(call.args, schema, settingsOf(call)));
+  if (call.name === 'ft.aggregate') return pipelineUses(parseAggregate(call.args, schema, settingsOf(call)));
   if (call.name === 'ft.hybrid') {
     const request = parseHybrid(call.args, schema, settingsOf(call));
     return pipelineUses(request) || searchesAny({ ...request, query: request.vectorQuery }, schema, fields);

@@ -49,7 +49,11 @@ export const ftInfo: SearchCommand = (call) => {
 };
 
 /** The progress of the build after FT.ALTER, if the segment that answers is the former one. */
-export function progressOf({ host, writeSet }: Call, { index }: Target, segment: Segment): number | undefined {
+export function progressOf(
+  { host, writeSet }: Call,
+  { index }: Target,
+  segment: Segment,
+): number | undefined {
   if (!segment.isFilled || segment === index?.segment) return undefined;
   return index === undefined ? 0 : (host.indexesFor(writeSet)?.progressOf(index) ?? CATCHING_UP);
 }
@@ -59,7 +63,14 @@ type OwnStats = Omit<IndexStats, 'documents' | 'progress' | 'cursors'>;
 export function statsOf({ host }: Call, target: Target, { fields, end, memory }: Segment): OwnStats {
   noteUse(target);
   const { uses = 1, dialects = new Set<number>(), failures = new FailureCounts() } = target.index ?? {};
-  return { docCount: end, bytes: memory.bytes, uses, dialects, ...failures.in(host.scope?.partitions), ...fields.stats };
+  return {
+    docCount: end,
+    bytes: memory.bytes,
+    uses,
+    dialects,
+    ...failures.in(host.scope?.partitions),
+    ...fields.stats,
+  };
 }
 
 export const cursorStatsOf = (cursors: Cursors, name: string): IndexStats['cursors'] => ({
@@ -68,7 +79,12 @@ export const cursorStatsOf = (cursors: Cursors, name: string): IndexStats['curso
   all: cursors.size,
 });
 
-function infoReply(call: Call, target: Target, segment: Segment, counts: Pick<IndexStats, 'documents' | 'progress'>): Reply {
+function infoReply(
+  call: Call,
+  target: Target,
+  segment: Segment,
+  counts: Pick<IndexStats, 'documents' | 'progress'>,
+): Reply {
   const cursors = cursorStatsOf(call.host.state.cursors, target.schema.name);
   return infoOf(target.schema, { cursors, ...statsOf(call, target, segment), ...counts });
 }

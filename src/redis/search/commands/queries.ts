@@ -13,7 +13,7 @@ import { parseSearch, search } from '../results/search.ts';
 import type { Work } from '../work.ts';
 import { type Call, type SearchCommand, argAt } from './call.ts';
 import { settingsOf } from './config.ts';
-import type { Cursors } from './cursors.ts';
+import type { Cursor, Cursors } from './cursors.ts';
 import { runQuery } from './querying.ts';
 import { QUERY_MS_MAX, runJob } from './running.ts';
 import { type Asker, checkAccess, type Target, queried, UNKNOWN_INDEX } from './target.ts';
@@ -44,7 +44,12 @@ export const ftAggregate: SearchCommand = (call) => {
   function* query(snapshot: Snapshot): Work<Reply> {
     noteUse(target, request.dialect);
     const rows = yield* aggregate(request, snapshot, random);
-    return yield* call.host.state.cursors.firstPage({ schema, rows }, request.cursor, snapshot.memory, random);
+    return yield* call.host.state.cursors.firstPage(
+      { schema, rows },
+      request.cursor,
+      snapshot.memory,
+      random,
+    );
   }
   return runQuery(call, { target, settings, timeoutMs: request.timeoutMs, query });
 };
@@ -70,7 +75,11 @@ export const ftCursor: SearchCommand = (call) => {
 };
 
 /** `token` is the same only for repetitions of one command. */
-export function* cursorWorkOf(call: Asker & Pick<Call, 'args'>, cursors: Cursors, token: string | undefined): Work<Reply> {
+export function* cursorWorkOf(
+  call: Asker & Pick<Call, 'args'>,
+  cursors: Cursors,
+  token: string | undefined,
+): Work<Reply> {
   const { args } = call;
   const action = argAt(call, 1).toUpperCase();
   const id = integerOf(argument(args, 3));
@@ -81,16 +90,23 @@ export function* cursorWorkOf(call: Asker & Pick<Call, 'args'>, cursors: Cursors
   if (cursor === undefined)
     throw searchError(action === 'READ' ? 'Cursor not found' : 'Cursor does not exist');
   checkAccess(call, cursor.schema, 'read');
-  if (action === 'DEL') {
-    cursors.close(cursor);
-    return OK;
-  }
+  if (action === 'READ') return yield* readCursor(args, cursors, cursor, token);
+  cursors.close(cursor);
+  return OK;
+}
+
+function readCursor(
+  args: readonly Buffer[],
+  cursors: Cursors,
+  cursor: Cursor,
+  token: string | undefined,
+): Work<Reply> {
   // A transaction or script may be evaluated twice, which would advance the cursor twice.
   if (token === undefined) throw unsupported('FT.CURSOR READ in a transaction or script');
   const count = args.length === 4 ? 0 : integerOf(argument(args, 5));
   if (count === undefined || count < 0) throw searchError('Bad value for COUNT');
   if (count > 0) cursor.count = Number(count);
-  return yield* cursors.read(cursor, token);
+  return cursors.read(cursor, token);
 }
 
 export function tagFieldOf(args: readonly Buffer[], schema: IndexSchema): TagField {

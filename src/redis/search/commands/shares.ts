@@ -70,14 +70,24 @@ function stepOf(reply: Reply, rows: Buffer[]): ShareStep | Failure {
   const { kind = 'work', progress: job } = interimIn(reply) ?? {};
   if (kind !== 'work') return { kind: kind === 'again' ? 'again' : 'indexing' };
   const summary = Buffer.isBuffer(reply) ? reply : undefined;
-  return { kind: 'rows', covered: [], count: rows.length, chunk: Buffer.concat(rows.splice(0)), job, summary };
+  return {
+    kind: 'rows',
+    covered: [],
+    count: rows.length,
+    chunk: Buffer.concat(rows.splice(0)),
+    job,
+    summary,
+  };
 }
 
 function shareQueryOf(sharing: Sharing, question: Question): ShareQuery {
   const { call, target, output } = sharing;
   const { args, writeSet } = call;
   const parsed = [args, target.schema, settingsOf(call)] as const;
-  const asked = <Request extends Counted>(request: Request, results: (request: Request, snapshot: Snapshot) => Work<Summary>): ShareQuery => ({
+  const asked = <Request extends Counted>(
+    request: Request,
+    results: (request: Request, snapshot: Snapshot) => Work<Summary>,
+  ): ShareQuery => ({
     timeoutMs: request.timeoutMs,
     run(own) {
       if (question.kind === 'corpus') return corpusShare(request, own);
@@ -91,13 +101,18 @@ function shareQueryOf(sharing: Sharing, question: Question): ShareQuery {
     case 'ft.search':
       return asked(parseSearch(...parsed), (...query) => searchShare(...query, output));
     case 'ft.aggregate':
-      return asked(parseAggregate(...parsed), (...query) => aggregateShare(...query, writeSet.random, output));
+      return asked(parseAggregate(...parsed), (...query) =>
+        aggregateShare(...query, writeSet.random, output),
+      );
     case 'ft.hybrid':
       return asked(parseHybrid(...parsed), (...query) => hybridShare(...query, writeSet.random, output));
     case 'ft.info':
       return { timeoutMs: 0, run: (snapshot, builder) => infoShare(sharing, snapshot, builder) };
     case 'ft.tagvals':
-      return { run: (snapshot) => keysShare(snapshot.fields.tags(tagFieldOf(args, target.schema)).values(snapshot), output) };
+      return {
+        run: (snapshot) =>
+          keysShare(snapshot.fields.tags(tagFieldOf(args, target.schema)).values(snapshot), output),
+      };
     case 'ft.mget':
       return { run: (snapshot) => documentsShare(sharing, snapshot) };
     case 'ft.dropindex':
@@ -107,10 +122,17 @@ function shareQueryOf(sharing: Sharing, question: Question): ShareQuery {
   }
 }
 
-function* infoShare({ call, target }: Sharing, { count }: Snapshot, { segment }: SnapshotBuilder): Work<Summary> {
+function* infoShare(
+  { call, target }: Sharing,
+  { count }: Snapshot,
+  { segment }: SnapshotBuilder,
+): Work<Summary> {
   yield;
   const stats = statsOf(call, target, segment);
-  return { total: count, stats: { ...stats, dialects: [...stats.dialects], progress: progressOf(call, target, segment) } };
+  return {
+    total: count,
+    stats: { ...stats, dialects: [...stats.dialects], progress: progressOf(call, target, segment) },
+  };
 }
 
 function* keysShare(keys: Work<readonly Buffer[]>, output: Output): Work<Summary> {

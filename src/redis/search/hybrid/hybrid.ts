@@ -37,7 +37,12 @@ export interface Rankings {
   readonly warnings: readonly string[];
 }
 
-export function hybrid(request: HybridRequest, snapshot: Snapshot, random: Prng, clock: () => number): Work<Reply> {
+export function hybrid(
+  request: HybridRequest,
+  snapshot: Snapshot,
+  random: Prng,
+  clock: () => number,
+): Work<Reply> {
   return fuse(request, inputOf(request, snapshot, random), rankingsOf(request, snapshot), clock);
 }
 
@@ -74,7 +79,9 @@ function merged(
   const rows = Array.from(new Set([...text.keys(), ...vectors.keys()]), (docId) => ({
     docId,
     score: combinedScoreOf(combination, text.get(docId), vectors.get(docId)),
-  })).sort((one, other) => compareSortKeys(one.score, other.score, -1) || compareDocs(one.docId, other.docId));
+  })).sort(
+    (one, other) => compareSortKeys(one.score, other.score, -1) || compareDocs(one.docId, other.docId),
+  );
   return {
     length: rows.length,
     warnings: rankings.warnings,
@@ -94,7 +101,8 @@ export function* rankingsOf(request: HybridRequest, snapshot: Snapshot): Work<Ra
   const { query, vectorQuery, matchOptions, combination } = request;
   function* best({ docIds }: Matches, valueAt: (place: number) => number, sign: number): Work<Ranked[]> {
     const ties = tiesAmong(docIds, snapshot);
-    const compare = (a: number, b: number): number => compareSortKeys(valueAt(a), valueAt(b), sign) || ties(a, b);
+    const compare = (a: number, b: number): number =>
+      compareSortKeys(valueAt(a), valueAt(b), sign) || ties(a, b);
     const places = yield* sortedPlaces(docIds.length, combination.window, compare, snapshot.memory);
     return Array.from(places, (place) => ({ docId: docIds[place] ?? 0, value: valueAt(place) }));
   }

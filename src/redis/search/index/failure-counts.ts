@@ -15,7 +15,8 @@ export function sumOfFailures(parts: Iterable<FailureStats>): FailureStats {
   const fieldFailures = new Map<number, Failures>();
   for (const part of parts) {
     if (part.failures !== undefined) failures = added(failures, part.failures);
-    for (const [place, more] of part.fieldFailures) fieldFailures.set(place, added(fieldFailures.get(place), more));
+    for (const [place, more] of part.fieldFailures)
+      fieldFailures.set(place, added(fieldFailures.get(place), more));
   }
   return { failures, fieldFailures };
 }

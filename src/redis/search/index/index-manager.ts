@@ -132,7 +132,8 @@ export class IndexManager {
     const old = this.byName.get(name);
     const { pool } = this.#memory;
     const index =
-      record && new SearchIndex(parseStoredSchema(name, commandIn(record)), record, pool, this.#source.partitionOf);
+      record &&
+      new SearchIndex(parseStoredSchema(name, commandIn(record)), record, pool, this.#source.partitionOf);
     const former = index && old?.formerFor(index.schema);
     for (const one of [old?.former, old]) if (one !== undefined && one !== former) this.#drop(one);
     this.byName.delete(name);

@@ -43,6 +43,7 @@ export class PartitionDocs {
 
   /** Must be called for each key, in the order of their ids. */
   addKey(name: Key): void {
+    noteProgress();
     this.#partitions.push(this.#partitionOf(name));
   }
 

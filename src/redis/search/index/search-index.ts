@@ -154,6 +154,7 @@ export class SearchIndex {
   /** Indexes a document that has come with its partition. That adds no backlog for searches to wait for, if possible. */
   add(name: Key, committed: GuardedView): void {
     if (this.segment.isAdding || !this.segment.isFilled) return this.mark(name, true);
+    this.onChange?.(name, true);
     this.segment.fill(name, committed);
     this.#compaction?.next.mark(name, true);
   }

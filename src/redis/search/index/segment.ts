@@ -210,6 +210,8 @@ export class Segment {
       this.#keysWeight = image.number();
       this.#writer.weight = image.number();
       for (const part of this.#parts) part.load(image);
+      for (let id = 0; this.partitions !== undefined && id < this.keys.size; id += 1)
+        this.partitions.addKey(this.keys.nameOf(id));
       this.isFilled = true;
     });
   }

@@ -119,10 +119,20 @@ export class ReplayingLexicon implements Lexicon {
 }
 
 /** The corpus of all these parts. Its lookups have only terms that are found, in byte order. */
-export function* sumOfCorpora(parts: readonly Corpus[], termsMax: number, memory: MemoryAccount): Work<Corpus> {
+export function* sumOfCorpora(
+  parts: readonly Corpus[],
+  termsMax: number,
+  memory: MemoryAccount,
+): Work<Corpus> {
   const lookups: Lookup[] = [];
   for (let place = 0; place < (parts[0]?.lookups.length ?? 0); place += 1)
-    lookups.push(yield* sumOfLookups(parts.flatMap((part) => part.lookups[place] ?? []), termsMax, memory));
+    lookups.push(
+      yield* sumOfLookups(
+        parts.flatMap((part) => part.lookups[place] ?? []),
+        termsMax,
+        memory,
+      ),
+    );
   return {
     count: parts.reduce((sum, { count }) => sum + count, 0),
     totalLength: parts.reduce((sum, { totalLength }) => sum + totalLength, 0),

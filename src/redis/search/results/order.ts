@@ -47,7 +47,12 @@ export function* pageOf(matches: Matches, request: SearchRequest, snapshot: Snap
   const compare = sortBy
     ? byKey(sortKeyAt, sortBy.isDescending, ties)
     : byScore(isRanked ? scores : undefined, ties);
-  const places = yield* sortedPlaces(sortBy || isRanked || compareKeys ? length : end, end, compare, snapshot.memory);
+  const places = yield* sortedPlaces(
+    sortBy || isRanked || compareKeys ? length : end,
+    end,
+    compare,
+    snapshot.memory,
+  );
   return { places: places.subarray(offset), scores, sortKeyAt };
 }
 

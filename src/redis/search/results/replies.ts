@@ -176,7 +176,8 @@ export function replyOfEncoded(
   results: readonly Buffer[],
   { width, protocol }: { readonly width: number; readonly protocol: 2 | 3 },
 ): Reply {
-  const header = protocol === 3 ? `*${results.length}` : `*${1 + width * results.length}\r\n:${envelope.total}`;
+  const header =
+    protocol === 3 ? `*${results.length}` : `*${1 + width * results.length}\r\n:${envelope.total}`;
   if (totalLength(results) > REPLY_BYTES_MAX) return replyTooLarge;
   draw(totalLength(results));
   const bytes = Buffer.concat([bytesOfText(`${header}\r\n`), ...results]);

@@ -28,14 +28,16 @@ export interface Gathered {
   readonly shares: readonly Share[];
 }
 
-export const totalOf = ({ shares }: Gathered): number => shares.reduce((sum, { summary }) => sum + summary.total, 0);
+export const totalOf = ({ shares }: Gathered): number =>
+  shares.reduce((sum, { summary }) => sum + summary.total, 0);
 
 export const warningsOf = ({ shares }: Gathered): readonly string[] => [
   ...new Set(shares.flatMap(({ summary }) => summary.warnings ?? [])),
 ];
 
 /** Decodes one row at a time. */
-export const eachRowOf = ({ shares }: Gathered): Generator<Row, void> => rowsIn(shares.flatMap(({ chunks }) => chunks));
+export const eachRowOf = ({ shares }: Gathered): Generator<Row, void> =>
+  rowsIn(shares.flatMap(({ chunks }) => chunks));
 
 export function* rowsOf(gathered: Gathered): Work<Row[]> {
   const rows: Row[] = [];
@@ -60,7 +62,12 @@ export function* bestOf(
 ): Work<Row[]> {
   const rowAt = (place: number): Row => rows[place] as Row; // In bounds.
   const ties = tiesAmongRows(rows);
-  const places = yield* sortedPlaces(rows.length, count, (a, b) => compare(rowAt(a), rowAt(b)) || ties(a, b), memory);
+  const places = yield* sortedPlaces(
+    rows.length,
+    count,
+    (a, b) => compare(rowAt(a), rowAt(b)) || ties(a, b),
+    memory,
+  );
   return Array.from(places, rowAt);
 }
 

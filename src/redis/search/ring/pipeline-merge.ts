@@ -2,7 +2,12 @@
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import type { Reply } from '../../../common/reply.ts';
 import type { Prng } from '../../../common/util/prng.ts';
-import { type AggregateResults, type Found, type PipelineInput, runPipeline } from '../aggregation/aggregate.ts';
+import {
+  type AggregateResults,
+  type Found,
+  type PipelineInput,
+  runPipeline,
+} from '../aggregation/aggregate.ts';
 import { RowValues } from '../aggregation/document-values.ts';
 import { type AggregateRequest, firstArrangementOf } from '../aggregation/request.ts';
 import { Result } from '../aggregation/stage.ts';
@@ -24,7 +29,10 @@ export interface Merging {
 /** The doc id of a result is the place of its row. */
 type RowAt = (place: number) => Row | undefined;
 
-const inputOf = ({ gathered: { schema, settings }, memory, random }: Merging, rowAt: RowAt): Omit<PipelineInput, 'find'> => ({
+const inputOf = (
+  { gathered: { schema, settings }, memory, random }: Merging,
+  rowAt: RowAt,
+): Omit<PipelineInput, 'find'> => ({
   settings,
   memory,
   random,
@@ -53,12 +61,17 @@ export function* mergeAggregate(request: AggregateRequest, merging: Merging): Wo
   return yield* runPipeline(request, { find, ...inputOf(merging, rowAt) });
 }
 
-function* orderedRowsOf({ query, steps }: AggregateRequest, gathered: Gathered): Work<{ length: number; rowAt: RowAt }> {
+function* orderedRowsOf(
+  { query, steps }: AggregateRequest,
+  gathered: Gathered,
+): Work<{ length: number; rowAt: RowAt }> {
   const isGrouped = firstArrangementOf(steps) === undefined && steps.some(({ kind }) => kind === 'group');
   if (isGrouped && query.kind !== 'nearest') return streamOf(gathered);
   const all = yield* rowsOf(gathered);
   const { memory } = gathered;
-  const rows = yield* query.kind === 'nearest' ? nearestOf(all, query.count, memory) : inKeyOrder(all, memory);
+  const rows = yield* query.kind === 'nearest'
+    ? nearestOf(all, query.count, memory)
+    : inKeyOrder(all, memory);
   return { length: rows.length, rowAt: (place) => rows[place] };
 }
 
@@ -82,7 +95,11 @@ export function* mergeHybrid(request: HybridRequest, merging: Merging, clock: ()
   return yield* fuse(request, input, rankingsOf(request, rows, merging.gathered), clock);
 }
 
-function* rankingsOf({ combination: { window }, vectorQuery }: HybridRequest, rows: readonly Row[], gathered: Gathered): Work<Rankings> {
+function* rankingsOf(
+  { combination: { window }, vectorQuery }: HybridRequest,
+  rows: readonly Row[],
+  gathered: Gathered,
+): Work<Rankings> {
   const { memory } = gathered;
   const places = new Map(rows.map((row, place) => [row, place]));
   const ranked = (row: Row, value = 0): Ranked => ({ docId: places.get(row) ?? 0, value });

@@ -46,29 +46,39 @@ function localOf(request: AggregateRequest, snapshot: Snapshot, random: Prng): L
   };
 }
 
-export function* aggregateShare(request: AggregateRequest, snapshot: Snapshot, random: Prng, output: Output): Work<Summary> {
+export function* aggregateShare(
+  request: AggregateRequest,
+  snapshot: Snapshot,
+  random: Prng,
+  output: Output,
+): Work<Summary> {
   const local = localOf(request, snapshot, random);
   const { pipeline, resources } = local;
   const found = yield* matched(request, snapshot, pipeline.firstProperties.names.length);
   const { matches, length: total, warnings } = found;
   const distanceAt = nearnessOf(request.query, matches);
   const arrangement = distanceAt === undefined ? firstArrangementOf(request.steps) : undefined;
-  const pruned = arrangement && (yield* prune(request, arrangement, { found, docIds: matches.docIds, ...local }));
+  const pruned =
+    arrangement && (yield* prune(request, arrangement, { found, docIds: matches.docIds, ...local }));
+  const { places, unsent } = pruned ?? {};
   const { complete } = sourceOf(pipeline, found);
-  const columns = request.distanceNames.length + Number(request.flags.has('ADDSCORES'));
-  for (let index = 0; index < (pruned?.places.length ?? total); index += 1) {
-    const result = found.resultAt(pruned?.places[index] ?? index);
+  for (let index = 0; index < (places?.length ?? total); index += 1) {
+    const result = found.resultAt(places?.[index] ?? index);
     if (complete !== undefined) yield* complete(result);
     output.send({
-      score: result.score || undefined,
       distance: distanceAt?.(seek(matches.docIds, result.docId, 0)),
-      columns: columns === 0 ? undefined : result.values.slice(0, columns),
-      terms: result.terms,
+      ...startOf(request, result),
       ...local.rowOf(result),
     });
     if (resources.pacer.settle()) yield;
   }
-  return { total, warnings, unsent: pruned?.unsent };
+  return { total, warnings, unsent };
+}
+
+/** What a result has before the first step. */
+function startOf({ distanceNames, flags }: AggregateRequest, { score, values, terms }: Result): Partial<Row> {
+  const columns = distanceNames.length + Number(flags.has('ADDSCORES'));
+  return { score: score || undefined, columns: columns === 0 ? undefined : values.slice(0, columns), terms };
 }
 
 interface Pruning extends Local {
@@ -86,12 +96,18 @@ interface Pruned {
  * Leaves out the matches that the first SORTBY or LIMIT would drop even among this slave's. Returns undefined if an
  * expression fails, since only the gateway knows whether it would have got to that match.
  */
-function* prune(request: AggregateRequest, arrangement: Arrangement, pruning: Pruning): Work<Pruned | undefined> {
+function* prune(
+  request: AggregateRequest,
+  arrangement: Arrangement,
+  pruning: Pruning,
+): Work<Pruned | undefined> {
   const { keys, count } = arrangement;
   let filtered = 0;
   pruning.pipeline.onFiltered = () => void (filtered += 1);
   try {
-    const places = yield* keys === undefined || count === 0 ? firstByKey(request, arrangement, pruning) : best(pruning);
+    const places = yield* keys === undefined || count === 0
+      ? firstByKey(request, arrangement, pruning)
+      : best(pruning);
     const readsAll = request.countsAll || keys !== undefined || count === 0;
     const unsent = pruning.found.length - places.length - (request.countsAll ? filtered : 0);
     return { places, unsent: readsAll ? unsent : 0 };
@@ -129,19 +145,30 @@ function* firstByKey(
   for (const operation of pipeline.head ?? []) stage.operations.push(operation);
   stage.limit(0, end);
   const ordered = { ...found, resultAt: (index: number) => found.resultAt(order[index] ?? 0) };
-  yield* stage.run(sourceOf(pipeline, ordered), { add: ({ docId }) => void places.push(seek(docIds, docId, 0)) });
+  yield* stage.run(sourceOf(pipeline, ordered), {
+    add: ({ docId }) => void places.push(seek(docIds, docId, 0)),
+  });
   return places;
 }
 
 /** A slave sends its best results of both queries, since any of them may be among the best of the ring. */
-export function* hybridShare(request: HybridRequest, snapshot: Snapshot, random: Prng, output: Output): Work<Summary> {
+export function* hybridShare(
+  request: HybridRequest,
+  snapshot: Snapshot,
+  random: Prng,
+  output: Output,
+): Work<Summary> {
   const local = localOf(request, snapshot, random);
   const { text, vectors, warnings } = yield* rankingsOf(request, snapshot);
   const scores = new Map(text.map(({ docId, value }) => [docId, value]));
   const distances = new Map(vectors.map(({ docId, value }) => [docId, value]));
   const docIds = new Set([...scores.keys(), ...distances.keys()]);
   for (const docId of docIds) {
-    output.send({ score: scores.get(docId), distance: distances.get(docId), ...local.rowOf(new Result(docId, 0)) });
+    output.send({
+      score: scores.get(docId),
+      distance: distances.get(docId),
+      ...local.rowOf(new Result(docId, 0)),
+    });
     if (local.resources.pacer.settle()) yield;
   }
   return { total: docIds.size, warnings };

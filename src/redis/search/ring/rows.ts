@@ -75,5 +75,6 @@ export const ROW = struct<Row>({
 });
 
 export function* rowsIn(chunks: Iterable<Buffer>): Generator<Row, void> {
-  for (const chunk of chunks) for (const reader = new FieldReader(chunk); reader.left > 0;) yield ROW.read(reader);
+  for (const chunk of chunks)
+    for (const reader = new FieldReader(chunk); reader.left > 0;) yield ROW.read(reader);
 }

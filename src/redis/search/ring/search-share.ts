@@ -24,7 +24,8 @@ export function* searchShare(request: SearchRequest, snapshot: Snapshot, output:
   const matches = yield* match(query, request.matchOptions, snapshot);
   const distanceAt = nearnessOf(query, matches);
   const count = distanceAt === undefined ? limit.offset + limit.count : Infinity;
-  const settings = distanceAt === undefined ? snapshot.settings : { ...snapshot.settings, maxSearchResults: count };
+  const settings =
+    distanceAt === undefined ? snapshot.settings : { ...snapshot.settings, maxSearchResults: count };
   const wanted = { ...request, limit: { offset: 0, count: limit.count === 0 ? 0 : count } };
   const page = yield* pageOf(matches, wanted, { ...snapshot, settings });
   const results = yield* resultsOf({ request, snapshot, matches, page });

@@ -5,16 +5,27 @@ import { type IndexManager, OVER_LIMIT } from '../../../redis/search/index/index
 import type { Task } from '../../../storage/task.ts';
 import type { Limits } from '../../limits.ts';
 import { type CacheConfig, CacheFailure } from './cache-files.ts';
-import type { Logged } from './log-origin.ts';
+import type { Origin, Visitor } from './log-origin.ts';
 
-/** The indexes of one table and database. */
+/** What a start needs to use saved indexes: it has visited the keys that have changed since. */
+export interface Recovery {
+  /** Called when a saved index has replaced a build. */
+  onLoaded?(): void;
+}
+
+/** The indexes of one table and database, or of a ring's slave. */
 export interface Subject {
   readonly manager: IndexManager;
-  readonly replica: Logged;
-  /** The stored number of database 0. */
-  readonly database: number;
-  /** Whether the replica still has this table and database. */
-  readonly isCurrent: () => boolean;
+  /** Names the table and the database. */
+  readonly identity: string;
+  /** Whether the indexes are still those of the data. */
+  isCurrent(): boolean;
+  /** The log entries that the indexes reflect now, if they can be named. */
+  origins(): readonly Origin[] | undefined;
+  /** Whether a log may soon lose one of these entries. */
+  isAging(origins: readonly Origin[]): boolean;
+  /** Returns undefined if the changes are not known. */
+  visitChanges(origins: readonly Origin[], visit: Visitor): Recovery | undefined;
 }
 
 export interface CacheContext extends CacheConfig {

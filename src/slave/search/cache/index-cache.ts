@@ -18,17 +18,12 @@ import { SavedIndexes } from './saved-indexes.ts';
 /** No further index is saved once a round has taken this long, since the log moves on until its commit. */
 const ROUND_MS = 200;
 
-/** Indexes that get graphs, and are not saved, as in a ring. */
-type Graphed = Pick<Subject, 'manager'>;
-
-const isSaved = (subject: Subject | Graphed | undefined): subject is Subject => subject !== undefined && 'replica' in subject;
-
 export class IndexCache {
   saved: SavedIndexes | undefined;
   readonly #graphs: GraphKeeper;
   readonly #context: CacheContext;
   readonly #saves = new TimeShare('indexCache');
-  #subject: Subject | Graphed | undefined;
+  #subject: Subject | undefined;
   #isBusy = false;
   #isGraphing = false;
   /** Whether the folder may have files that nothing needs. */
@@ -37,6 +32,7 @@ export class IndexCache {
   #reviewAt = -Infinity;
   #failures = 0;
   #pausedUntil = -Infinity;
+  #givesUpAt: number | undefined;
 
   constructor(context: CacheContext) {
     this.#context = context;
@@ -44,7 +40,7 @@ export class IndexCache {
   }
 
   /** `subject` is undefined if the slave has no indexes, or must give up their files. */
-  tend(subject: Subject | Graphed | undefined): void {
+  tend(subject: Subject | undefined): void {
     if (subject?.manager !== this.#subject?.manager || !this.#hasFollowed) this.#follow(subject);
     if (subject === undefined && !this.#hasGarbage) return;
     const nowMs = this.#context.clock();
@@ -57,7 +53,13 @@ export class IndexCache {
     runTask(task, undefined, () => (this.#isBusy = false));
   }
 
-  #follow(subject: Subject | Graphed | undefined): void {
+  /** Deletes the files once this has been called for so long. */
+  giveUpAfter(ms: number): void {
+    const nowMs = this.#context.clock();
+    if (nowMs >= (this.#givesUpAt ??= nowMs + ms)) this.tend(undefined);
+  }
+
+  #follow(subject: Subject | undefined): void {
     this.saved?.close();
     this.saved = undefined;
     this.#subject?.manager.dropGraphs();
@@ -78,7 +80,7 @@ export class IndexCache {
 
   #nextTask(isReview: boolean, nowMs: number): Task | undefined {
     const subject = this.#subject;
-    if (isSaved(subject) && this.saved === undefined) return this.#load(subject);
+    if (subject !== undefined && this.saved === undefined) return this.#load(subject);
     const { saved } = this;
     if (isReview && saved?.prune() === true) this.#hasGarbage = true;
     const due = isReview ? this.#dueSaves(nowMs) : [];
@@ -87,7 +89,7 @@ export class IndexCache {
   }
 
   #dueSaves(nowMs: number): readonly SearchIndex[] {
-    if (this.saved === undefined || nowMs < this.#pausedUntil || this.#saves.pauseMs(nowMs) > 0) return [];
+    if (nowMs < this.#pausedUntil || this.#saves.pauseMs(nowMs) > 0) return [];
     return this.#subject?.manager.oldestFirst.filter((index) => this.saved?.isSaveDue(index)) ?? [];
   }
 
@@ -127,7 +129,7 @@ export class IndexCache {
     const { files } = this.#context;
     const names = yield* files.names();
     // The files are kept until the indexes have tried to load them.
-    if (isSaved(this.#subject) && this.saved === undefined) return;
+    if (this.#subject !== undefined && this.saved === undefined) return;
     this.saved?.forgetUnless(new Set(names));
     const indexes = [...(this.#subject?.manager.byName.values() ?? [])];
     const graphs = indexes.flatMap(({ segments }) => segments.flatMap(graphFilesOf));

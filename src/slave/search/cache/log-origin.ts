@@ -2,21 +2,32 @@
 import type { Key } from '../../../common/ids.ts';
 import { EffectReader, type Entry, isFlush } from '../../log/entry.ts';
 import type { Replica } from '../../replication/replica.ts';
+import type { Table } from '../../tables/tables.ts';
 
 /** Another history may have the same position, but hardly with the same time and content. */
 export interface Origin {
+  readonly partition: number;
+  readonly incarnation: number;
   readonly epoch: number;
   readonly seq: number;
   readonly stamp: number;
-  readonly checksum: number;
+  /** Left out if the log no longer had the entry. */
+  readonly checksum?: number;
 }
+
+export type Visitor = (name: Key, isCollection: boolean) => void;
 
 export type Logged = Pick<Replica, 'log' | 'table'>;
 
 /** An origin is renewed once the log has grown behind it by this fraction of its entries. */
 const TAIL_SHARE_MAX = 1 / 4;
 
-const originAt = ({ epoch, seq, stamp, buffer, offset }: Entry): Origin => ({
+const originAt = (
+  { epoch, seq, stamp, buffer, offset }: Entry,
+  { partition, incarnation }: Table,
+): Origin => ({
+  partition,
+  incarnation,
   epoch,
   seq,
   stamp,
@@ -26,7 +37,19 @@ const originAt = ({ epoch, seq, stamp, buffer, offset }: Entry): Origin => ({
 /** The last applied entry. Undefined if the log no longer has it. */
 export function originOf({ log, table }: Logged): Origin | undefined {
   const entry = log.entryAt(table.applied.seq);
-  return entry && originAt(entry);
+  return entry && originAt(entry, table);
+}
+
+/** The origin of a table that has had no write for so long that its log may be empty. */
+export function idleOriginOf({ table: { partition, incarnation, applied, stamp } }: Logged): Origin {
+  return { partition, incarnation, epoch: applied.epoch, seq: applied.seq, stamp };
+}
+
+/** Whether the table is exactly as it was at the origin. */
+export function isStillAt({ partition, incarnation, epoch, seq, stamp }: Origin, logged: Logged): boolean {
+  return (
+    JSON.stringify({ partition, incarnation, epoch, seq, stamp }) === JSON.stringify(idleOriginOf(logged))
+  );
 }
 
 export const isAging = ({ seq }: Origin, { log, table }: Logged): boolean =>
@@ -40,10 +63,10 @@ export function visitChanges(
   origin: Origin,
   { log, table }: Logged,
   database: number,
-  visit: (name: Key, isCollection: boolean) => void,
+  visit: Visitor,
 ): boolean {
   const found = log.entryAt(origin.seq);
-  if (found === undefined || JSON.stringify(originAt(found)) !== JSON.stringify(origin)) return false;
+  if (found === undefined || JSON.stringify(originAt(found, table)) !== JSON.stringify(origin)) return false;
   const { seq: applied } = table.applied;
   for (let seq = Math.min(origin.seq, applied) + 1; seq <= Math.max(origin.seq, applied); seq += 1) {
     const entry = log.entryAt(seq);

@@ -1,5 +1,5 @@
 /**
- * The *manifest* names the files that belong together, and the log entry that they reflect. Each is a new file with a
+ * The *manifest* names the files that belong together, and the log entries that they reflect. Each is a new file with a
  * higher number, so a crash while it is written leaves the one before.
  */
 import type { Task } from '../../../storage/task.ts';
@@ -22,7 +22,8 @@ export interface ListedIndex {
 export interface Manifest {
   /** The program, the store and the database. */
   readonly identity: string;
-  readonly origin: Origin;
+  /** One for each table. */
+  readonly origins: readonly Origin[];
   readonly indexes: readonly ListedIndex[];
 }
 

@@ -1,5 +1,5 @@
 /**
- * The saved indexes of one table (protocol, Q20). One task at a time works on their files.
+ * The saved indexes of one table, or of a ring's slave (protocol, Q20). One task at a time works on their files.
  *
  *     load     manifest ─► the log behind its origin ─► each index: image, lists, unlisted keys ─► ends the build
  *     save     an index that has no file, or many changes ─► a new file with its image
@@ -11,9 +11,9 @@ import { sha1 } from '../../../common/util/sha1.ts';
 import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
 import { IMAGE_FORMAT } from '../../../redis/search/structures/image.ts';
 import type { Task } from '../../../storage/task.ts';
-import { attempt, type CacheContext, type Subject } from './cache-context.ts';
+import { attempt, type CacheContext, type Recovery, type Subject } from './cache-context.ts';
 import { CacheFailure } from './cache-files.ts';
-import { isAging, type Origin, originOf, visitChanges } from './log-origin.ts';
+import type { Origin } from './log-origin.ts';
 import { type Manifest, manifestNameOf, manifestNumbersIn, readManifest, writeManifest } from './manifest.ts';
 import { SavedIndex, type Unlisted } from './saved-index.ts';
 
@@ -35,20 +35,13 @@ export class SavedIndexes {
   readonly #unlisted: Unlisted = { bytes: 0 };
   #manifestNumber = 0;
   /** Undefined if the last manifest does not list exactly the files in `#saved`. */
-  #origin: Origin | undefined;
+  #origins: readonly Origin[] | undefined;
+  #recovery: Recovery | undefined;
 
   constructor(context: CacheContext, subject: Subject) {
-    const { partition, incarnation } = subject.replica.table;
     this.#context = context;
     this.#subject = subject;
-    this.#identity = [
-      IMAGE_FORMAT,
-      context.version,
-      context.store,
-      partition,
-      incarnation,
-      subject.database,
-    ].join();
+    this.#identity = [IMAGE_FORMAT, context.version, context.store, subject.identity].join();
   }
 
   get fileNames(): readonly string[] {
@@ -58,10 +51,10 @@ export class SavedIndexes {
 
   get isCommitDue(): boolean {
     if (this.#saved.size === 0) return false;
-    const { replica } = this.#subject;
+    const subject = this.#subject;
     const isDue =
-      this.#origin === undefined || this.#unlisted.bytes >= UNLISTED_BYTES || isAging(this.#origin, replica);
-    return isDue && originOf(replica) !== undefined;
+      this.#origins === undefined || this.#unlisted.bytes >= UNLISTED_BYTES || subject.isAging(this.#origins);
+    return isDue && subject.origins() !== undefined;
   }
 
   /** Forgets the files of indexes that were dropped or reset. Returns whether there were any. */
@@ -92,7 +85,7 @@ export class SavedIndexes {
     yield* attempt(context, NOT_LOADED, this.#readManifest());
     // A small index should not wait for a large one.
     for (const [index, saved] of [...this.#saved].sort(([, a], [, b]) => a.listed.bytes - b.listed.bytes)) {
-      const loaded = yield* attempt(context, NOT_LOADED, saved.load(context.files, this.#subject.manager));
+      const loaded = yield* attempt(context, NOT_LOADED, this.#load(saved));
       if (loaded?.result === true) this.loads += 1;
       else this.#forget(index);
     }
@@ -111,13 +104,19 @@ export class SavedIndexes {
   *commit(): Task {
     const { files } = this.#context;
     this.prune();
-    const origin = originOf(this.#subject.replica);
-    if (origin === undefined || this.#saved.size === 0 || !this.#subject.isCurrent()) return;
+    const origins = this.#subject.origins();
+    if (origins === undefined || this.#saved.size === 0 || !this.#subject.isCurrent()) return;
     const lists = [...this.#saved.values()].map((saved) => ({ saved, list: saved.takeList() }));
     for (const { saved, list } of lists) if (list !== undefined) yield* saved.write(files, list);
     const indexes = lists.map(({ saved }) => saved.listed);
-    yield* writeManifest(files, (this.#manifestNumber += 1), { identity: this.#identity, origin, indexes });
-    this.#origin = origin;
+    yield* writeManifest(files, (this.#manifestNumber += 1), { identity: this.#identity, origins, indexes });
+    this.#origins = origins;
+  }
+
+  *#load(saved: SavedIndex): Task<boolean> {
+    const isLoaded = yield* saved.load(this.#context.files, this.#subject.manager);
+    if (isLoaded) this.#recovery?.onLoaded?.();
+    return isLoaded;
   }
 
   *#readManifest(): Task {
@@ -128,11 +127,11 @@ export class SavedIndexes {
     if (manifest.identity !== this.#identity)
       throw new CacheFailure('they are of another version, store or database');
     this.#admit(manifest);
-    const { replica, database, manager } = this.#subject;
-    const isKnown = visitChanges(manifest.origin, replica, database, (name, isCollection) => {
-      for (const index of manager.covering(name)) index.onChange?.(name, isCollection);
+    const subject = this.#subject;
+    this.#recovery = subject.visitChanges(manifest.origins, (name, isCollection) => {
+      for (const index of subject.manager.covering(name)) index.onChange?.(name, isCollection);
     });
-    if (isKnown) return;
+    if (this.#recovery !== undefined) return;
     this.close();
     throw new CacheFailure('the log does not have the changes since they were saved');
   }
@@ -154,6 +153,6 @@ export class SavedIndexes {
   #forget(index: SearchIndex): void {
     this.#saved.get(index)?.close();
     this.#saved.delete(index);
-    this.#origin = undefined;
+    this.#origins = undefined;
   }
 }

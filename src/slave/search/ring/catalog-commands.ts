@@ -48,7 +48,8 @@ export function catalogRead(state: State, [wanted]: readonly Buffer[]): ClientCo
 function catalogAt(state: State, replica: Replica, wanted: string | undefined): Buffer {
   const { table } = replica;
   checkComplete(table);
-  const valueOf = (name: Parameters<typeof lookup>[2]): Buffer | undefined => lookup(state.host.tables, table, name)?.value;
+  const valueOf = (name: Parameters<typeof lookup>[2]): Buffer | undefined =>
+    lookup(state.host.tables, table, name)?.value;
   const resolved = (name: string): string => {
     const alias = valueOf(schemaKeyOf(name)) === undefined ? valueOf(aliasKeyOf(name)) : undefined;
     return alias === undefined ? name : aliasedIn(alias);
@@ -60,11 +61,18 @@ function catalogAt(state: State, replica: Replica, wanted: string | undefined): 
     return record === undefined ? [] : [{ name, serial, record: Buffer.from(record) }];
   });
   const { epoch, seq } = table.applied;
-  return encoded(CATALOG, { epoch, seq, definitions, settings: settingsWith(valueOf(SETTINGS_KEY), state.configured) });
+  return encoded(CATALOG, {
+    epoch,
+    seq,
+    definitions,
+    settings: settingsWith(valueOf(SETTINGS_KEY), state.configured),
+  });
 }
 
 const namesAt = (state: State, replica: Replica): readonly string[] =>
-  [...committedOf(state, replica).entriesIn(INDEXES, 0)].flatMap(([name]) => (isSchemaKey(name) ? [nameIn(name)] : []));
+  [...committedOf(state, replica).entriesIn(INDEXES, 0)].flatMap(([name]) =>
+    isSchemaKey(name) ? [nameIn(name)] : [],
+  );
 
 /** `PIAZZA FLUSHINDEXES` */
 export const catalogFlush = (state: State): ClientCommand =>
@@ -74,7 +82,10 @@ export const catalogFlush = (state: State): ClientCommand =>
   });
 
 /** `PIAZZA DROPPART partition schema key …`. A key may have been given another value since a search has found it. */
-export function documentsDeletion(state: State, [index, ...args]: readonly Buffer[]): ClientCommand | Failure {
+export function documentsDeletion(
+  state: State,
+  [index, ...args]: readonly Buffer[],
+): ClientCommand | Failure {
   const partition = partitionIn(index, state.view?.settings.partitions);
   if (partition instanceof Failure) return partition;
   const write = ([, record = EMPTY, ...names]: readonly Buffer[], writeSet: WriteSet): Reply => {

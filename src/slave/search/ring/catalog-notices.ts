@@ -39,7 +39,8 @@ export class CatalogNotices {
     const replica = replicas[CATALOG_PARTITION];
     const hasIndexes = ringIndexes !== undefined && ringIndexes.manager.byName.size > 0;
     const isOld = now >= this.#sentAt + REPEAT_MS;
-    if (replica?.role.kind !== 'owner') return hasIndexes && isOld && now >= ringIndexes.heardAt + 2 * REPEAT_MS;
+    if (replica?.role.kind !== 'owner')
+      return hasIndexes && isOld && now >= ringIndexes.heardAt + 2 * REPEAT_MS;
     const { table } = replica;
     const told = this.#told;
     const isChanged = told?.table !== table || told.writes !== table.catalogWrites || told.view !== view;

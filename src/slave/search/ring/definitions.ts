@@ -7,7 +7,8 @@ import type { Catalog, Definition } from '../../../redis/search/ring/messages.ts
 
 type Position = Pick<Catalog, 'epoch' | 'seq'>;
 
-const isAfter = (one: Position, other: Position): boolean => (one.epoch - other.epoch || one.seq - other.seq) > 0;
+const isAfter = (one: Position, other: Position): boolean =>
+  (one.epoch - other.epoch || one.seq - other.seq) > 0;
 
 export class Definitions {
   readonly #manager: IndexManager;
@@ -18,6 +19,11 @@ export class Definitions {
 
   constructor(manager: IndexManager) {
     this.#manager = manager;
+  }
+
+  /** Whether the whole catalog has come since the start. */
+  get isComplete(): boolean {
+    return this.#whole.seq >= 0;
   }
 
   /** Takes the definition that a query uses. Returns false if a later one differs from it. */
@@ -51,6 +57,7 @@ export class Definitions {
 
   #define({ name, record, serial }: Definition): void {
     this.#manager.noteSerial(name, serial);
-    if (this.#manager.byName.get(name)?.record.equals(record) !== true) this.#manager.define(name, Buffer.from(record));
+    if (this.#manager.byName.get(name)?.record.equals(record) !== true)
+      this.#manager.define(name, Buffer.from(record));
   }
 }

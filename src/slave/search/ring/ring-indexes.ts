@@ -1,5 +1,6 @@
 /**
- * The search indexes of a ring's slave. Each covers all tables of which the slave is a member (protocol, Q22).
+ * The search indexes of a ring's slave. Each covers all tables of which the slave is a member, or from which
+ * it can catch up (protocol, Q22).
  *
  *     a table leaves, or is replaced ─► a sweep marks its keys as stale
  *     a table comes ─► a scan indexes its documents, after any sweep ─► its partition is ready
@@ -9,43 +10,50 @@
  */
 import { type Key, nameOf, type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import { SLICE_MS } from '../../../common/scheduler.ts';
 import { partitionOfKey, type Sharding } from '../../../common/slot.ts';
-import { UNSWAPPED } from '../../../redis/keyspace/database-map.ts';
 import type { Entry } from '../../../redis/keyspace/entry.ts';
-import { IndexManager } from '../../../redis/search/index/index-manager.ts';
+import { IndexManager, type IndexSource } from '../../../redis/search/index/index-manager.ts';
 import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
 import { advance, DOCS_PER_STEP, type Work } from '../../../redis/search/work.ts';
-import { isMember, type Replica } from '../../replication/replica.ts';
+import { canResume, type Host, isMember, type Replica } from '../../replication/replica.ts';
 import { noteBroken, unlessBroken } from '../../replication/table-damage.ts';
-import { committedOf } from '../../serving/reads/scan.ts';
-import type { State } from '../../state.ts';
-import { lookup, type Table } from '../../tables/tables.ts';
-import { searchStateOf, sourceOf } from '../index-source.ts';
+import { lookup } from '../../tables/tables.ts';
 import { Definitions } from './definitions.ts';
 import { RingFinder } from './ring-finder.ts';
+import { type Covered, RingSubject } from './ring-subject.ts';
 
-/** A table from when it comes until it leaves. */
-interface Covered {
-  readonly replica: Replica;
-  readonly table: Table;
-  isScanned: boolean;
+export interface RingDeps {
+  readonly host: Host;
+  readonly sharding: Sharding;
+  readonly replicas: readonly (Replica | undefined)[];
+  sourceOf(
+    data: Pick<IndexSource, 'scan' | 'partitionOf'> & Pick<IndexSource['committed'], 'find'>,
+  ): IndexSource;
+  /** The committed keys of database 0. */
+  entriesOf(replica: Replica): Iterable<readonly [Key, Entry]>;
+  /** Called when a partition that the slave owns has become ready. */
+  onIndexed(): void;
+}
+
+interface Left {
+  readonly partition: Partition;
 }
 
 export class RingIndexes {
   readonly manager: IndexManager;
   readonly definitions: Definitions;
+  readonly subject: RingSubject;
   /** When the whole catalog last came, or else its first definition. */
   heardAt: number;
-  readonly #state: State;
+  readonly #deps: RingDeps;
   readonly #covered: (Covered | undefined)[] = [];
-  /** The tables that have left, until their keys are marked. */
-  readonly #unswept = new Set<Covered>();
+  /** The partitions whose tables have left, until their keys are marked. One partition may be here twice. */
+  readonly #unswept = new Set<Left>();
   #changes: Work | undefined;
 
-  constructor(state: State, sharding: Sharding) {
-    const { host } = state;
-    this.#state = state;
+  constructor(deps: RingDeps) {
+    const { host, sharding } = deps;
+    this.#deps = deps;
     this.heardAt = host.now;
     // An unreadable key counts as absent, since its table is then damaged, and leaves.
     const finder = new RingFinder(sharding, (partition, key) => {
@@ -53,14 +61,14 @@ export class RingIndexes {
       return table && unlessBroken(host, table, () => lookup(host.tables, table, key));
     });
     this.manager = new IndexManager(
-      sourceOf(state, {
-        databaseMap: UNSWAPPED,
+      deps.sourceOf({
         find: (key) => finder.find(key),
         scan: () => this.#allEntries(),
         partitionOf: (name) => partitionOfKey(name, sharding),
       }),
     );
     this.definitions = new Definitions(this.manager);
+    this.subject = new RingSubject(this, () => host.now);
     this.review();
   }
 
@@ -79,29 +87,30 @@ export class RingIndexes {
   }
 
   /** Notices tables that have come or left. Must be called before the indexes are worked on or searched. */
-  review(): void {
-    const { replicas } = this.#state;
+  review(): readonly (Covered | undefined)[] {
+    const { replicas } = this.#deps;
     for (let index = 0; index < replicas.length; index += 1) {
       const replica = replicas[index];
-      const isWanted = replica !== undefined && isMember(replica) && !replica.table.isDamaged;
+      const isWanted =
+        replica !== undefined && (isMember(replica) || canResume(replica)) && !replica.table.isDamaged;
       if (this.#covered[index]?.table !== (isWanted ? replica.table : undefined))
         this.#replace(partitionAt(index), isWanted ? replica : undefined);
     }
+    return this.#covered;
   }
 
-  work(): void {
-    const state = this.#state;
-    const search = searchStateOf(state);
-    const slice = (): (() => boolean) => search.sliceTimer(SLICE_MS.indexing);
-    this.review();
-    if (this.hasWork) {
-      unlessBroken(state.host, undefined, () => {
-        this.#advanceChanges(slice());
-        this.manager.work(slice);
-      });
-      state.isReportDue = true;
-    }
-    this.manager.reload(state.host.now);
+  /** For a loaded index that may have other documents of this partition than the slave. */
+  readAgain(partition: Partition): void {
+    this.#unswept.add({ partition });
+    this.#replace(partition, this.#covered[partition]?.replica);
+  }
+
+  /** Works for two slices, after a `review`. */
+  work(sliceTimer: () => () => boolean): void {
+    unlessBroken(this.#deps.host, undefined, () => {
+      this.#advanceChanges(sliceTimer());
+      this.manager.work(sliceTimer);
+    });
   }
 
   #advanceChanges(isLate: () => boolean): void {
@@ -116,7 +125,7 @@ export class RingIndexes {
     const old = this.#covered[partition];
     const hasIndexes = this.manager.byName.size > 0;
     if (old !== undefined) old.table.ringIndexes = undefined;
-    if (old !== undefined && hasIndexes) this.#unswept.add(old);
+    if (old !== undefined && hasIndexes) this.#unswept.add({ partition });
     for (const index of this.manager.all) index.failures.forget(partition);
     this.#covered[partition] = replica && { replica, table: replica.table, isScanned: !hasIndexes };
     if (replica !== undefined) replica.table.ringIndexes = this.manager;
@@ -134,10 +143,10 @@ export class RingIndexes {
     }
   }
 
-  *#sweep(left: readonly Covered[]): Work {
-    const partitions = new Set(left.map(({ table }) => table.partition));
+  *#sweep(left: readonly Left[]): Work {
+    const partitions = new Set(left.map(({ partition }) => partition));
     for (const index of this.manager.all) yield* this.#sweepIndex(index, partitions);
-    for (const covered of left) this.#unswept.delete(covered);
+    for (const one of left) this.#unswept.delete(one);
   }
 
   /** A segment that replaces this one meanwhile has no other keys from before the sweep. */
@@ -157,7 +166,7 @@ export class RingIndexes {
     }
     covered.isScanned = this.#isCovered(covered);
     this.review();
-    if (covered.replica.role.kind === 'owner') this.#state.onIndexed?.();
+    if (covered.replica.role.kind === 'owner') this.#deps.onIndexed();
   }
 
   #isCovered(covered: Covered): boolean {
@@ -172,15 +181,12 @@ export class RingIndexes {
   *#entriesOf(covered: Covered): Iterable<readonly [Key, Entry]> {
     noteProgress();
     try {
-      for (const found of committedOf(this.#state, covered.replica).entriesIn(0, 0)) {
+      for (const found of this.#deps.entriesOf(covered.replica)) {
         yield found;
         if (!this.#isCovered(covered)) return;
       }
     } catch (error) {
-      noteBroken(this.#state.host, covered.table, error);
+      noteBroken(this.#deps.host, covered.table, error);
     }
   }
 }
-
-export const ringIndexesOf = (state: State, sharding: Sharding): RingIndexes =>
-  (state.ringIndexes ??= new RingIndexes(state, sharding));

@@ -15,7 +15,13 @@ import { keptArgs } from '../../../redis/resp/kept-args.ts';
 import type { Ticket } from '../../../redis/resp/reply-queue.ts';
 import type { Call } from '../../../redis/search/commands/call.ts';
 import { beginShare, resumeShare } from '../../../redis/search/commands/shares.ts';
-import { type Catalog, SEARCH_MESSAGE, SHARE_STEP, type ShareRequest, type ShareStep } from '../../../redis/search/ring/messages.ts';
+import {
+  type Catalog,
+  SEARCH_MESSAGE,
+  SHARE_STEP,
+  type ShareRequest,
+  type ShareStep,
+} from '../../../redis/search/ring/messages.ts';
 import { SEARCH_SETTINGS_PRESET } from '../../../redis/search/settings.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { DataCommands, DataHost } from '../../serving/commands/data-commands.ts';
@@ -25,7 +31,7 @@ import { isConfirmedOwner, isOwnerNow } from '../../serving/requests/authority.t
 import { refusalForDamage } from '../../serving/requests/damage-replies.ts';
 import type { ReadCommand } from '../../serving/requests/request.ts';
 import { replicasAmong, type State } from '../../state.ts';
-import { ringIndexesOf } from './ring-indexes.ts';
+import { ringIndexesOf } from '../indexing.ts';
 import { type Covering, ShareHost } from './share-host.ts';
 
 type Outcome = ShareStep | Failure;
@@ -38,7 +44,8 @@ const NO_CATALOG: Catalog = { epoch: 0, seq: 0, settings: SEARCH_SETTINGS_PRESET
 /** A share is never sent again, so it needs no token. */
 const STEP = { token: '', progress: '' };
 
-const replyOf = (outcome: Outcome): Reply => (outcome instanceof Failure ? outcome : encoded(SHARE_STEP, outcome));
+const replyOf = (outcome: Outcome): Reply =>
+  outcome instanceof Failure ? outcome : encoded(SHARE_STEP, outcome);
 
 export class ShareCommands {
   readonly #host: DataHost;
@@ -80,7 +87,8 @@ export class ShareCommands {
 
   /** Indexing is done in ticks, which a step of the state machine brings forward. */
   #wake(): void {
-    if (this.#state.ringIndexes?.hasWork === true) this.#host.feedSoon(() => ({ kind: 'requests', requests: [] }));
+    if (this.#state.ringIndexes?.hasWork === true)
+      this.#host.feedSoon(() => ({ kind: 'requests', requests: [] }));
   }
 
   #begin(asked: Asked, ticket: Ticket): void {
@@ -90,7 +98,9 @@ export class ShareCommands {
     indexes.review();
     const isKnown = catalog.definitions.every((one) => indexes.definitions.takeOne(one, catalog));
     this.#wake();
-    const owned = replicasAmong(this.#state, [...new Set(partitions)]).filter((one) => this.#mayRead(one, since));
+    const owned = replicasAmong(this.#state, [...new Set(partitions)]).filter((one) =>
+      this.#mayRead(one, since),
+    );
     const ready = owned.filter(({ partition }) => indexes.isReady(partition));
     const damaged = owned.find(({ table }) => table.isDamaged);
     if (!isKnown) ticket.answer(replyOf({ kind: 'changed' }));
@@ -105,12 +115,19 @@ export class ShareCommands {
 
   #run({ request, args, sharding, since }: Asked, ready: readonly Replica[], ticket: Ticket): void {
     const at = { now: this.#host.now(), wall: this.#host.wall() };
-    const partitions = new Map(ready.map((one) => [one.partition, { table: one.table, now: ownersTime(one, at) }]));
+    const partitions = new Map(
+      ready.map((one) => [one.partition, { table: one.table, now: ownersTime(one, at) }]),
+    );
     let lapses: ShareHost['lapses'] = new Map();
-    const outcome = this.#evaluate(ready[0], { sharding, partitions, catalog: request.catalog }, args, (call, host) => {
-      ({ lapses } = host);
-      return beginShare(call, request);
-    });
+    const outcome = this.#evaluate(
+      ready[0],
+      { sharding, partitions, catalog: request.catalog },
+      args,
+      (call, host) => {
+        ({ lapses } = host);
+        return beginShare(call, request);
+      },
+    );
     if (outcome instanceof Failure || outcome.kind !== 'rows') return ticket.answer(replyOf(outcome));
     const isSound = ready.every((replica) => this.#mayRead(replica, since) && !replica.table.isDamaged);
     if (!isSound || !this.#host.isAwake()) return ticket.answer(replyOf(REFUSED));
@@ -118,9 +135,14 @@ export class ShareCommands {
     this.#commit(lapses, sharding, (failure) => ticket.answer(failure ?? replyOf(step)));
   }
 
-  #resume({ job, partition }: { readonly job: string; readonly partition: Partition }, sharding: Sharding): Outcome {
+  #resume(
+    { job, partition }: { readonly job: string; readonly partition: Partition },
+    sharding: Sharding,
+  ): Outcome {
     const covering = { sharding, partitions: new Map(), catalog: NO_CATALOG };
-    return this.#evaluate(this.#state.replicas[partition], covering, [RESUME, Buffer.from(job)], (call) => resumeShare(call, job));
+    return this.#evaluate(this.#state.replicas[partition], covering, [RESUME, Buffer.from(job)], (call) =>
+      resumeShare(call, job),
+    );
   }
 
   /** Runs a step once, as a read of one replica, and so under the guards of every command. */
@@ -141,13 +163,22 @@ export class ShareCommands {
       outcome = run({ name, args, writeSet: new WriteSet(host.view), host, step: STEP }, host);
       return OK;
     };
-    const reply = readHere(state, replica, { ...readOf(replica.partition, covering.sharding, read), args }, at);
+    const reply = readHere(
+      state,
+      replica,
+      { ...readOf(replica.partition, covering.sharding, read), args },
+      at,
+    );
     if (reply === 'later') return REFUSED;
     return reply instanceof Failure ? reply : outcome;
   }
 
   /** Calls `then` when each partition has committed an entry of its time, as a read of an expired field does (H1). */
-  #commit(lapses: ReadonlyMap<Partition, number>, sharding: Sharding, then: (failure?: Failure) => void): void {
+  #commit(
+    lapses: ReadonlyMap<Partition, number>,
+    sharding: Sharding,
+    then: (failure?: Failure) => void,
+  ): void {
     let left = lapses.size;
     let failure: Failure | undefined;
     const answer = (reply: Reply): void => {
@@ -158,7 +189,13 @@ export class ShareCommands {
     asker.isServer = true;
     if (left === 0) then();
     for (const [partition, time] of lapses)
-      this.#data.ask(asker, { grows: false, ...readOf(partition, sharding, (writeSet) => void writeSet.noteLapse(time)) });
+      this.#data.ask(asker, {
+        grows: false,
+        ...readOf(partition, sharding, (writeSet) => {
+          writeSet.noteLapse(time);
+          return OK;
+        }),
+      });
   }
 }
 
@@ -174,7 +211,11 @@ interface Asked {
 const RESUME = Buffer.from('SEARCHPART');
 const NAME_BYTES_MAX = 32;
 
-const readOf = (partition: Partition, { partitions }: Sharding, read: (writeSet: WriteSet) => Reply): ReadCommand => ({
+const readOf = (
+  partition: Partition,
+  { partitions }: Sharding,
+  read: (writeSet: WriteSet) => Reply,
+): ReadCommand => ({
   partition,
   slot: slotsOf(partition, partitions).first,
   keys: [],

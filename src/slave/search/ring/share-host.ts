@@ -67,12 +67,17 @@ export class ShareHost implements SearchHost {
   freeze(): ReturnType<SearchHost['freeze']> {
     const snapshot = this.#slave.host.tables.snapshot();
     const store = { snapshot: () => ({ get: (key: Buffer) => snapshot.get(key), close: () => undefined }) };
-    const frozen = new Map(Array.from(this.#covering.partitions.values(), ({ table }) => [table, freezeTable(store, table)]));
+    const frozen = new Map(
+      Array.from(this.#covering.partitions.values(), ({ table }) => [table, freezeTable(store, table)]),
+    );
     const close = (): void => {
       for (const table of frozen.values()) table.close();
       snapshot.close();
     };
-    return Object.assign(this.#viewOf((table, key) => frozen.get(table)?.lookup(key)), { close });
+    return Object.assign(
+      this.#viewOf((table, key) => frozen.get(table)?.lookup(key)),
+      { close },
+    );
   }
 
   #viewOf(findIn: (table: Table, key: Key) => Entry | undefined): ReadView {

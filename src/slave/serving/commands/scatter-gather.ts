@@ -185,7 +185,9 @@ function deletionOf({ partition, database, keys }: Question & { readonly kind: '
   };
 }
 
-const isWriting = (question: Question): question is Question & { readonly kind: 'delete' | 'flush' | 'indexes' } =>
+const isWriting = (
+  question: Question,
+): question is Question & { readonly kind: 'delete' | 'flush' | 'indexes' } =>
   question.kind === 'delete' || question.kind === 'flush' || question.kind === 'indexes';
 
 const isMoved = (reply: Reply): boolean => reply instanceof Failure && refusalIn(reply.text) === 'MOVED';

@@ -42,7 +42,9 @@ function indexed(words: string, ...values: readonly unknown[]) {
     tags: (visible?: number[]) =>
       finished(indexes.tags(field).values(scopeOf(values.length, visible))).map(String),
     docIdsOf: (text: string) =>
-      finished(indexes.tags(field).expand({ kind: 'term', text }, scopeOf(values.length))).ids.map((id) => indexes.tags(field).docIdsOf(id)).join(),
+      finished(indexes.tags(field).expand({ kind: 'term', text }, scopeOf(values.length)))
+        .ids.map((id) => indexes.tags(field).docIdsOf(id))
+        .join(),
   };
 }
 

@@ -126,7 +126,7 @@ describe('saved indexes', () => {
     slave.settle();
     const { bytes } = slave.indexNamed('i');
     expect(restarted(slave)).to.deep.equal({ loads: 1, count: '*1 :40' });
-    expect(slave.indexNamed('i').failures.count).to.equal(60);
+    expect(slave.indexNamed('i').failures.in().failures.count).to.equal(60);
     expect(slave.indexNamed('i').bytes).to.be.closeTo(bytes, 1_000);
   });
 

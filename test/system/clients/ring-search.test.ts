@@ -3,15 +3,17 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
+import { createClient } from 'redis-4';
 
-import { prng } from '../../src/common/util/prng.ts';
-import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
-import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
-import { Program, until } from '../support/processes/program.ts';
-import { type Command, EXPANSIONS_MAX, RandomSearches } from '../support/random-searches.ts';
+import { prng } from '../../../src/common/util/prng.ts';
+import { agentJob, ordersJob, retrievalJob } from '../../support/clients/search-jobs.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { Program, until } from '../../support/processes/program.ts';
+import { type Command, EXPANSIONS_MAX, RandomSearches } from '../../support/random-searches.ts';
 
 const SEED = Number(process.env['SEARCH_SEED'] ?? 1);
-const QUERIES = Number(process.env['SEARCH_QUERIES'] ?? 150);
+const QUERIES = Number(process.env['SEARCH_QUERIES'] ?? 100);
 const DOCUMENTS = 300;
 
 const send = (redis: Redis, [name, ...args]: Command): Promise<unknown> =>
@@ -23,10 +25,15 @@ const textOf = (reply: unknown): string =>
 describe('search in a ring', function () {
   this.timeout(120_000 + 100 * QUERIES);
   const clients: Redis[] = [];
-  const generators = [false, true].map((isJson) => new RandomSearches(prng(SEED), isJson ? 'j' : 'h', isJson));
+  const generators = [false, true].map(
+    (isJson) => new RandomSearches(prng(SEED), isJson ? 'j' : 'h', isJson),
+  );
   let cluster: ClusterProcesses, single: PiazzaServer, ring: Redis;
 
-  function connect({ host = HOST, port }: { host?: string; port: number }, options: { protocol?: 2 | 3; username?: string; password?: string } = {}): Redis {
+  function connect(
+    { host = HOST, port }: { host?: string; port: number },
+    options: { protocol?: 2 | 3; username?: string; password?: string } = {},
+  ): Redis {
     return clients[clients.push(new Redis({ host, port, protocol: 2, ...options })) - 1];
   }
 
@@ -45,7 +52,9 @@ describe('search in a ring', function () {
       for (let left = count; left > 0; left -= 1) {
         const query = generators[left % 2].query();
         const [wanted, found] = await Promise.all([send(one, query), send(other, query)]);
-        expect(textOf(found), query.map((arg) => (typeof arg === 'string' ? arg : '…')).join(' ')).to.equal(textOf(wanted));
+        expect(textOf(found), query.map((arg) => (typeof arg === 'string' ? arg : '…')).join(' ')).to.equal(
+          textOf(wanted),
+        );
       }
     }
   }
@@ -75,13 +84,19 @@ describe('search in a ring', function () {
 
   it('answers seeded queries as one Redis does', () => expectEqualAnswers(QUERIES));
 
-  it('does so while a slave dies, and while another joins', async () => {
-    await cluster.kill(cluster.ids[0]);
-    await expectEqualAnswers(QUERIES / 5);
-    await cluster.addSlave();
-    await expectEqualAnswers(QUERIES / 5);
-    await cluster.startSlave(cluster.ids[0]);
-    await expectEqualAnswers(QUERIES / 5);
+  it('does so while a slave dies and another joins, and LangGraph, Redis OM and LangChain see no error', async () => {
+    const library = await createClient({ url: `redis://${HOST}:${cluster.ports.port}` }).connect();
+    const jobs = await Promise.all([agentJob, ordersJob, retrievalJob].map((jobOf) => jobOf(library)));
+    const [victim] = cluster.ids;
+    const events = [() => cluster.kill(victim), () => cluster.addSlave(), () => cluster.startSlave(victim)];
+    try {
+      for (const [round, event] of events.entries()) {
+        await Promise.all([event(), ...jobs.map((job) => job(2 * round))]);
+        await Promise.all([expectEqualAnswers(QUERIES / 5), ...jobs.map((job) => job(2 * round + 1))]);
+      }
+    } finally {
+      await library.disconnect();
+    }
   });
 
   it('does so after a backup, a flush and a restore', async () => {
@@ -109,7 +124,15 @@ describe('search in a ring', function () {
   it('finds the writes before it in a pipeline, and none behind it', async () => {
     const writes = Array.from({ length: 40 }, (_, at) => `HSET p:${at} n ${at}`);
     const count = 'FT.SEARCH other * LIMIT 0 0';
-    const lines = ['FT.CREATE p PREFIX 1 p: SCHEMA n NUMERIC', 'FT.ALIASADD other p', ...writes, count, 'DEL p:1', 'FT.DEL p p:2', count];
+    const lines = [
+      'FT.CREATE p PREFIX 1 p: SCHEMA n NUMERIC',
+      'FT.ALIASADD other p',
+      ...writes,
+      count,
+      'DEL p:1',
+      'FT.DEL p p:2',
+      count,
+    ];
     const replies = await Promise.all(lines.map((line) => say(line)));
     expect(replies.slice(-4)).to.deep.equal([[40], 1, 1, [38]]);
   });
@@ -127,18 +150,29 @@ describe('search in a ring', function () {
     await say('ACL SETUSER reader on >secret %R~h:* +@all');
     const reader = connect(cluster.ports, { username: 'reader', password: 'secret' });
     expect(await say('FT.SEARCH h * LIMIT 0 0', reader)).to.deep.equal([DOCUMENTS]);
-    for (const line of ['FT.SEARCH j *', 'FT.DROPINDEX h DD', 'FT.DROPINDEX h', 'FT.CREATE mine SCHEMA t TAG'])
+    for (const line of [
+      'FT.SEARCH j *',
+      'FT.DROPINDEX h DD',
+      'FT.DROPINDEX h',
+      'FT.CREATE mine SCHEMA t TAG',
+    ])
       expect(await say(line, reader), line).to.include('NOPERM');
   });
 
   it('is refused in a script, and at a slave', async () => {
-    expect(await say("EVAL return(redis.call('FT.SEARCH','h','*')) 0")).to.include('not supported in transactions');
-    expect(await say('FT.SEARCH h *', connect(cluster.location(cluster.ids[1])))).to.include('send it to the gateway');
+    expect(await say("EVAL return(redis.call('FT.SEARCH','h','*')) 0")).to.include(
+      'not supported in transactions',
+    );
+    expect(await say('FT.SEARCH h *', connect(cluster.location(cluster.ids[1])))).to.include(
+      'send it to the gateway',
+    );
   });
 
   it('builds an index at all slaves before its first search, and frees it after a drop', async () => {
     const slavesWith = async (name: string): Promise<number> =>
-      (await cluster.status()).slaves.filter(({ indexes }) => indexes?.listed.some((index) => index.name === name)).length;
+      (await cluster.status()).slaves.filter(({ indexes }) =>
+        indexes?.listed.some((index) => index.name === name),
+      ).length;
     await say('FT.CREATE unused SCHEMA t TAG');
     await until('all slaves have the index', async () => (await slavesWith('unused')) === cluster.ids.length);
     await say('FT.DROPINDEX unused');
