@@ -38,6 +38,8 @@ export interface Age {
   readonly isEmptied?: boolean | undefined;
   /** Set for all append-only files. The flag keeps Piazza 0.2.0 from choosing the host to load from by timestamp. */
   readonly isRewritten?: boolean | undefined;
+  /** Set if a Redis 8 has written the files. */
+  readonly isOfRedis8?: boolean | undefined;
   /**
    * `commands` and `covers` are used only by version 0.2.0. They must be passed on, or that version would choose among
    * append-only files by timestamp.
@@ -82,6 +84,7 @@ const age = record<Age>({
   digest: optional(text(NAME_MAX)),
   isEmptied: optional(flag),
   isRewritten: optional(flag),
+  isOfRedis8: optional(flag),
   commands: optional(record({ print: count, tail: list(count, TAIL_MAX), isRepeated: flag })),
   covers: optional(list(count, OFFERS_MAX)),
 });

@@ -137,7 +137,7 @@ function startPhrase({ server, lastNumber }: Journal): Phrase {
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
-  const { version, lines, libraries, dump, maxmemory, maxmemoryOptions, move } = users;
+  const { version, lines, libraries, dump, maxmemory, maxmemoryOptions, move, redisVersion } = users;
   return {
     all: usersFrom(lines),
     libraries: librariesFrom(libraries),
@@ -145,6 +145,7 @@ function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal)
     maxmemory,
     maxmemoryOptions,
     move,
+    redisVersion,
     configured: configuredIn(users),
     version,
     durable: users,

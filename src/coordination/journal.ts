@@ -8,7 +8,7 @@
  *     b              when the last backup finished; earlier versions copy this record without reading it
  *     a              the progress of `piazza-archive`; earlier versions copy this record, too
  *     h              the secret from which the keys of heartbeats are derived
- *     u              ACL users, function libraries, `maxmemory` and migration state, with one version number
+ *     u              ACL users, function libraries, `maxmemory`, the version of Redis and migration state
  *
  * Each record has a checksum. Only one coordination server at a time can open a journal: the directory is locked.
  */
@@ -29,6 +29,7 @@ import type { Intention } from './reconfiguration/situation.ts';
 import type { Configured, Declarers } from './settings/machine-files.ts';
 import type { EpochHistory, LostEpochs } from '../common/journal/forced-quorum.ts';
 import type { ToSlave } from '../common/message/control.ts';
+import type { RedisVersion } from '../common/redis-version.ts';
 
 export interface Journal {
   readonly clusterId: string;
@@ -79,6 +80,8 @@ export interface UsersRecord {
   /** The `maxmemory` in force, and the last value given in a server's options. Each is absent if it was never set. */
   readonly maxmemory?: Maxmemory | undefined;
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
+  /** The version of Redis that clients are told. Absent if nothing has asked for one. */
+  readonly redisVersion?: RedisVersion | undefined;
   /** The current or last move: a live migration of data from or to Redis. */
   readonly move?: Move | undefined;
   /** The cluster's configuration of users, and each server's last file. Read it with `configuredIn`. */

@@ -21,7 +21,7 @@ import { usersSettings } from './users-settings.ts';
 
 const { httpPort, replication, minCopies, allowFlush, rejoinGraceMs } = coordinationSettings;
 const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
-const { scriptErrors } = coordinationSettings;
+const { scriptErrors, redisVersion } = coordinationSettings;
 const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage } = slaveSettings;
 const { compact, logKeepBytes, backlogSizeBytes, indexMemoryBytes, vectorGraphs } = slaveSettings;
 
@@ -133,6 +133,7 @@ export const serverSettings = {
   requestTimeoutMs,
   scriptTimeLimitMs,
   scriptErrors,
+  redisVersion,
   drainTimeoutMs,
   databases: divisionSettings.databases,
   allowFlush: { ...allowFlush, preset: 'yes', why: 'Default: Both commands are allowed, as in Redis.' },

@@ -77,7 +77,7 @@ export interface TextSetting extends Common {
   readonly form: TextForm;
 }
 
-export type TextForm = 'host' | 'bind' | 'path' | 'name' | 'ports' | 'password';
+export type TextForm = 'host' | 'bind' | 'path' | 'name' | 'ports' | 'redis-version' | 'password';
 
 export interface ChoiceSetting extends Common {
   readonly kind: 'choice';

@@ -18,6 +18,7 @@ import {
   type Value,
   isListSetting,
 } from './setting.ts';
+import { REDIS_VERSIONS, redisVersionNamed } from '../redis-version.ts';
 
 export type Parsed =
   | { readonly kind: 'value'; readonly value: Value }
@@ -81,6 +82,10 @@ const textForms: Readonly<Record<TextForm, { readonly wanted: string; matches(te
   },
   path: { wanted: 'a path', matches: (text) => !text.includes('\0') && text.length <= 4096 },
   name: { wanted: NAME_WANTED, matches: isName },
+  'redis-version': {
+    wanted: REDIS_VERSIONS.join(' or '),
+    matches: (text) => redisVersionNamed(text) !== undefined,
+  },
   ports: { wanted: 'ports, separated by commas', matches: (text) => portsOf(text) !== undefined },
 };
 

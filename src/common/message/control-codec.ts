@@ -65,6 +65,7 @@ import { REVISIONS_MAX } from '../users-notes.ts';
 import { FROM_SERVER, TO_SERVER, TYPES } from './control-types.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
 import { together } from './slot-rules.ts';
+import { REDIS_VERSIONS } from '../redis-version.ts';
 
 /** The maximum length of a text field. Reasons, host names and kernel boot ids are all shorter. */
 export const CONTROL_TEXT_MAX = 1_024;
@@ -386,6 +387,7 @@ const toSlave = union<ToSlave>({
     dump: optional(dumpLoad),
     maxmemory: optional(maxmemory),
     move: optional(move),
+    redisVersion: optional(oneOf(...REDIS_VERSIONS)),
   },
   drain: {},
   'drain-refused': { why: phrase },

@@ -25,6 +25,7 @@ import type { UncertainCount } from './uncertain-count.ts';
 import type { UsageReport } from './usage.ts';
 import type { HealthReport } from './health.ts';
 import type { IndexSummary } from './index-summary.ts';
+import type { RedisVersion } from '../redis-version.ts';
 
 /** The limit for the ACL lines of all users together, which are sent to each slave in one message. */
 export const USERS_BYTES_MAX = 8 * 1024 * 1024;
@@ -360,6 +361,7 @@ export type ToSlave =
       readonly dump?: DumpLoad | undefined;
       readonly maxmemory?: Maxmemory | undefined;
       readonly move?: Move | undefined;
+      readonly redisVersion?: RedisVersion | undefined;
     }
   /** An operator wants the slave to leave the cluster. Until it has left, it says so whenever it registers. */
   | { readonly kind: 'drain' }

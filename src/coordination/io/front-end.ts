@@ -22,7 +22,7 @@ import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-di
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { View } from '../../common/view.ts';
-import type { Maxmemory, RewriteStep } from '../../common/maxmemory.ts';
+import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { FromSlave } from '../../common/message/control.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
@@ -58,6 +58,7 @@ import { UsersFiles } from '../settings/io/users-files.ts';
 import type { UsersRecord } from '../journal.ts';
 import type { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
 import { followLoglevel, loglevelFor } from '../../redis/settings/loglevel.ts';
+import type { RedisVersion } from '../../common/redis-version.ts';
 
 /** The cluster as clients see it. */
 export interface Shown {
@@ -109,9 +110,10 @@ export class FrontEnd {
     followLoglevel(this.#configuration, log.threshold);
     this.#configuration.changeMaxmemory = (change, by, then) =>
       void this.#order({ kind: 'maxmemory', change }, by).then(then);
-    this.learnMaxmemory(runner.state.users.maxmemory);
+    this.learn(runner.state.users);
     this.sentinels = new Sentinels({
       ...options,
+      redisVersion: () => this.redisVersion,
       view: () => this.#shown.view,
       gateway: () => this.gateway,
       admin: (args, by) => this.admin(args, by),
@@ -177,6 +179,10 @@ export class FrontEnd {
     return { settings: view.settings, lost: [...lost], info: this.info, slackMs: this.#slackMs };
   }
 
+  get redisVersion(): RedisVersion {
+    return this.#configuration.redisVersion;
+  }
+
   get dump(): DumpLoad | undefined {
     return this.#options.dataset.dump;
   }
@@ -225,8 +231,9 @@ export class FrontEnd {
     this.#files.adoptIfInForce();
   }
 
-  learnMaxmemory(maxmemory: Maxmemory | undefined): void {
+  learn({ maxmemory, redisVersion }: Pick<UsersRecord, 'maxmemory' | 'redisVersion'>): void {
     this.#configuration.learnMaxmemory(maxmemory);
+    this.#configuration.learnRedisVersion(redisVersion);
   }
 
   changeDump(change: DumpLoad): Promise<AdminRefusal> {

@@ -58,6 +58,7 @@ import {
 import { beyondAllVersions, beyondLostEpochs } from '../election/forced-journal.ts';
 import { withMembersMin } from '../membership/members-minimum.ts';
 import { slotRulesOfStart } from '../settings/slot-rules.ts';
+import { type VersionOptions, withRedisVersion } from '../settings/redis-version.ts';
 
 /** 32 hex digits: enough for two clusters never to have the same id. */
 const CLUSTER_ID_BYTES = 16;
@@ -137,7 +138,7 @@ export type StartJournal = Journal & { readonly heartbeatSecret: string };
 /** The stored journal `known`, with this server's options applied. `known` is undefined for a new cluster. */
 export function journalOfStart(
   known: Journal | undefined,
-  config: CoordinationConfig,
+  config: CoordinationConfig & VersionOptions,
   { areOptionsNew, edit, isForced, warn }: JournalStoreDeps,
 ): StartJournal {
   const wanted = clusterSettingsOf(config);
@@ -149,7 +150,8 @@ export function journalOfStart(
         : withoutEarlierLimit(known, wanted);
   // A new cluster always takes `maxmemory` from the options. An existing cluster does so only if they were edited.
   const asked = known === undefined ? maxmemoryOf(config) : edit;
-  const kept = recordOfStart(known, asked, warn);
+  const start = { isNewCluster: known === undefined, areOptionsNew };
+  const kept = withRedisVersion(recordOfStart(known, asked, warn), config, start);
   const users = isForced ? beyondAllVersions(kept, wallNow()) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
@@ -199,7 +201,10 @@ export function markOfOptions(config: CoordinationConfig, declared: DeclaredUser
   const { scriptTimeLimitMs = EARLIER_LIMIT.ms } = config;
   const asked = config.scriptTimeLimitMs === EARLIER_LIMIT.ms ? [EARLIER_LIMIT.ms] : [];
   const options = [clusterSettingsOf({ ...config, scriptTimeLimitMs }), lines, ...boundOf(config), ...asked];
-  return createHash('sha256').update(JSON.stringify(options)).digest('hex');
+  const version = config.redisVersion === undefined ? [] : [config.redisVersion];
+  return createHash('sha256')
+    .update(JSON.stringify([...options, ...version]))
+    .digest('hex');
 }
 
 /** The `maxmemory` options, only if set, so that the hash otherwise matches that of versions without these options. */

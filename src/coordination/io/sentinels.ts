@@ -26,6 +26,7 @@ import { refusalIn, TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
 import type { Accounts } from '../../redis/acl/accounts.ts';
 import { isTrusted } from '../../redis/frontend/sentinel/trust.ts';
+import type { RedisVersion } from '../../common/redis-version.ts';
 
 interface SentinelsOptions {
   readonly config: CoordinationConfig;
@@ -34,6 +35,7 @@ interface SentinelsOptions {
   readonly accounts: Accounts;
   readonly leader: Leader;
   readonly isBeside: boolean;
+  readonly redisVersion: () => RedisVersion;
   readonly view: () => View;
   readonly gateway: () => Gateway;
   readonly admin: GatewayCallbacks['admin'];
@@ -79,6 +81,7 @@ export class Sentinels {
         encryption,
         names,
         password,
+        redisVersion: this.#options.redisVersion,
         log: log.child('sentinel'),
         topology: () => this.#topologyAt('sentinelPort'),
         mayFailOver: (client) => password !== undefined || isTrusted(client, this.#options.accounts),

@@ -32,6 +32,7 @@ import { withoutAbsent } from '../settings/machine-files.ts';
 import { OwnFile } from '../settings/own-file.ts';
 import { editLeft, editOf } from '../settings/maxmemory.ts';
 import { ringText } from '../../common/text/phrase.ts';
+import { versionNewsOf } from '../settings/redis-version.ts';
 
 interface Options {
   readonly config: CoordinationConfig;
@@ -75,6 +76,8 @@ export class StartJournals {
   #first: Maxmemory | undefined;
   /** True from an operator's `force-quorum` until this server leads. */
   #isForced = false;
+  /** Whether the journal from `next` has another version of Redis than the stored one. */
+  #changesRedisVersion = false;
 
   constructor(options: Options, name: string) {
     this.#options = options;
@@ -109,12 +112,14 @@ export class StartJournals {
   next(): StartJournal {
     const { config, log } = this.#options;
     const known = this.stored();
-    return journalOfStart(known, config, {
+    const journal = journalOfStart(known, config, {
       areOptionsNew: this.#counted !== this.#mark,
       edit: this.#editLeftBy(known?.users),
       isForced: this.#isForced,
       warn: (text) => log.warn(text),
     });
+    this.#changesRedisVersion = journal.users?.redisVersion !== known?.users?.redisVersion;
+    return journal;
   }
 
   /**
@@ -170,6 +175,8 @@ export class StartJournals {
 
   /** Records that this server now leads, and that its options have been applied to the cluster. */
   begun(): void {
+    const { config, log } = this.#options;
+    if (this.#changesRedisVersion) log.info(versionNewsOf(config));
     this.#isForced = false;
     this.#settle();
     if (this.#counted === this.#mark) return;

@@ -9,6 +9,7 @@ import type { Instant } from '../../common/time.ts';
 import type { Maxmemory, MaxmemoryChange, MaxmemoryEdit } from '../../common/maxmemory.ts';
 import type { Move, MoveChange } from '../../common/move.ts';
 import type { AskedMaxmemory } from '../journal.ts';
+import type { RedisVersion } from '../../common/redis-version.ts';
 
 export type AdminCommand =
   /** The slave hands everything over and leaves the cluster. */
@@ -38,6 +39,7 @@ export interface Shared {
   /** The last `maxmemory` given in a server's options. Only the leader uses this. */
   readonly maxmemoryOptions?: AskedMaxmemory | undefined;
   readonly move: Move | undefined;
+  readonly redisVersion: RedisVersion | undefined;
 }
 
 /** An admin command that changes a cluster-wide setting. */

@@ -3,8 +3,10 @@ import { type DumpLoad, loadAfter } from '../../common/dump-load.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { isFounded } from '../../common/view.ts';
 import type { Shared } from '../membership/order.ts';
-import type { State } from '../state.ts';
+import { note, type State } from '../state.ts';
 import { publish, sharedOf } from './shared-record.ts';
+import { REDIS_8 } from '../../common/redis-version.ts';
+import { isLoadingRedis8, takenVersionText } from './redis-version.ts';
 
 /**
  * Reserves a new cluster for loading a dump, as soon as a slave with a dump registers. Waiting for that slave's load
@@ -15,11 +17,12 @@ export function claimForDump(state: State, { slave, expectsDump }: Registration)
   publish(state, { ...sharedOf(state), dump: { by: slave, stage: 'claimed', offers: [] } });
 }
 
-export function withDump(shared: Shared, change: DumpLoad): Shared | string {
+export function withDump(state: State, shared: Shared, change: DumpLoad): Shared | string {
   const dump = loadAfter(shared.dump, change);
-  return dump === undefined
-    ? 'the cluster has already decided whether to load a dump, and which'
-    : { ...shared, dump };
+  if (dump === undefined) return 'the cluster has already decided whether to load a dump, and which';
+  if (shared.redisVersion !== undefined || !isLoadingRedis8(dump)) return { ...shared, dump };
+  note(state, 'ordered', takenVersionText(`the data at ${dump.by}`));
+  return { ...shared, dump, redisVersion: REDIS_8 };
 }
 
 export function dumpText({ stage, offers }: DumpLoad): string {

@@ -59,7 +59,7 @@ function changedBy(state: State, order: SharedCommand): Shared | string | undefi
     case 'move':
       return withMove(state, shared, order.change);
     case 'dump':
-      return withDump(shared, order.change);
+      return withDump(state, shared, order.change);
   }
 }
 

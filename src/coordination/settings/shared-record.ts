@@ -1,6 +1,7 @@
 /**
- * Stores and distributes the cluster-wide settings: ACL users, function libraries, `maxmemory`, and the progress of
- * loading a dump or migrating data. They form one versioned record, called `users` on the wire and on disk.
+ * Stores and distributes the cluster-wide settings: ACL users, function libraries, `maxmemory`, the version of Redis,
+ * and the progress of loading a dump or migrating data. They form one versioned record, called `users` on the wire and
+ * on disk.
  *
  * An unreachable slave keeps using the old record until it registers again, or is declared dead and stops serving.
  */
@@ -12,7 +13,7 @@ import type { Shared } from '../membership/order.ts';
 import { storedFormOf } from '../compat/earlier-declarers.ts';
 
 export const sharedOf = ({
-  users: { all, libraries, dump, maxmemory, maxmemoryOptions, move },
+  users: { all, libraries, dump, maxmemory, maxmemoryOptions, move, redisVersion },
 }: State): Shared => ({
   all,
   libraries,
@@ -20,6 +21,7 @@ export const sharedOf = ({
   maxmemory,
   maxmemoryOptions,
   move,
+  redisVersion,
 });
 
 /** Writes changed settings to the metadata log. Once they are durable, sends them to all slaves, and calls `then`. */
@@ -55,6 +57,7 @@ const recordOf = ({
   maxmemory,
   move,
   maxmemoryOptions,
+  redisVersion,
 }: State['users']): UsersRecord => ({
   version,
   lines: linesOf(all),
@@ -63,4 +66,5 @@ const recordOf = ({
   ...(maxmemory && { maxmemory }),
   ...(move && { move }),
   ...(maxmemoryOptions && { maxmemoryOptions }),
+  ...(redisVersion && { redisVersion }),
 });

@@ -31,6 +31,7 @@ import type { ClusterSettings, View } from '../../common/view.ts';
 import type { GatewayName } from '../greeting.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
+import type { RedisVersion } from '../../common/redis-version.ts';
 
 export interface GatewayCallbacks {
   /**
@@ -77,6 +78,8 @@ export interface Coordination extends Required<
 > {
   /** The ACL users that the coordination server loaded at startup. Undefined if they were not available then. */
   readonly users: readonly string[] | undefined;
+  /** The version of Redis in this machine's own metadata log, which counts until a leader is heard. */
+  readonly redisVersion: RedisVersion;
   readonly facts: ClusterFacts;
   /** Called when `facts` has changed. */
   onFacts: () => void;

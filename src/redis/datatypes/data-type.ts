@@ -43,6 +43,8 @@ export interface Module {
   readonly name: string;
   /** 20809 is 2.8.9. */
   readonly version: number;
+  /** Set if the module has the version of Redis itself from Redis 8 on. `version` is then that of Redis Stack 7.4. */
+  readonly hasRedisVersion?: boolean;
   /**
    * The group in the metadata of the module's commands. It is also the module's name in Valkey, and the stem of the file
    * names that `loadmodule` accepts: `json` stands for `rejson.so` and `libjson.so`.

@@ -104,8 +104,8 @@ const BASE_FIELD = 'aof-base';
 /** In a dump for a replica: the database that is selected where the replication stream begins. */
 const STREAM_DATABASE_FIELD = 'repl-stream-db';
 
-/** The fields that tell how recent a dump is. */
-const ABOUT_FIELDS = ['ctime', 'repl-id', 'repl-offset', 'piazza-time'];
+/** The fields that tell how recent a dump is, and which version wrote it. */
+const ABOUT_FIELDS = ['ctime', 'repl-id', 'repl-offset', 'piazza-time', 'redis-ver'];
 const ABOUT_BYTES_MAX = 64;
 
 const FIELD_NAME_BYTES_MAX = Math.max(USERS_FIELD.length, INDEXES_FIELD.length, STREAM_DATABASE_FIELD.length);

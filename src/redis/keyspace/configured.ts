@@ -11,6 +11,10 @@ export interface Configured {
 }
 
 export interface SearchSettings {
+  /** 7 or 8, by the cluster's `--redis-version`. */
+  readonly redisMajor: number;
+  /** The scorer of a query that names none, as its place in `DEFAULT_SCORERS` (`search/settings.ts`). */
+  readonly defaultScorer: number;
   readonly defaultDialect: number;
   readonly minPrefix: number;
   readonly maxPrefixExpansions: number;

@@ -1,7 +1,7 @@
 /**
  * The global variables. All scripts share one read-only set. Only `KEYS`, `ARGV` and `_G`, which contains those two,
- * belong to a run. While a function library is being loaded, it sees only a reduced `redis` table
- * (`libraries/registrar.ts`). `server` is Valkey's name for `redis`.
+ * belong to a run, and the cluster's version of Redis chooses the `redis` table. While a function library is being
+ * loaded, it sees only a reduced one (`libraries/registrar.ts`). `server` is Valkey's name for `redis`.
  */
 import { functionAt, textAt, wrong } from './libraries/arguments.ts';
 import { basics, stringMeta } from './libraries/basics.ts';
@@ -13,7 +13,7 @@ import { mathematics } from './libraries/mathematics.ts';
 import { messagepack } from './libraries/messagepack.ts';
 import { index, invoke, textOf } from './operators.ts';
 import { programOf, withinStack } from './compiler/program.ts';
-import { redisLibrary } from './libraries/redis-library.ts';
+import { redisLibraryOf } from './libraries/redis-library.ts';
 import { registrar } from './libraries/registrar.ts';
 import { strings } from './libraries/strings.ts';
 import { struct } from './libraries/struct.ts';
@@ -62,8 +62,6 @@ const fixed: Readonly<Record<string, Value>> = {
   },
   math: shared(mathematics),
   os: shared(tableOf({ clock: (run) => run.host.processorMs() / 1_000 })),
-  redis: shared(redisLibrary),
-  server: shared(redisLibrary),
   string: shared(strings),
   struct: shared(struct),
   table: shared(tables),
@@ -76,7 +74,8 @@ shared(common);
 /** The `_G` table of one script execution. It is built lazily, because few scripts use it. */
 function tableOfGlobals(run: Run): Table {
   if (run.globals !== undefined) return run.globals;
-  const table = tableOf({ ...fixed, KEYS: run.keys, ARGV: run.args });
+  const redis = redisLibraryOf(run);
+  const table = tableOf({ ...fixed, redis, server: redis, KEYS: run.keys, ARGV: run.args });
   table.define('_G', table);
   table.meta = meta;
   run.globals = shared(table);
@@ -87,6 +86,8 @@ const OF_RUN: Readonly<Record<string, (run: Run) => Value>> = {
   ARGV: (run) => run.args ?? index(run, common, 'ARGV'),
   KEYS: (run) => run.keys ?? index(run, common, 'KEYS'),
   _G: tableOfGlobals,
+  redis: redisLibraryOf,
+  server: redisLibraryOf,
 };
 
 export const globals: Globals = {

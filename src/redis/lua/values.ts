@@ -16,6 +16,7 @@ import type { Reply } from '../../common/reply.ts';
 import { borderOf, grownSizeOf, isIndex, TableLayout } from './layout.ts';
 import { ArgConverter } from './command-args.ts';
 import { SavedSlots } from './saved-slots.ts';
+import type { RedisVersion } from '../../common/redis-version.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
 export class Null {
@@ -108,6 +109,8 @@ export interface Host {
    * replies.
    */
   readonly hasEarlierServers?: boolean;
+  /** The version that the `redis` table names. Defaults to that of a cluster without `--redis-version`. */
+  readonly redisVersion?: RedisVersion;
   /**
    * Takes a function that undoes a change to a library's variables. If the run is discarded, the host must call these
    * functions, the last one first, before the library runs again.

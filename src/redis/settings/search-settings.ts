@@ -11,25 +11,45 @@ import {
   UNLIMITED,
   valueOfDirective,
 } from '../search/options.ts';
-import { SEARCH_SETTINGS_PRESET } from '../search/settings.ts';
+import { DEFAULT_SCORERS, SEARCH_SETTINGS_PRESET } from '../search/settings.ts';
 import { integer, type Reader } from './setting-values.ts';
+import { REDIS_VERSION_OPTION, REDIS_VERSION_PRESET, type RedisVersion } from '../../common/redis-version.ts';
+import { isKeyword } from '../resp/parse/keyword.ts';
 
 const byDirective: ReadonlyMap<string, SearchOption> = new Map(
   SEARCH_OPTIONS.map((one) => [one.directive, one]),
 );
 
-export const searchRows = [...byDirective].map(
-  ([name, { setting, min, max = Number.MAX_SAFE_INTEGER }]): readonly [string, string, Reader] => [
-    name,
-    directiveValueOf(SEARCH_SETTINGS_PRESET[setting]),
-    integer(Math.max(0, min), max),
-  ],
-);
+type Row = readonly [name: string, preset: string, read: Reader];
 
-export function searchSettingsOf(numberOf: (name: string) => number): SearchSettings {
-  const settings = { ...SEARCH_SETTINGS_PRESET };
+export const DEFAULT_SCORER = 'search-default-scorer';
+
+export const SCORER_PRESETS: Readonly<Record<RedisVersion, string>> = { '7.4': 'TFIDF', '8.4': 'BM25STD' };
+
+const scorer: Reader = (bytes) => {
+  const value = DEFAULT_SCORERS.find((name) => isKeyword(bytes, name.toLowerCase()));
+  return value === undefined ? { why: 'Invalid default scorer value' } : { value };
+};
+
+const optionRows = [...byDirective].map(([name, { setting, min, max = Number.MAX_SAFE_INTEGER }]): Row => [
+  name,
+  directiveValueOf(SEARCH_SETTINGS_PRESET[setting]),
+  integer(Math.max(0, min), max),
+]);
+
+export const searchRows: readonly Row[] = [
+  ...optionRows,
+  [DEFAULT_SCORER, SCORER_PRESETS[REDIS_VERSION_PRESET], scorer],
+];
+
+export function searchSettingsOf(valueOf: (name: string) => string): SearchSettings {
+  const settings = {
+    ...SEARCH_SETTINGS_PRESET,
+    redisMajor: Number.parseInt(valueOf(REDIS_VERSION_OPTION), 10),
+    defaultScorer: DEFAULT_SCORERS.indexOf(valueOf(DEFAULT_SCORER)),
+  };
   for (const [name, option] of byDirective)
-    settings[option.setting] = valueOfDirective(option, numberOf(name));
+    settings[option.setting] = valueOfDirective(option, Number(valueOf(name)));
   return settings;
 }
 

@@ -7,6 +7,7 @@ import { INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from 
 import { CLIENTS_MAX, STRING_BYTES_MAX } from '../../common/limits.ts';
 import { FIXED_SEARCH_OPTIONS } from '../search/options.ts';
 import { POLICIES } from '../../common/maxmemory.ts';
+import { REDIS_VERSION_OPTION, REDIS_VERSION_PRESET } from '../../common/redis-version.ts';
 
 /** A setting that accepts any valid value. `preset` is the default of Redis 7.0, or the value that describes Piazza. */
 type Idle = readonly [name: string, preset: string, read: Reader];
@@ -154,6 +155,7 @@ export const fixed: readonly Fixed[] = [
 /** Settings that are fixed at startup, as in Redis. Only Valkey lets the zone change at run time. */
 export const immutable: readonly (readonly [name: string, value: string])[] = [
   ['databases', '16'],
+  [REDIS_VERSION_OPTION, REDIS_VERSION_PRESET],
   [ZONE, ''],
   ['daemonize', 'no'],
   ['replicaof', ''],

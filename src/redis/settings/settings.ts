@@ -21,6 +21,13 @@ import type { ParsedValue, Reader } from './setting-values.ts';
 import { atStartOnly, elsewhere, hidden, otherNames, ZONE } from './settings-table.ts';
 import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
 import { mergedOutputLimits } from './tuning-values.ts';
+import {
+  REDIS_VERSION_OPTION,
+  REDIS_VERSION_PRESET,
+  type RedisVersion,
+  redisVersionNamed,
+} from '../../common/redis-version.ts';
+import { DEFAULT_SCORER, SCORER_PRESETS } from './search-settings.ts';
 
 const presets = [...SETTINGS].map(([name, { preset }]): Named => [name, preset]);
 
@@ -183,6 +190,17 @@ export class Settings {
   learnMaxmemory({ bytes, policy }: Maxmemory = NO_MAXMEMORY): void {
     this.maxmemory = { bytes, policy };
     this.#facts.set('maxmemory', `${bytes}`).set('maxmemory-policy', policy);
+    this.#retune();
+  }
+
+  /** The version of Redis that the cluster announced last. */
+  get redisVersion(): RedisVersion {
+    return redisVersionNamed(this.shownOf(REDIS_VERSION_OPTION)) ?? REDIS_VERSION_PRESET;
+  }
+
+  learnRedisVersion(version: RedisVersion = REDIS_VERSION_PRESET): void {
+    if (version === this.redisVersion) return;
+    this.#facts.set(REDIS_VERSION_OPTION, version).set(DEFAULT_SCORER, SCORER_PRESETS[version]);
     this.#retune();
   }
 

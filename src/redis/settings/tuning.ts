@@ -146,7 +146,7 @@ export function tuningOf(valueOf: (name: string) => string, isSet: IsSet): Tunin
     configured: {
       isRdbVersionStrict: valueOf('rdb-version-check') === 'strict',
       producers: { seconds: numberOf('stream-idmp-duration'), messagesMax: numberOf('stream-idmp-maxsize') },
-      search: searchSettingsOf(numberOf),
+      search: searchSettingsOf(valueOf),
     },
     encodingLimits: {
       hash: listpackOf('hash'),

@@ -69,7 +69,6 @@ export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string
   ['json.max-document-size', only('0')],
   ['json.max-path-limit', only('128')],
   ...FIXED_SEARCH_OPTIONS.map(([, name, value]) => [name, only(value)] as const),
-  ['search-default-scorer', { harmless: ['tfidf'], instead: 'name the SCORER in each query' }],
   ['search-bm25std-tanh-factor', only('4')],
   ['search-enable-unstable-features', only('no')],
   ['search-monitor-expiration', only('yes')],

@@ -19,6 +19,7 @@ import { renamesOf } from './renames.ts';
 import { classify, type Classified } from './classification.ts';
 import { tlsComplaints, tlsOf, tlsWarnings } from './tls.ts';
 import { usersChangeOf } from './users.ts';
+import { redis8OriginOf } from './redis-8.ts';
 
 /** What the slave and the coordination server get from Redis' settings, in addition to their options. */
 export interface Additions {
@@ -28,6 +29,8 @@ export interface Additions {
   readonly renames?: Renames;
   readonly hasAllChannels?: boolean;
   readonly logFile: string | undefined;
+  /** What shows that this server takes the place of a Redis 8, if anything does. */
+  readonly redis8Origin?: string | undefined;
 }
 
 export interface Setup {
@@ -97,6 +100,7 @@ export function setupOf(
     hasAllChannels,
     hasRequirepass: redis.requirepass !== '',
     logFile: redis.logfile || undefined,
+    redis8Origin: redis8OriginOf(directives),
   };
   const warnings = [
     ...given.warnings,

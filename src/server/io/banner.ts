@@ -4,11 +4,12 @@ import { resolve } from 'node:path';
 import { type Address, dialHost, formatAddress } from '../../common/address.ts';
 import type { Log } from '../../common/io/log.ts';
 import { packageVersion } from '../../common/io/version.ts';
-import { REDIS_VERSION } from '../../common/redis-version.ts';
+import { fullVersionOf, type RedisVersion } from '../../common/redis-version.ts';
 import type { Setup } from '../config/setup.ts';
 
 interface Greeting extends Address {
   readonly httpPort: number;
+  readonly redisVersion?: RedisVersion;
   readonly dir: string;
   /** Whether the dashboard is served with TLS. */
   readonly hasTls: boolean;
@@ -16,8 +17,16 @@ interface Greeting extends Address {
   readonly socket?: string | undefined;
 }
 
-export const greetingOf = ({ host, port, httpPort, dir, hasTls, socket }: Greeting): readonly string[] => [
-  `Piazza ${packageVersion()}, for clients of Redis ${REDIS_VERSION}`,
+export const greetingOf = ({
+  host,
+  port,
+  httpPort,
+  dir,
+  hasTls,
+  socket,
+  redisVersion,
+}: Greeting): readonly string[] => [
+  `Piazza ${packageVersion()}, for clients of Redis ${fullVersionOf(redisVersion)}`,
   `address    ${socket ?? formatAddress({ host, port })}`,
   `directory  ${dir}`,
   `dashboard  ${hasTls ? 'https' : 'http'}://${formatAddress({ host: dialHost(host), port: httpPort })}/`,
@@ -25,7 +34,7 @@ export const greetingOf = ({ host, port, httpPort, dir, hasTls, socket }: Greeti
 
 export function logGreeting(
   { config, redis, isPlainOff }: Setup,
-  bound: Pick<Greeting, 'host' | 'port' | 'httpPort'>,
+  bound: Pick<Greeting, 'host' | 'port' | 'httpPort' | 'redisVersion'>,
   log: Log,
 ): void {
   const socket = isPlainOff && redis['tls-port'] === '0' ? redis.unixsocket : undefined;

@@ -18,6 +18,7 @@ import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.t
 import type { AclLog } from '../../redis/acl/acl-log.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Call, FromThread, SharedTuning, ThreadData, ToThread } from './thread-messages.ts';
+import type { RedisVersion } from '../../common/redis-version.ts';
 
 type Started = FromThread & { readonly kind: 'started' };
 
@@ -26,6 +27,7 @@ export class CoordinationThread implements Coordination {
   readonly users: readonly string[] | undefined;
   /** How far the cluster's initial import of Redis data files had come at startup, by the local metadata log. */
   readonly dump: DumpLoad | undefined;
+  readonly redisVersion: RedisVersion;
   facts: ClusterFacts;
   onFacts = (): void => undefined;
   /** Returns the slave's metrics, once the slave runs. */
@@ -58,12 +60,13 @@ export class CoordinationThread implements Coordination {
     });
   }
 
-  private constructor(worker: Worker, { ports, facts, users, dump }: Started) {
+  private constructor(worker: Worker, { ports, facts, users, dump, redisVersion }: Started) {
     this.#worker = worker;
     this.ports = ports;
     this.facts = facts;
     this.users = users;
     this.dump = dump;
+    this.redisVersion = redisVersion;
   }
 
   async admin(args: readonly Buffer[], by: string): Promise<Reply | undefined> {

@@ -132,7 +132,8 @@ function serve(server: CoordinationServer): void {
     if (call.kind === 'settings') return follow(server, call.tuning, number);
     void replyOf(server, call).then((text) => tell({ kind: 'answer', number, text }));
   });
-  tell({ kind: 'started', ports, facts: frontEnd.facts, users: frontEnd.users, dump: frontEnd.dump });
+  const { facts, users, dump, redisVersion } = frontEnd;
+  tell({ kind: 'started', ports, facts, users, dump, redisVersion });
   let told = '';
   setInterval(() => {
     const { facts } = frontEnd;

@@ -43,6 +43,7 @@ import { announceReadiness } from './readiness.ts';
 import { Service } from './service.ts';
 import { applySettings } from './shown-settings.ts';
 import { stopMachine } from './stopping.ts';
+import { redis8PathOf } from '../loading/io/dump-loading.ts';
 
 interface MachineDeps {
   /** The `redis.conf`, if the server was started with one. */
@@ -75,7 +76,12 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   const machines = Math.max(1, config.servers.length);
   const saves = new Saves({ places: { ...redis, home, dir: files.dir }, redis, machines, log });
   const beside = slaveId(machine.id);
-  const listed: Parts['coordination'] & OwnEntry = { ...parts.coordination, listedHost: entry?.host };
+  const redis8Origin = config.redis8Origin ?? (await redis8PathOf(files));
+  const listed: Parts['coordination'] & OwnEntry = {
+    ...parts.coordination,
+    listedHost: entry?.host,
+    redis8Origin,
+  };
   const coordination = await CoordinationThread.start({ config: listed, beside }, ending);
   const { httpPort, sentinelPort = 0 } = coordination.ports;
   const slave = await startSlaveOf({ config, machine, parts, coordination, files, saves }, { log, ending });
@@ -95,7 +101,7 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
     dir: files.dir,
     live: saves.live,
   });
-  logGreeting(setup, { host, port: slave.port, httpPort }, log);
+  logGreeting(setup, { host, port: slave.port, httpPort, redisVersion: coordination.redisVersion }, log);
   await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
   service.started();
   writeProbeFile(parts.coordination.host, httpPort, config.tlsCert !== undefined, log);

@@ -14,6 +14,7 @@ import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.t
 import type { Refused } from '../../redis/acl/acl-log.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Additions } from '../config/setup.ts';
+import type { RedisVersion } from '../../common/redis-version.ts';
 
 export interface ThreadData {
   readonly config: CoordinationConfig & Additions;
@@ -57,6 +58,7 @@ export type FromThread =
       readonly facts: ClusterFacts;
       readonly users: readonly string[] | undefined;
       readonly dump: DumpLoad | undefined;
+      readonly redisVersion: RedisVersion;
     }
   | { readonly kind: 'facts'; readonly facts: ClusterFacts }
   /** Asks the main thread for its metrics, for a scrape of /metrics. */

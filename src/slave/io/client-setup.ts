@@ -40,6 +40,7 @@ export function clientServerOf(
   { tell, ...rest }: Wiring,
 ): ClientServer {
   const configuration = configurationOf(config);
+  configuration.learnRedisVersion(coordination?.redisVersion);
   followLoglevel(configuration, log.threshold);
   return new ClientServer({
     ...rest,

@@ -9,7 +9,7 @@ import { TYPE_MODULES } from '../../redis/datatypes/table.ts';
 import { UnsupportedData } from '../unsupported-data.ts';
 import type { Context } from '../context.ts';
 import { RefusedError } from '../../client/errors.ts';
-import { numberSetting } from '../cluster/number-setting.ts';
+import { numberSetting, textSetting } from '../cluster/number-setting.ts';
 import { NOT_EMPTY, MoveApi } from '../cluster/move-api.ts';
 import { skipping, skippingIndexes } from '../skipped-keys.ts';
 import type { RemoteServer } from '../remote/server.ts';
@@ -17,7 +17,7 @@ import { keyspaceOf } from '../remote/keyspace.ts';
 import { MODULE_DEFAULTS, plainSetting } from '../../redis/datatypes/module-defaults.ts';
 import { capacityFindings } from './capacity.ts';
 import { type CheckFinding, type ClusterFacts, type SourceFacts } from './finding.ts';
-import { sourceFindings } from './source-findings.ts';
+import { sourceFindings, versionFindings } from './source-findings.ts';
 import { commandFindings } from './used-commands.ts';
 import { sampleKeys, type Sampling } from './key-sample.ts';
 import { isIndex } from '../indexes/differences.ts';
@@ -26,6 +26,7 @@ import { catalogOf } from '../indexes/loading.ts';
 import type { IndexRouting } from '../indexes/logged-commands.ts';
 import { indexFindings } from './index-findings.ts';
 import { addAll } from '../../common/util/add-to.ts';
+import { REDIS_VERSION_OPTION } from '../../common/redis-version.ts';
 
 export type { CheckFinding };
 
@@ -77,6 +78,7 @@ export async function checkMove(context: Context, options: CheckOptions): Promis
     ...obstacles.map((text) => ({ severity: 'obstacle', text }) as const),
     ...(sources.length > 0 ? capacityFindings(sources, cluster, options.spoolFreeBytes) : []),
     ...commandFindings(sources, cluster.status),
+    ...versionFindings(sources, cluster),
     ...checked.flatMap((one) => one.findings),
   ];
   return SEVERITIES.flatMap((severity) => findings.filter((one) => one.severity === severity));
@@ -86,6 +88,7 @@ const clusterFacts = async (context: Context): Promise<ClusterFacts> => ({
   status: await context.cluster.status(context.call),
   databases: await numberSetting(context, 'databases'),
   maxmemory: await numberSetting(context, 'maxmemory'),
+  redisVersion: await textSetting(context, REDIS_VERSION_OPTION),
 });
 
 interface Checked {

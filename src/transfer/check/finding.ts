@@ -31,6 +31,8 @@ export interface SourceFacts {
 export interface ClusterFacts {
   readonly status: Status;
   readonly databases: number;
+  /** The cluster's `--redis-version`. Undefined if it is too old to have one. */
+  readonly redisVersion?: string | undefined;
   /** 0 means no limit. */
   readonly maxmemory: number;
 }

@@ -1,6 +1,7 @@
 /** The check before a migration from Redis: findings about how one source server is set up. */
 import { VERBATIM_SCRIPTS } from '../apply/stream-reader.ts';
-import type { CheckFinding, SourceFacts } from './finding.ts';
+import type { CheckFinding, ClusterFacts, SourceFacts } from './finding.ts';
+import { fullVersionOf, isRedis8, REDIS_8 } from '../../common/redis-version.ts';
 
 /** `databases` is the number of databases in the cluster. */
 export function sourceFindings(source: SourceFacts, databases: number): CheckFinding[] {
@@ -24,6 +25,19 @@ export function sourceFindings(source: SourceFacts, databases: number): CheckFin
     findings.push({ severity: 'note', text });
   }
   return [...findings, ...defaultsFindings(source), ...statisticsFindings(source)];
+}
+
+/** A move does not change the cluster's version, which its operator may have chosen. */
+export function versionFindings(
+  sources: readonly SourceFacts[],
+  { redisVersion }: ClusterFacts,
+): readonly CheckFinding[] {
+  const source = sources.find(({ info }) => isRedis8(info.get('redis_version')));
+  if (source === undefined || redisVersion === REDIS_8) return [];
+  const text =
+    `${source.name} is Redis ${source.info.get('redis_version')}, and this cluster tells clients ${fullVersionOf()}: ` +
+    `restart it with --redis-version ${REDIS_8} if they check the version, or rank search results`;
+  return [{ severity: 'note', text }];
 }
 
 const defaultsFindings = ({ name, otherDefaults = [] }: SourceFacts): readonly CheckFinding[] =>

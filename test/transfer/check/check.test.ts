@@ -23,6 +23,7 @@ interface Sides {
   /** What DBSIZE says of each database of the cluster. */
   readonly held?: readonly number[];
   readonly maxmemory?: number;
+  readonly redisVersion?: string;
   readonly move?: Reply;
   readonly skip?: readonly string[];
   readonly spoolFreeBytes?: number;
@@ -74,6 +75,8 @@ async function allLinesOf(sides: Sides): Promise<readonly string[]> {
     if (args.join(' ') === 'PIAZZA MOVE') return Promise.resolve(move ?? []);
     if (args[0] === 'FT._CATALOG') return Promise.resolve([]);
     expect(args.slice(0, 2)).to.deep.equal(['CONFIG', 'GET']);
+    if (args[2] === 'redis-version')
+      return Promise.resolve(sides.redisVersion === undefined ? [] : [OK, Buffer.from(sides.redisVersion)]);
     return Promise.resolve([OK, Buffer.from(`${args[2] === 'databases' ? 16 : maxmemory}`)]);
   };
   const cluster = { status: () => Promise.resolve(status), command };
@@ -91,6 +94,13 @@ describe('the check of a move', () => {
       'note: 1 key: time and disk are not estimated, since INFO does not tell their memory',
     ]);
     expect((await linesOf({ hidden: 'cmdstat_info' })).join()).to.match(/^warning: old has no commandstats/);
+  });
+
+  it('names --redis-version for a Redis 8, unless the cluster has it', async () => {
+    const info = { redis_version: '8.2.1' };
+    expect((await linesOf({ info })).join()).to.match(/^note: old is Redis 8.2.1, .* --redis-version 8.4/);
+    expect(await linesOf({ info, redisVersion: '8.4' })).to.deep.equal([]);
+    expect(await linesOf({ info: { redis_version: '7.4.2' }, redisVersion: '7.4' })).to.deep.equal([]);
   });
 
   it('warns that WAIT times out while the move copies', async () => {

@@ -22,5 +22,5 @@ export const bloomFilters: DataType<'MBbloom--'> = {
   commands: bloomCommands,
   metadata,
   events: { letter: 'd', names: /^bf\./ },
-  module: { name: 'bf', version: 80_800, group: 'bloom' },
+  module: { name: 'bf', version: 20_807, hasRedisVersion: true, group: 'bloom' },
 };

@@ -41,5 +41,5 @@ export const jsonDocuments: DataType<'ReJSON-RL'> = {
   commands: jsonCommands,
   metadata,
   events: { letter: 'd', names: /^json\./ },
-  module: { name: 'ReJSON', version: 20_809, group: 'json' },
+  module: { name: 'ReJSON', version: 20_809, hasRedisVersion: true, group: 'json' },
 };

@@ -34,7 +34,7 @@ export const timeSeries: DataType<'TSDB-TYPE'> = {
   metadata,
   // As in Redis, the events of TS.INCRBY and TS.DECRBY are generic ones.
   events: { letter: 'd', names: /^ts\.(?!incrby|decrby)/ },
-  module: { name: 'timeseries', version: 80_800, group: 'timeseries' },
+  module: { name: 'timeseries', version: 11_206, hasRedisVersion: true, group: 'timeseries' },
   beforeRename: relink,
   afterCopy: unlink,
 };

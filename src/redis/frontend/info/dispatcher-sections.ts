@@ -4,7 +4,7 @@ import type { PubSub } from '../pubsub/pubsub.ts';
 import type { Subscribers } from '../pubsub/subscribers.ts';
 import type { DatasetState } from '../session/dataset-state.ts';
 import type { Session, SessionDeps } from '../session/session.ts';
-import type { InfoField, InfoSection } from './info.ts';
+import { type InfoField, type InfoSection, versionSection } from './info.ts';
 import { withHuman } from './memory-fields.ts';
 import { moduleFieldsOf } from '../session/modules.ts';
 
@@ -23,6 +23,7 @@ type Described = SessionDeps & {
 };
 
 export const dispatcherSections = (dispatcher: Described): readonly InfoSection[] => [
+  versionSection(dispatcher.settings.redisVersion),
   ['Server', [['availability_zone', dispatcher.settings.zone]]],
   ['Clients', clientCounts(dispatcher)],
   ['Persistence', [['loading', Number(dispatcher.dataset.isLoading)], ...(dispatcher.saving?.info ?? [])]],

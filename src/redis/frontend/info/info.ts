@@ -7,7 +7,7 @@
  */
 
 import type { Keyspace } from '../../../common/database-counts.ts';
-import { REDIS_VERSION } from '../../../common/redis-version.ts';
+import { fullVersionOf, type RedisVersion } from '../../../common/redis-version.ts';
 import type { Maxmemory } from '../../../common/maxmemory.ts';
 import type { ExpiringKeys } from '../../../common/message/usage.ts';
 import type { Dismissals } from '../../resp/client-limits.ts';
@@ -83,6 +83,11 @@ const NO_MEMORY = zeros(
   'active_defrag_running lazyfree_pending_objects mem_not_counted_for_evict mem_replication_backlog mem_total_replication_buffers mem_clients_slaves mem_aof_buffer',
 );
 
+export const versionSection = (version: RedisVersion): InfoSection => [
+  'Server',
+  [['redis_version', fullVersionOf(version)]],
+];
+
 /** `db0:…`, in the format that programs expect, for each database with keys. */
 export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
   'Keyspace',
@@ -150,7 +155,7 @@ export function infoSections(facts: ProcessFacts, extra: readonly InfoSection[])
 function commonSections(facts: ProcessFacts): readonly InfoSection[] {
   const uptimeSeconds = Math.floor(facts.uptimeMs / 1000);
   const server: readonly InfoField[] = [
-    ['redis_version', REDIS_VERSION],
+    ['redis_version', fullVersionOf()],
     // Placeholder values, as in Redis' own release builds.
     ['redis_git_sha1', '00000000'],
     ['redis_git_dirty', 0],

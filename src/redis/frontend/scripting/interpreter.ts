@@ -50,6 +50,7 @@ import { noGoodReplicas } from '../../../common/fault.ts';
 import { REAL_NAMES } from '../../commands/command-names.ts';
 import type { RunObserver } from './run-observer.ts';
 import type { Names, User } from '../../keyspace/rights.ts';
+import { REDIS_VERSION_PRESET, type RedisVersion } from '../../../common/redis-version.ts';
 
 export interface InterpreterOptions extends Clocks {
   /** The script cache. Defaults to an empty one. */
@@ -160,6 +161,8 @@ export class Interpreter {
    * dispatcher.
    */
   areWritesLimited = false;
+  /** The version that scripts are told. Set by the dispatcher. */
+  redisVersion: RedisVersion = REDIS_VERSION_PRESET;
   /**
    * Makes the observer of a run. `mayBeginAnew`: the run may be aborted and restarted elsewhere. Set by the dispatcher.
    */
@@ -334,6 +337,7 @@ export class Interpreter {
       seed: repetition === undefined ? this.#runs : below(random, 2 ** 31),
       hotRun: this.#options.translates === true ? HOT_RUN : undefined,
       hasEarlierServers: calls.hasEarlierServers,
+      redisVersion: this.redisVersion,
       call: (command, protocol) => {
         const reply = calls.call(command, protocol);
         meter.lookAtClock();

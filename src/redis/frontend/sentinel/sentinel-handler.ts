@@ -20,7 +20,7 @@ import { listCommands } from '../session/command-listing.ts';
 import { AclGuard } from '../session/acl-guard.ts';
 import type { DispatcherConnection as Connection } from '../session/dispatcher.ts';
 import { type InfoSection, renderInfo } from '../info/info.ts';
-import { REDIS_VERSION } from '../../../common/redis-version.ts';
+import { fullVersionOf, type RedisVersion } from '../../../common/redis-version.ts';
 import { auth, handshake, ping } from '../session/session-commands.ts';
 import type { Session, Standing } from '../session/session.ts';
 import type { Accounts } from '../../acl/accounts.ts';
@@ -83,6 +83,7 @@ export interface SentinelHandlerOptions extends Omit<SentinelOptions, 'publish'>
   readonly accounts: Accounts;
   /** The process' INFO sections. `commands` is the number of commands received on this port. */
   readonly info: (commands: number) => readonly InfoSection[];
+  readonly redisVersion?: () => RedisVersion;
   readonly warn: (text: string) => void;
   /** Whether a logged-in client may force a failover. By default, all may. */
   readonly mayFailOver?: ((client: Connection) => boolean) | undefined;
@@ -253,7 +254,7 @@ export class SentinelHandler {
       case 'auth':
         return auth(args, connection, this);
       case 'hello':
-        return handshake(args, connection, this) ?? greetingOf(connection);
+        return handshake(args, connection, this) ?? greetingOf(connection, this.#options.redisVersion?.());
       case 'client':
         return clientReply(args, connection);
       case 'command':
@@ -287,10 +288,10 @@ function clientReply(args: readonly Buffer[], session: Session): Reply {
   return answer === undefined ? onlyOwnClient : answer(args, session);
 }
 
-const greetingOf = ({ protocol, id }: Session): Reply =>
+const greetingOf = ({ protocol, id }: Session, version: RedisVersion | undefined): Reply =>
   new Pairs([
     ['server', bulk('redis')],
-    ['version', bulk(REDIS_VERSION)],
+    ['version', bulk(fullVersionOf(version))],
     ['proto', protocol],
     ['id', id],
     ['mode', bulk('sentinel')],

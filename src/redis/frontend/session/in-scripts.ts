@@ -19,6 +19,7 @@ export function serveScripts(scripts: Interpreter, deps: Server, role: Role): vo
   scripts.server = (spec, args) => replyInScript(spec, args, deps, role);
   deps.pubsub.scripts.follow(scripts.long);
   deps.settings.follow(({ busyThresholdMs, replicasToWrite = 0 }) => {
+    scripts.redisVersion = deps.settings.redisVersion;
     scripts.long.thresholdMs = busyThresholdMs;
     scripts.areWritesLimited = replicasToWrite > 0 || Number(deps.settings.shownOf('maxmemory')) > 0;
   });

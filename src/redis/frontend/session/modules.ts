@@ -9,15 +9,26 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import type { CommandMetadata } from '../../commands/command-metadata.ts';
 import type { Module } from '../../datatypes/data-type.ts';
 import { TYPE_MODULES } from '../../datatypes/table.ts';
+import { REDIS_8, type RedisVersion } from '../../../common/redis-version.ts';
 
-const MODULES: readonly Module[] = [...TYPE_MODULES, { name: 'search', version: 21_020, group: 'search' }];
+const MODULES: readonly Module[] = [
+  ...TYPE_MODULES,
+  { name: 'search', version: 21_020, hasRedisVersion: true, group: 'search' },
+];
 
 interface Server {
   readonly hasSearch?: boolean;
+  readonly settings: { readonly redisVersion: RedisVersion };
 }
 
-const modulesOf = ({ hasSearch = false }: Server): readonly Module[] =>
-  MODULES.filter(({ group }) => hasSearch || group !== 'search');
+const VERSION_IN_REDIS_8 = 80_400;
+
+const modulesOf = ({ hasSearch = false, settings }: Server): readonly Module[] =>
+  MODULES.filter(({ group }) => hasSearch || group !== 'search').map((module) =>
+    module.hasRedisVersion === true && settings.redisVersion === REDIS_8
+      ? { ...module, version: VERSION_IN_REDIS_8 }
+      : module,
+  );
 
 /** The name of the module that provides a command; undefined for a core Redis command. */
 export const moduleNameOf = ({ group }: CommandMetadata): string | undefined =>

@@ -4,7 +4,7 @@ import { Double, Failure, OK, Pairs, type Reply } from '../../../common/reply.ts
 import { helpOf as helpOfKeyed } from '../../commands/help.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import { type CommandSpec, nameOf } from '../../commands/registry.ts';
-import { REDIS_VERSION } from '../../../common/redis-version.ts';
+import { fullVersionOf } from '../../../common/redis-version.ts';
 import { histogramsReply } from '../info/latency-monitor.ts';
 import { fieldsOf } from '../info/merged-info.ts';
 import { histogramsOf, wholeInfo } from '../info/whole-info.ts';
@@ -49,8 +49,8 @@ export const modules: SessionCommand = ([, arg = EMPTY], _, server) =>
     ? helpOf('MODULE', ['LIST', '    Return the modules, which are built in.'])
     : moduleListOf(server);
 
-export const lolwut: SessionCommand = (_, __, { version }) =>
-  Buffer.from(`Piazza ver. ${version}, Redis ver. ${REDIS_VERSION}\n`);
+export const lolwut: SessionCommand = (_, __, { version, settings }) =>
+  Buffer.from(`Piazza ver. ${version}, Redis ver. ${fullVersionOf(settings.redisVersion)}\n`);
 
 const badLog = new Failure('ERR type should be one of the following: slow, large-request, large-reply');
 

@@ -17,7 +17,7 @@ import { databaseFrom } from '../../keyspace/database.ts';
 import { echoing, syntaxError, textOf, wrongArity } from '../../resp/errors.ts';
 import { renderInfo } from '../info/info.ts';
 import { wholeInfo } from '../info/whole-info.ts';
-import { REDIS_VERSION } from '../../../common/redis-version.ts';
+import { fullVersionOf } from '../../../common/redis-version.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { commands, type CommandSpec } from '../../commands/registry.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
@@ -175,7 +175,7 @@ const zoneField = ({ zone }: SessionDeps['settings']): readonly (readonly [strin
 const greeting = (session: Session, deps: SessionDeps): Reply =>
   new Pairs([
     ['server', Buffer.from('redis')],
-    ['version', Buffer.from(REDIS_VERSION)],
+    ['version', Buffer.from(fullVersionOf(deps.settings.redisVersion))],
     ['proto', session.protocol],
     ['id', session.id],
     ['mode', Buffer.from(deps.standalone === undefined ? 'cluster' : 'standalone')],

@@ -3,12 +3,27 @@
  */
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
-import { REDIS_VERSION, REDIS_VERSION_NUMBER } from '../../../common/redis-version.ts';
+import {
+  fullVersionOf,
+  REDIS_8,
+  REDIS_VERSION_PRESET,
+  type RedisVersion,
+  versionNumberOf,
+} from '../../../common/redis-version.ts';
 import { doubleText } from '../../../common/libc/numbers.ts';
 import { numberOf, textOf } from '../operators.ts';
 import { errorTable, statusTable, valueOf } from '../replies.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
-import { LuaError, type LuaFunction, NONE, type Run, tableOf, type Value } from '../values.ts';
+import {
+  LuaError,
+  type LuaFunction,
+  NONE,
+  type Run,
+  shared,
+  type Table,
+  tableOf,
+  type Value,
+} from '../values.ts';
 
 /** Raises an error of the `redis` library, which is a table and has no source position. */
 export function refuse(text: string): never {
@@ -109,11 +124,18 @@ const mayCall: LuaFunction = (run, ...args) => {
   return run.host.mayCall(argv) ?? refuse('Invalid command passed to server.acl_check_cmd()');
 };
 
-/** The fields that are also available while a function library is being loaded. */
+const versionFields = (version: RedisVersion): Readonly<Record<string, Value>> => ({
+  REDIS_VERSION: fullVersionOf(version),
+  REDIS_VERSION_NUM: versionNumberOf(version),
+});
+
+/**
+ * The fields that are also available while a function library is being loaded. The version is then always the same,
+ * because a stored library must register the same functions at every server, whenever that server loads it.
+ */
 export const always: Readonly<Record<string, Value>> = {
   ...LEVELS,
-  REDIS_VERSION,
-  REDIS_VERSION_NUM: REDIS_VERSION_NUMBER,
+  ...versionFields(REDIS_VERSION_PRESET),
   log,
 };
 
@@ -133,4 +155,7 @@ const fields: Readonly<Record<string, Value>> = {
   status_reply: replying(statusTable),
 };
 
-export const redisLibrary = tableOf(fields);
+const ofRedis7 = shared(tableOf(fields));
+const ofRedis8 = shared(tableOf({ ...fields, ...versionFields(REDIS_8) }));
+
+export const redisLibraryOf = ({ host }: Run): Table => (host.redisVersion === REDIS_8 ? ofRedis8 : ofRedis7);

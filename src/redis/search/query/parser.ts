@@ -6,7 +6,7 @@ import { type TextField, isIndexedText } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import { optionsOf, readAttributes } from './attributes.ts';
 import { checkDistanceNames, checkEmptyValues } from './checks.ts';
-import { unescaped } from './lexer.ts';
+import type { Token } from './lexer.ts';
 import { LEGACY_PRECEDENCE, type Operator, PRECEDENCE } from './precedence.ts';
 import type { Query } from './query.ts';
 import { readComparison, readRange } from './ranges.ts';
@@ -101,7 +101,7 @@ class QueryParser {
     if (reader.skip('-')) return this.#unary('not');
     if (reader.skip('~')) return this.#unary('optional');
     if (this.#isInField) return readWords(reader);
-    if (reader.isAt('field')) return this.#fieldClause(unescaped(reader.next().text));
+    if (reader.isAt('field')) return this.#fieldClause(reader.next());
     return !reader.isLegacy && reader.isAtKeyword('ismissing') ? readMissing(reader) : readWords(reader);
   }
 
@@ -117,24 +117,23 @@ class QueryParser {
     return child && { kind, child };
   }
 
-  #fieldClause(name: string): Part {
+  #fieldClause(token: Token): Part {
     const reader = this.#reader;
-    const field = reader.fieldOf(name);
     const operator = reader.operator();
-    if (operator !== undefined) return readComparison(reader, field, operator);
-    if (!reader.skip(':')) return this.#inFields(readFieldList(reader, name));
-    if (reader.skip('{')) return readTags(reader, field);
-    if (!reader.skip('[')) return this.#inFields([name]);
+    if (operator !== undefined) return readComparison(reader, token, operator);
+    if (!reader.skip(':')) return this.#inFields(readFieldList(reader, token));
+    if (reader.skip('{')) return readTags(reader, reader.fieldAt(token, 'TAG'));
+    if (!reader.skip('[')) return this.#inFields([token]);
     const hasCommand = !reader.isLegacy && (reader.isAt('word') || reader.isAt('quoted'));
-    return hasCommand ? this.#placeOf(readVectorRange(reader, name)) : readRange(reader, field);
+    return hasCommand ? this.#placeOf(readVectorRange(reader, token)) : readRange(reader, token);
   }
 
-  #inFields(names: readonly string[]): Part {
+  #inFields(names: readonly Token[]): Part {
+    const named = new Set(names.map((name) => this.#reader.fieldAt(name, 'TEXT')));
     this.#isInField = !this.#reader.isLegacy;
     const node = this.#operand('field');
     this.#isInField = false;
     if (node === undefined) return undefined;
-    const named = new Set(names.map((name) => this.#reader.fieldOf(name)));
     const textFields = (node.textFields ?? [...named]).filter(
       (field): field is TextField => isIndexedText(field) && named.has(field),
     );
@@ -169,12 +168,12 @@ function extended(list: Query, kind: 'union' | 'intersection', child: Query): Pa
 }
 
 /** Reads the rest of `@first|second:`. */
-function readFieldList(reader: QueryReader, first: string): string[] {
+function readFieldList(reader: QueryReader, first: Token): Token[] {
   const names = [first];
   do {
     reader.expect('|');
     if (reader.isAt('parameter') || reader.peek().text === '') throw reader.syntaxError();
-    names.push(unescaped(reader.expectTerm().text));
+    names.push(reader.expectTerm());
   } while (!reader.skip(':'));
   return names;
 }
@@ -182,7 +181,7 @@ function readFieldList(reader: QueryReader, first: string): string[] {
 function readMissing(reader: QueryReader): Query {
   reader.next();
   reader.expect('(');
-  const field = reader.fieldOf(unescaped(reader.expect('field').text));
+  const field = reader.fieldAt(reader.expect('field'));
   reader.expect(')');
   if (field === undefined) return { kind: 'none' };
   if (!field.flags.has('INDEXMISSING'))

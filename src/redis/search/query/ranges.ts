@@ -1,12 +1,13 @@
 /**
  * Parses numeric ranges, comparisons and geo radius clauses. A clause on an unknown field, or on a field of the wrong
- * type, matches nothing.
+ * type, matches nothing unless the reader refuses it.
  */
 import type { Field } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import { floatOf, numberOf, type Operand, readOperand } from './numbers.ts';
 import type { Query } from './query.ts';
 import type { QueryReader } from './reader.ts';
+import type { Token } from './lexer.ts';
 
 interface Bound {
   readonly value: number;
@@ -23,7 +24,8 @@ export const METERS: ReadonlyMap<string, number> = new Map([
   ['mi', 1609.34],
 ]);
 
-export function readComparison(reader: QueryReader, field: Field | undefined, operator: string): Query {
+export function readComparison(reader: QueryReader, name: Token, operator: string): Query {
+  const field = reader.fieldAt(name, 'NUMERIC');
   const bound = { value: numberOf(reader, readOperand(reader)), isIncluded: operator.endsWith('=') };
   const range = rangeOf(
     field,
@@ -34,17 +36,21 @@ export function readComparison(reader: QueryReader, field: Field | undefined, op
 }
 
 /** Reads what follows the opening bracket. */
-export function readRange(reader: QueryReader, field: Field | undefined): Query {
+export function readRange(reader: QueryReader, name: Token): Query {
   const first = readOperand(reader, true);
   if (!reader.isLegacy && !first.isExclusive && reader.skip(']')) {
     const bound = { value: numberOf(reader, first), isIncluded: true };
-    return rangeOf(field, bound, bound);
+    return rangeOf(reader.fieldAt(name, 'NUMERIC'), bound, bound);
   }
   const second = readOperand(reader, true);
   if (reader.skip(']'))
-    return rangeOf(field, boundOf(reader, first, 'lower'), boundOf(reader, second, 'upper'));
+    return rangeOf(
+      reader.fieldAt(name, 'NUMERIC'),
+      boundOf(reader, first, 'lower'),
+      boundOf(reader, second, 'upper'),
+    );
   if (!reader.isLegacy && (first.isExclusive || second.isExclusive)) throw reader.syntaxError();
-  return readCircle(reader, field, [first, second, readOperand(reader)]);
+  return readCircle(reader, reader.fieldAt(name, 'GEO'), [first, second, readOperand(reader)]);
 }
 
 function rangeOf(field: Field | undefined, min: Bound, max: Bound): Query {

@@ -4,13 +4,16 @@ import type { CommandError } from '../../keyspace/command-error.ts';
 import { type IndexSchema, type Field, fieldNamed } from '../schema/index-schema.ts';
 import { searchError } from '../errors.ts';
 import { lowerCaseOf } from '../text/case.ts';
-import { Lexer, type Token, type TokenKind, tokenOf } from './lexer.ts';
+import { Lexer, type Token, type TokenKind, tokenOf, unescaped } from './lexer.ts';
+import type { SearchSettings } from '../../keyspace/configured.ts';
 
 export interface QueryContext {
   readonly schema: IndexSchema;
   readonly dialect: number;
   readonly params: ReadonlyMap<string, Buffer>;
   readonly hasStopwords: boolean;
+  /** If absent, the query is read as in Redis 7. */
+  readonly settings?: Pick<SearchSettings, 'redisMajor'>;
 }
 
 /** The size limits of a query, which is parsed without yielding. They allow a list of 100,000 UUIDs. */
@@ -116,6 +119,20 @@ export class QueryReader {
     if (this.#tokens < schema.fields.length) return fieldNamed(schema, name);
     this.#fields ??= new Map(schema.fields.map((field) => [field.name, field]));
     return this.#fields.get(name);
+  }
+
+  /**
+   * The field that a token names. From dialect 2 on, Redis 8 refuses a field that the index lacks, or that is not of
+   * the `kind` that its clause needs. Otherwise such a clause matches nothing.
+   */
+  fieldAt({ text, at }: Token, kind?: Field['kind']): Field | undefined {
+    const name = unescaped(text);
+    const field = this.fieldOf(name);
+    if (this.isLegacy || (this.#context.settings?.redisMajor ?? 7) < 8) return field;
+    if (field === undefined) throw searchError(`Unknown field at offset ${at} near ${name}`);
+    if (kind !== undefined && field.kind !== kind)
+      throw searchError(`Expected a ${kind} field at offset ${at} near ${name}`);
+    return field;
   }
 
   isStopword(text: string): boolean {

@@ -39,7 +39,7 @@ export function readNearest(reader: QueryReader, filter: Query): VectorClause {
   const count = reader.expect(
     reader.isAt('number') && /^\d+$/.test(reader.peek().text) ? 'number' : 'parameter',
   );
-  const fieldName = unescaped(reader.expect('field').text);
+  const fieldName = vectorNameAt(reader, reader.expect('field'));
   const vector = reader.expect('parameter');
   if (command.text.toLowerCase() !== 'knn')
     throw wrongCommand('Expecting Vector Similarity command', command);
@@ -52,7 +52,7 @@ export function readNearest(reader: QueryReader, filter: Query): VectorClause {
 }
 
 /** Reads what follows the opening bracket. */
-export function readVectorRange(reader: QueryReader, fieldName: string): VectorClause {
+export function readVectorRange(reader: QueryReader, name: Token): VectorClause {
   const command = reader.next();
   const radius = readOperand(reader);
   if (radius.token.isParameter && reader.isAt(']')) {
@@ -63,8 +63,11 @@ export function readVectorRange(reader: QueryReader, fieldName: string): VectorC
   if (command.text.toLowerCase() !== 'vector_range')
     throw wrongCommand('expecting vector similarity range command', command);
   reader.expect(']');
-  return { fieldName, vector, extent: { radius }, options: [], alias: undefined };
+  return { fieldName: vectorNameAt(reader, name), vector, extent: { radius }, options: [], alias: undefined };
 }
+
+const vectorNameAt = (reader: QueryReader, token: Token): string =>
+  reader.fieldAt(token, 'VECTOR')?.name ?? unescaped(token.text);
 
 /** Applies a vector-specific attribute to the clause. Returns false for any other attribute. */
 export function addVectorAttribute(clause: VectorClause, attribute: Attribute): boolean {

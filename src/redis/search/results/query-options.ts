@@ -10,6 +10,7 @@ import { type Query, childrenOf } from '../query/query.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Arguments } from './arguments.ts';
 import { flat } from '../../../common/util/add-to.ts';
+import { DEFAULT_SCORERS } from '../settings.ts';
 
 const DIALECT_MAX = 4;
 
@@ -190,9 +191,10 @@ export function queryRequestOf(
     dialect = settings.defaultDialect,
     isExpanded = false,
   } = options;
-  const matchOptions = matchOptionsOf(options, schema);
+  const matchOptions = matchOptionsOf(options, schema, settings);
   if (isExpanded && schema.keyType !== 'JSON') throw searchError('EXPAND format is only supported with JSON');
-  const parsed = parseQuery(text, { schema, dialect, params, hasStopwords: !flags.has('NOSTOPWORDS') });
+  const hasStopwords = !flags.has('NOSTOPWORDS');
+  const parsed = parseQuery(text, { schema, dialect, params, hasStopwords, settings });
   return {
     query: filtered(parsed, inKeys === undefined ? filters : [{ kind: 'keys', keys: inKeys }, ...filters]),
     matchOptions,
@@ -206,8 +208,9 @@ export function queryRequestOf(
   };
 }
 
-function matchOptionsOf(options: QueryOptions, schema: IndexSchema): MatchOptions {
-  const { flags, payload, slop = -1, inFields = [], scorer: scorerName = 'TFIDF' } = options;
+function matchOptionsOf(options: QueryOptions, schema: IndexSchema, settings: SearchSettings): MatchOptions {
+  const { flags, payload, slop = -1, inFields = [] } = options;
+  const scorerName = options.scorer ?? DEFAULT_SCORERS[settings.defaultScorer] ?? '';
   if (options.language !== undefined) refuseUnsupportedLanguage(options.language);
   const language = options.language === undefined ? schema.language : languageNamed(options.language);
   if (language === undefined) throw searchError('No such language');

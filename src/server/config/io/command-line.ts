@@ -7,7 +7,7 @@ import { CONFIG_OPTION } from '../../../common/config/schema.ts';
 import { isOwnAddress } from '../../../common/io/names.ts';
 import { packageVersion } from '../../../common/io/version.ts';
 import { invalidArgs } from '../../../common/io/invalid-utf8.ts';
-import { REDIS_VERSION } from '../../../common/redis-version.ts';
+import { fullVersionOf } from '../../../common/redis-version.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { passwords } from '../../../redis/acl/io/passwords.ts';
 import { commandArgsOf, type Complaint, type Directive } from '../directives.ts';
@@ -96,7 +96,7 @@ const mainFileOf = (
  * The output of `--version`. Tools that launch Redis parse the first number, or the text after `v=`, so that must be
  * the Redis version that INFO reports.
  */
-const versionLine = (): string => `Redis server v=${REDIS_VERSION} piazza=${packageVersion()}`;
+const versionLine = (): string => `Redis server v=${fullVersionOf()} piazza=${packageVersion()}`;
 
 function addInput(files: ConfigFiles): Buffer | undefined {
   try {

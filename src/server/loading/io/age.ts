@@ -7,6 +7,7 @@ import { newSkimmingReader } from '../../../transfer/files/dump-file.ts';
 import type { Age } from '../../../common/dump-load.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
+import { isRedis8 } from '../../../common/redis-version.ts';
 
 const END_BYTES = 4_096;
 const FIRST_BASE = /\.1\.base\.\w+$/;
@@ -42,6 +43,7 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
     changedAt,
     print: files.reduce((sum, { size, last }) => checksum(last, checksum(Buffer.from(`${size}`), sum)), 0),
     ...sizeOf(files, mayFollowFlush(paths, { isAppendOnly, isOurs }), isEmpty),
+    ...(isRedis8(about.get('redis-ver')) && { isOfRedis8: true }),
     // Ignore an AOF's replication id. Its base may be a replica's dump, while later commands came from another master.
     ...(isAppendOnly ? { isRewritten: true } : historyIn(about)),
   };

@@ -109,6 +109,14 @@ const pathsOf = ({ path, appendOnly }: RedisFiles): readonly string[] =>
 const ageOfPending = async (files: RedisFiles): Promise<FilesAge | undefined> =>
   files.arePending ? ageOf(pathsOf(files), files.appendOnly !== undefined) : undefined;
 
+/** The path of the files that this machine will offer, if a Redis 8 has written them. */
+export const redis8PathOf = (files: RedisFiles): Promise<string | undefined> =>
+  ageOfPending(files).then(
+    (found) => (found?.age.isOfRedis8 === true ? files.path : undefined),
+    // The load itself reports a file that cannot be read.
+    () => undefined,
+  );
+
 async function withDigest(found: FilesAge, files: RedisFiles): Promise<FilesAge> {
   return { ...found, age: { ...found.age, digest: await digestOf(pathsOf(files)) } };
 }

@@ -33,7 +33,7 @@ describe('HELLO', () => {
   it('greets in the dialect it was asked for, and stays in it', () => {
     const session = fakeSession();
     const facts = '$6 server $5 redis $7 version $5 7.4.0';
-    const modules = ['$6 ReJSON $3 ver :20809', '$2 bf $3 ver :80800', '$10 timeseries $3 ver :80800'].map(
+    const modules = ['$6 ReJSON $3 ver :20809', '$2 bf $3 ver :20807', '$10 timeseries $3 ver :11206'].map(
       (module) => `%4 $4 name ${module} $4 path $0  $4 args *0`,
     );
     expect(wireOf('HELLO 3', session)).to.equal(

@@ -173,3 +173,33 @@ describe('a number that begins with a point', () => {
     expect(parse('@v:[VECTOR_RANGE .2 $b]')).to.deep.equal(parse('@v:[VECTOR_RANGE 0.2 $b]'));
   });
 });
+
+describe('a query on a field that does not fit', () => {
+  const parseIn8 = (text: string, dialect = 2): Query =>
+    parseQuery(text, { schema, dialect, params, hasStopwords: true, settings: { redisMajor: 8 } });
+
+  for (const [text, error] of [
+    ['-@nope:{x}', 'Unknown field at offset 1 near nope'],
+    ['@nope:x', 'Unknown field at offset 0 near nope'],
+    ['@t|nope:x', 'Unknown field at offset 3 near nope'],
+    ['@nope:[1 2]', 'Unknown field at offset 0 near nope'],
+    ['ismissing(@nope)', 'Unknown field at offset 10 near nope'],
+    ['*=>[KNN 3 @nope $b]', 'Unknown field at offset 10 near nope'],
+    ['@g:x', 'Expected a TEXT field at offset 0 near g'],
+    ['@t:{x}', 'Expected a TAG field at offset 0 near t'],
+    ['@t>1', 'Expected a NUMERIC field at offset 0 near t'],
+    ['@l:[1]', 'Expected a NUMERIC field at offset 0 near l'],
+    ['@n:[1 2 3 km]', 'Expected a GEO field at offset 0 near n'],
+    ['@n:[VECTOR_RANGE 1 $b]', 'Expected a VECTOR field at offset 0 near n'],
+  ] as const)
+    it(`is refused only as in Redis 8: ${text}`, () => {
+      expect(() => parseIn8(text)).to.throw(error);
+      expect(() => parse(text)).not.to.throw();
+    });
+
+  it('matches nothing in dialect 1, and other queries stay as they are', () => {
+    expect(parseIn8('@nope:{x}', 1).kind).to.equal('none');
+    const text = '(@t|u:x @g:{y} @n:[1 2] @n>0 @l:[1 2 3 km] ismissing(@g))=>[KNN 3 @v $b]';
+    expect(parseIn8(text)).to.deep.equal(parse(text));
+  });
+});

@@ -10,13 +10,14 @@ import {
   type RespServerOptions,
   serveResp,
 } from '../../connections/io/server.ts';
-import { infoSections } from '../../info/info.ts';
+import { infoSections, versionSection } from '../../info/info.ts';
 import { ProcessInfo } from '../../session/io/process-info.ts';
 import { Accounts } from '../../../acl/accounts.ts';
 import { passwords } from '../../../acl/io/passwords.ts';
 import { DEFAULT_USER } from '../../../acl/user.ts';
 import { openUsers, type Users, usersFrom } from '../../../acl/users.ts';
 import { SentinelHandler, type SentinelHandlerOptions } from '../sentinel-handler.ts';
+import type { RedisVersion } from '../../../../common/redis-version.ts';
 
 const KiB = 1024;
 const MiB = 1024 * 1024;
@@ -34,6 +35,7 @@ export interface SentinelPortOptions
   extends
     Pick<SentinelHandlerOptions, 'names' | 'topology' | 'failover' | 'mayFailOver'>,
     Pick<RespServerOptions, 'host' | 'port' | 'sockets' | 'encryption'> {
+  readonly redisVersion: () => RedisVersion;
   readonly password: string | undefined;
   readonly log: Log;
 }
@@ -46,6 +48,7 @@ export interface SentinelPort extends Bound {
 /** Rejects if it cannot listen, for instance because the port is taken. */
 export async function serveSentinel(options: SentinelPortOptions): Promise<SentinelPort> {
   const { host, port, sockets, encryption, names, topology, failover, mayFailOver, password, log } = options;
+  const { redisVersion } = options;
   const refusals = new RateLimitedLog(log);
   const hangUps = new RateLimitedLog(log);
   // As in Redis, a Sentinel without a password accepts remote clients, since it reveals only addresses.
@@ -63,7 +66,8 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
     mayFailOver,
     accounts,
     clock: idleClock,
-    info: (commands) => infoSections(process.facts(server, commands), []),
+    redisVersion,
+    info: (commands) => infoSections(process.facts(server, commands), [versionSection(redisVersion())]),
     warn: (text) => hangUps.warn(text),
   });
   const server: RespServer = await serveResp({
