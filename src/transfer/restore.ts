@@ -25,6 +25,7 @@ import { loadCatalog, indexesText } from './indexes/loading.ts';
 import { skipping } from './skipped-keys.ts';
 import { Loader } from './load/loader.ts';
 import {
+  blessedText,
   BAD_LIBRARY,
   isTooLarge,
   KEY_TOO_EARLY,
@@ -247,11 +248,12 @@ export class Restore {
   /** Returns why an intact file cannot be restored. If it can be, warns about what will be missing. */
   #verdict(options: RestoreOptions, stopping: UnsupportedData, leftOut: UnsupportedData): string | undefined {
     const { world } = this.#context;
-    const { gap, unknown, hasChecksum } = this.#reader;
+    const { gap, unknown, hasChecksum, blessedKeys } = this.#reader;
     const lack = unknown ?? gap;
     if (lack !== undefined && !options.isPartly) return `${this.#name} ${lack}; --partly takes what there is`;
     if (stopping.count > 0) return `${this.#name} has ${stopping.text}; --partly leaves all that out`;
     if (lack !== undefined) world.complain(`${this.#name} ${lack}`);
+    if (blessedKeys > 0) world.complain(`${this.#name} ${blessedText(blessedKeys)}`);
     if (!hasChecksum) world.complain(`${this.#name} has no checksum, so not all damage would show`);
     if (leftOut.count > 0) world.complain(`left out: ${leftOut.text}`);
     return undefined;

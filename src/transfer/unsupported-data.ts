@@ -92,3 +92,8 @@ export class UnsupportedData {
     return `${counts.join(', ')}: ${this.#names.join(', ')}${more}`;
   }
 }
+
+/** The warning about keys that `BLESS` protects at their source. The text follows the source's name. */
+export const blessedText = (count: number): string =>
+  `has ${counted(count, 'key', 'keys')} that BLESS protects from eviction, and Piazza has no such protection: ` +
+  'use the policy noeviction, or a volatile-… policy and no expiry time for them';

@@ -1,14 +1,14 @@
 /**
  * The payload that DUMP returns and RESTORE accepts: one value in its RDB encoding.
  *
- *     [metadata of modules] │ u8 type │ value │ u16 version of the format │ CRC-64 of all that comes before
+ *     [blessing] │ [metadata of modules] │ u8 type │ value │ u16 version of the format │ CRC-64 of all that comes before
  */
 import { roomFor } from '../../common/util/short-copy.ts';
 import { joined } from '../../common/util/slices.ts';
 import { DumpInput, type Reading } from '../rdb/dump-input.ts';
 import { Crc64 } from '../rdb/crc64.ts';
 import { DumpError } from '../rdb/dump-error.ts';
-import { type Family, type Format, formatOf, isLater, VERSIONS } from '../rdb/header.ts';
+import { type Family, type Format, formatOf, isBlessing, isLater, VERSIONS } from '../rdb/header.ts';
 import { lengthOf } from '../rdb/plain.ts';
 import { PACKED } from '../rdb/strings.ts';
 import { formatFor, putValue, typeNumberOf, type ValueToDump, valueBytesMax } from './value-writer.ts';
@@ -78,6 +78,7 @@ function* readPayload(payload: Buffer, bytesMax: number, inParts?: InParts): Rea
   const bytes = new DumpInput();
   bytes.push(contentOf(payload));
   let number = yield* bytes.byte();
+  if (isBlessing(number, format)) number = yield* bytes.byte();
   if (number === KEY_METADATA && family === 'redis') {
     yield* skipKeyMetadata(bytes);
     number = yield* bytes.byte();

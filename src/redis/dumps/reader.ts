@@ -2,7 +2,7 @@
  * A streaming reader for Redis dumps (RDB). It accepts chunks of any size, and yields the keys one by one.
  *
  *     header, then any number of     key = type number, key, value
- *                                    note = opcode (242 or higher), its data
+ *                                    note = opcode (241 or higher), its data
  *     and finally                    255, checksum
  *
  * `src/rdb.h` of Redis and of Valkey list all numbers. Strings and collections are decoded. Values that Piazza does not
@@ -15,7 +15,7 @@ import { bytesText } from '../../common/text/amounts.ts';
 import { quoted } from '../../common/text/quoted.ts';
 import { DumpInput, type Reading } from '../rdb/dump-input.ts';
 import { damaged, DumpError } from '../rdb/dump-error.ts';
-import { type Format, formatIn, isLater, OPENING_BYTES, VERSIONS } from '../rdb/header.ts';
+import { type Format, formatIn, isBlessing, isLater, OPENING_BYTES, VERSIONS } from '../rdb/header.ts';
 import { nonsense, readLength, readString, skipString } from '../rdb/strings.ts';
 import { Templates } from '../rdb/templates.ts';
 import { USERS_FIELD } from './users-field.ts';
@@ -118,6 +118,8 @@ const IS_IMPORTING =
 export class DumpReader {
   /** The values of the `ABOUT_FIELDS` read so far. */
   readonly about = new Map<string, string>();
+  /** The number of keys so far that `BLESS` has protected from eviction. Piazza loads them without that protection. */
+  blessedKeys = 0;
   readonly #limits: ReaderLimits;
   /** The format and the value limits are set once the header has been read. */
   #format: Format = { family: 'redis', version: VERSIONS.ours };
@@ -228,6 +230,7 @@ export class DumpReader {
       if (number === note.functions) yield yield* this.#functions();
       else if (number === note.earlyFunctions) yield yield* this.#earlyFunctions();
       else if (number === note.template && family === 'redis') yield* this.#templates.read(this.#bytes);
+      else if (isBlessing(number, this.#format)) this.blessedKeys += 1;
       else if (number >= note.metadataOrImport) yield* this.#note(number);
       else if (!isType(number, family)) yield* this.#unknownType(number);
       else {
@@ -249,7 +252,9 @@ export class DumpReader {
     const key = number < TYPES_END ? yield* readString(this.#bytes, this.#limits.bytesMax) : undefined;
     const what = Buffer.isBuffer(key) ? `the key ${quoted(key.subarray(0, NAME_BYTES_MAX))}` : 'an entry';
     const { version } = this.#format;
-    this.#unknown = `has ${what} of type ${number}, which is new in format ${version}: nothing can be read from there on`;
+    this.#unknown =
+      `has ${what} of type ${number}, which is new in format ${version}: nothing can be read from there on ` +
+      '(move-in --by scan takes all other keys from a running server, if --skip leaves such keys out)';
     yield* this.#bytes.skip(Infinity);
   }
 

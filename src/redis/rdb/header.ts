@@ -49,6 +49,12 @@ export function openingOf(version: number): Buffer {
  */
 export const isLater = ({ family, version }: Format): boolean => version > VERSIONS[family];
 
+const BLESSING = 241;
+
+/** Whether this is the opcode by which Redis 8.12 marks a key that `BLESS` protects from eviction. No data follows it. */
+export const isBlessing = (number: number, format: Format): boolean =>
+  number === BLESSING && format.family === 'redis' && isLater(format);
+
 const unpackFirst = (name: string): string => `is compressed with ${name}: unpack it first`;
 
 /** The signatures of other file formats (matched as Latin-1), each with its error message. */

@@ -2,6 +2,7 @@
 import { VERBATIM_SCRIPTS } from '../apply/stream-reader.ts';
 import type { CheckFinding, ClusterFacts, SourceFacts } from './finding.ts';
 import { fullVersionOf, isRedis8, REDIS_8 } from '../../common/redis-version.ts';
+import { blessedText } from '../unsupported-data.ts';
 
 /** `databases` is the number of databases in the cluster. */
 export function sourceFindings(source: SourceFacts, databases: number): CheckFinding[] {
@@ -20,6 +21,8 @@ export function sourceFindings(source: SourceFacts, databases: number): CheckFin
     const text = `${name} has json-auto-create-deep-paths yes, and Piazza creates no missing paths: let clients create them, and restart ${name} without it`;
     findings.push({ severity: 'obstacle', text });
   }
+  const blessed = Number(info.get('blessed_keys'));
+  if (blessed > 0) findings.push({ severity: 'warning', text: `${name} ${blessedText(blessed)}` });
   if (modules.length > 0) {
     const text = `${name} has modules, whose commands and keys Piazza lacks: ${modules.join(', ')}`;
     findings.push({ severity: 'note', text });

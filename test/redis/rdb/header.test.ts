@@ -154,10 +154,17 @@ describe('formats of dumps', () => {
     const parts = [0, 'a', '1', 40, 'new', 'whatever', 0, 'b', '2'];
     const { reader, keys } = readerAfter(fileOf('REDIS0015', ...parts));
     expect([keys, reader.hasChecksum]).to.deep.equal([['a'], true]);
-    expect(reader.unknown).to.match(/^has the key "new" of type 40, which is new in format 15/);
+    expect(reader.unknown).to.match(/^has the key "new" of type 40, which is new in format 15.*--by scan/);
     expect(() => readerAfter(fileOf('REDIS0015', ...parts).subarray(0, -1))).to.throw('is damaged, or has');
     expect(() => readerAfter(fileOf(REDIS, ...parts))).to.throw('makes no sense');
     expect(valueIn(sealed(40, 'whatever', 15, 0), 1_000)?.type).to.equal('value of a later format');
+  });
+
+  it('are read past a key that BLESS protects', () => {
+    const { reader, keys } = readerAfter(fileOf('REDIS0016', 0, 'a', '1', 241, 0, 'b', '2', 0, 'c', '3'));
+    expect([keys, reader.unknown, reader.blessedKeys]).to.deep.equal([['a', 'b', 'c'], undefined, 1]);
+    expect(valueIn(sealed(241, 0, '2', 16, 0), 1_000)?.value).to.deep.equal(Buffer.from('2'));
+    expect(() => readerAfter(fileOf(REDIS, 241, 0, 'b', '2'))).to.throw('makes no sense');
   });
 
   it('have listpacks with either form of the greatest lengths', () => {

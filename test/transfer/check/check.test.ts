@@ -103,6 +103,12 @@ describe('the check of a move', () => {
     expect(await linesOf({ info: { redis_version: '7.4.2' }, redisVersion: '7.4' })).to.deep.equal([]);
   });
 
+  it('warns that keys lose the protection of BLESS', async () => {
+    expect((await linesOf({ info: { blessed_keys: 2 } })).join()).to.match(
+      /^warning: old has 2 keys that BLESS/,
+    );
+  });
+
   it('warns that WAIT times out while the move copies', async () => {
     expect((await linesOf({ info: used('wait') })).join()).to.match(
       /^warning: .* WAIT .*--by scan avoids that$/,

@@ -45,7 +45,10 @@ export class DumpedCatalog {
     const { parts, weight } = yield* readParts(bytes, BYTES_MAX - this.#bytes);
     this.#bytes += weight;
     const items = parts && itemsOfRediSearch(parts, encoding);
-    if (items === undefined) this.#addUnread(`RediSearch indexes in encoding ${encoding} cannot be read`);
+    if (items === undefined)
+      this.#addUnread(
+        `RediSearch indexes in encoding ${encoding} cannot be read, and need move-in --by scan`,
+      );
     else addAll(this.items, items);
   }
 

@@ -27,7 +27,6 @@ const SINCE = {
   vamana: 25,
   rerank: 27,
 };
-const ENCODING_MAX = 27;
 
 const INDEX_BIT = { stopwords: 0x8, wide: 0x80, synonyms: 0x100, temporary: 0x200 };
 /** Inverted flags: an index has the option if the bit is not set. */
@@ -53,14 +52,17 @@ class LayoutError extends Error {
   override readonly name = 'LayoutError';
 }
 
-/** Decodes the indexes and aliases in the module's data (`parts`). Returns undefined if the layout is unknown. */
+/**
+ * Decodes the indexes and aliases in the module's data (`parts`). Returns undefined if the layout is unknown. A later
+ * encoding is read as the last known one. If it adds or removes a part, then a part's kind or the end does not fit.
+ */
 export function itemsOfRediSearch(
   parts: readonly ModulePart[],
   encoding: number,
 ): readonly CatalogItem[] | undefined {
   // The first value says at which stage Redis loads this data, and the second is the number of indexes.
   if (parts.length === 2 && parts[1] === 0) return [];
-  if (encoding < SINCE.first || encoding > ENCODING_MAX) return undefined;
+  if (encoding < SINCE.first) return undefined;
   try {
     const reader = new PartReader(parts.slice(1), encoding);
     const items = reader.list(() => readIndex(reader)).flat();

@@ -71,10 +71,14 @@ describe('the search indexes of a dump', () => {
     for (const [encoding, rerank] of [
       [25, []],
       [27, [1]],
+      [29, [1]],
     ] as const)
       expect(
         ofModule('ft_index0', encoding, [1, 'i', 0x13, 1, ...field, ...rerank, ...rest])[0].command.join(' '),
       ).to.match(/HNSW 12 TYPE FLOAT32 DIM 3 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 50 EF_RUNTIME 20$/);
+    expect(ofModule('ft_index0', 28, [1, 'i', 0x13, 1, ...field, 1, 0, ...rest])[0].lack).to.include(
+      '--by scan',
+    );
   });
 
   it('are never passed over because their form is unknown', () => {
