@@ -129,6 +129,8 @@ export interface JsonSettings {
   isInvalidEncoded: boolean | 'null';
   isInvalidDecoded: boolean;
   isBufferKept: boolean;
+  /** Whether decoded arrays get a metatable, by which an empty one is encoded as an array again. */
+  marksArrays: boolean;
 }
 
 /** A function that a library has registered. */

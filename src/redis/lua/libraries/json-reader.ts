@@ -3,7 +3,17 @@
  * unchanged.
  */
 import { numberIn } from '../../../common/libc/numbers.ts';
-import { fail, type JsonSettings, newTable, type Null, type Run, type Value } from '../values.ts';
+import {
+  fail,
+  type JsonSettings,
+  newTable,
+  type Null,
+  type Run,
+  shared,
+  tableOf,
+  type Value,
+} from '../values.ts';
+import { ARRAY_MARK } from './json-writer.ts';
 
 const BLANK = /[ \t\n\r]*/y;
 
@@ -46,6 +56,8 @@ const QUOTE = 0x22;
 const SCALARS = ['T_STRING', 'T_NUMBER', 'T_BOOLEAN', 'T_NULL'];
 const INVALID = 'invalid token';
 const LEVELS_A_TABLE = 2;
+
+const ARRAY_META = shared(tableOf({ [ARRAY_MARK]: true }));
 
 export class JsonReader {
   readonly #run: Run;
@@ -140,6 +152,7 @@ export class JsonReader {
 
   #array(): Value {
     const table = newTable(this.#run);
+    if (this.#settings.marksArrays) table.meta = ARRAY_META;
     this.#next();
     while (!this.#is('T_ARR_END')) {
       table.set(this.#run, table.items.length + 1, this.#whole());

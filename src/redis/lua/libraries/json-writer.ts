@@ -3,6 +3,7 @@ import { general } from '../../../common/libc/numbers.ts';
 import { replaced } from './replacing.ts';
 import { StringBuilder } from './string-builder.ts';
 import { fail, type JsonSettings, Null, type Run, Table, typeOf, type Value } from '../values.ts';
+import { isTrue } from '../operators.ts';
 
 const QUOTED: Readonly<Record<string, string>> = {
   '"': '\\"',
@@ -40,6 +41,9 @@ const LEVELS_A_TABLE = 2;
 
 /** A table with a higher key, such as a time in milliseconds, is an object, as in Redis on x86-64. */
 const INDEX_MAX = 2 ** 31 - 1;
+
+/** If a table's metatable has this field, the table is an array: that of its items from 1 to its length. */
+export const ARRAY_MARK = '__is_cjson_array';
 
 export class JsonWriter {
   readonly #run: Run;
@@ -98,8 +102,9 @@ export class JsonWriter {
       fail(this.#run, `Cannot serialise, excessive nesting (${this.#depth})`);
     }
     this.#run.descend(LEVELS_A_TABLE);
-    const length = this.#arrayLength(table);
-    if (length > 0) this.#array(table, length);
+    const isMarked = table.meta !== undefined && isTrue(table.meta.get(ARRAY_MARK));
+    const length = isMarked ? table.length : this.#arrayLength(table);
+    if (length > 0 || isMarked) this.#array(table, length);
     else this.#object(table);
     this.#run.levels -= LEVELS_A_TABLE;
     this.#depth -= 1;
@@ -125,7 +130,7 @@ export class JsonWriter {
       this.#put(at === 1 ? '[' : ',');
       this.#value(table.get(at));
     }
-    this.#put(']');
+    this.#put(length === 0 ? '[]' : ']');
   }
 
   #object(table: Table): void {

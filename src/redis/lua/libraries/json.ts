@@ -17,6 +17,7 @@ const presets: JsonSettings = {
   isInvalidEncoded: false,
   isInvalidDecoded: true,
   isBufferKept: true,
+  marksArrays: false,
 };
 
 const settingsOf = (run: Run): JsonSettings => (run.json ??= { ...presets });
@@ -71,6 +72,11 @@ const fields: Readonly<Record<string, Value>> = {
   _NAME: 'cjson',
   _VERSION: '2.1.0',
   decode,
+  decode_array_with_array_mt: (run, value) => {
+    const settings = settingsOf(run);
+    if (value !== undefined) settings.marksArrays = isTrue(value) && value !== 'off';
+    return settings.marksArrays;
+  },
   decode_invalid_numbers: invalid('isInvalidDecoded'),
   decode_max_depth: numeric('decodeDepth'),
   encode,

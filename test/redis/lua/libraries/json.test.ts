@@ -46,3 +46,19 @@ describe('a table whose keys are times in milliseconds', () => {
     expect(reply).to.deep.equal(Buffer.from('{"1700000000000":"a"}'));
   });
 });
+
+describe('an empty JSON array', () => {
+  const MARKING = 'cjson.decode_array_with_array_mt(true)';
+  const AGAIN = `return cjson.encode(cjson.decode('{"a":[],"b":{},"c":[[],1]}'))`;
+  const replyTo = (script: string): string => String(ended(script).reply as Buffer);
+
+  it('stays an array only in a run that asks for it', () => {
+    expect(replyTo(`${MARKING} ${AGAIN}`)).to.equal('{"a":[],"b":{},"c":[[],1]}');
+    expect(replyTo(AGAIN)).to.equal('{"a":{},"b":{},"c":[{},1]}');
+  });
+
+  it("can be made with a script's own metatable, but the shared one cannot be changed", () => {
+    expect(replyTo('return cjson.encode(setmetatable({x = 1}, {__is_cjson_array = true}))')).to.equal('[]');
+    expect(ended(`${MARKING} getmetatable(cjson.decode('[]')).x = 1`).cause).to.equal('error');
+  });
+});
