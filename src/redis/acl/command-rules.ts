@@ -7,7 +7,7 @@
 import { noteProgress } from '../../common/progress.ts';
 import { addTo } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import { isOfModule } from '../commands/refused.ts';
+import { adviceFor, isOfModule } from '../commands/refused.ts';
 import type { CommandRules } from '../keyspace/rights.ts';
 import { categoriesByCommand, commandsIn, commandsNamed, CATEGORIES } from './acl-categories.ts';
 import { draw } from '../../common/memory/drawing.ts';
@@ -152,8 +152,12 @@ export class CommandRulesDraft {
  */
 const OF_JSON = 'json.';
 
+/** Whether only Redis 8 has the command, such as `hotkeys` or `hotkeys|get`. A rule about it has no effect. */
+const isOfRedis8 = (name: string): boolean =>
+  !categoriesByCommand.has(commandIn(name)) && adviceFor(commandIn(name)) !== undefined;
+
 const isCommand = (name: string): boolean =>
-  categoriesByCommand.has(name) || isOfModule(name) || name.startsWith(OF_JSON);
+  categoriesByCommand.has(name) || isOfModule(name) || isOfRedis8(name) || name.startsWith(OF_JSON);
 
 function troubleWith(rule: string): Trouble | undefined {
   const target = rule.slice(1);

@@ -8,6 +8,7 @@ import { CLIENTS_MAX, STRING_BYTES_MAX } from '../../common/limits.ts';
 import { FIXED_SEARCH_OPTIONS } from '../search/options.ts';
 import { POLICIES } from '../../common/maxmemory.ts';
 import { REDIS_VERSION_OPTION, REDIS_VERSION_PRESET } from '../../common/redis-version.ts';
+import { fixedOfRedis8, idleOfRedis8 } from './redis-8-settings.ts';
 
 /** A setting that accepts any valid value. `preset` is the default of Redis 7.0, or the value that describes Piazza. */
 type Idle = readonly [name: string, preset: string, read: Reader];
@@ -104,6 +105,7 @@ export const idle: readonly Idle[] = [
   ['max-new-tls-connections-per-cycle', '1', duration],
   ['prefetch-batch-max-size', '16', integer(0, 128)],
   ['search-workers', '0', int],
+  ...idleOfRedis8,
 ];
 
 /** Settings that take effect in the logger (`loglevel.ts`) or the client sockets. All valid values are accepted. */
@@ -150,6 +152,7 @@ export const fixed: readonly Fixed[] = [
     value === 'fail' ? oneOf('fail', 'return') : int,
     `Piazza supports only ${value}`,
   ]),
+  ...fixedOfRedis8,
 ];
 
 /** Settings that are fixed at startup, as in Redis. Only Valkey lets the zone change at run time. */

@@ -9,6 +9,7 @@
  */
 import { MODULE_DEFAULTS } from '../../redis/datatypes/module-defaults.ts';
 import { FIXED_SEARCH_OPTIONS } from '../../redis/search/options.ts';
+import { FIXED_SEARCH_SETTINGS } from '../../redis/settings/redis-8-settings.ts';
 
 interface UnsupportedDirective {
   /** The values that ask for what Piazza does, and are therefore ignored instead of refused. */
@@ -69,13 +70,7 @@ export const refused: ReadonlyMap<string, UnsupportedDirective> = new Map<string
   ['json.max-document-size', only('0')],
   ['json.max-path-limit', only('128')],
   ...FIXED_SEARCH_OPTIONS.map(([, name, value]) => [name, only(value)] as const),
-  ['search-bm25std-tanh-factor', only('4')],
-  ['search-enable-unstable-features', only('no')],
-  ['search-monitor-expiration', only('yes')],
-  ['search-on-oom', only('fail')],
-  ['search-ext-load', { harmless: [''], instead: 'Piazza loads no extensions' }],
-  ['search-friso-ini', { harmless: [''], instead: 'Piazza has no dictionary for Chinese' }],
-  ...[...MODULE_DEFAULTS].map(
+  ...[...FIXED_SEARCH_SETTINGS, ...MODULE_DEFAULTS].map(
     ([name, { value, instead }]) => [name, { harmless: [value], instead }] as const,
   ),
 ]);

@@ -181,6 +181,6 @@ describe('the settings of a server', () => {
   it('refuse endless values at once', () => {
     const endless = '1 '.repeat(1 << 20);
     for (const [name] of [...idle, ...followed, ...fixed, ...tuned])
-      expect(set(name, endless), name).to.match(/^[a-z-]+: .{10,200}$/);
+      expect(set(name, endless), name).to.match(/^[a-z\d_-]+: .{10,200}$/);
   });
 });
