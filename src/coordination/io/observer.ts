@@ -46,6 +46,7 @@ import type { Leader } from './leader.ts';
 import { PROBE, type Probe, Probes } from './probes.ts';
 import { partsOf, ringText } from '../../common/text/phrase.ts';
 import type { SlotRules } from '../../common/slot-rules.ts';
+import { searchSections } from '../../redis/frontend/info/search-sections.ts';
 
 export class Observer {
   readonly #runner: CoordinatorRunner;
@@ -254,6 +255,7 @@ export class Observer {
         ),
       ),
       ...evictionSections(maxmemory, maxmemory.bytes > 0 ? sumOf('usedBytes') : undefined, sumOf),
+      ...searchSections(alive.flatMap(({ indexes }) => indexes ?? [])),
     ];
   }
 }

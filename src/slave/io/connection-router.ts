@@ -31,7 +31,7 @@ export class ConnectionRouter implements RespHandler {
   readonly #clients = new Map<RespConnection, RoutedClient>();
   #isDismissing = false;
   /** The totals of closed connections from other servers. */
-  readonly #ofClosed = { accepted: 0, read: 0, written: 0 };
+  readonly #ofClosed = { accepted: 0, read: 0, reads: 0, written: 0 };
 
   constructor(slave: RespHandler) {
     this.#slave = slave;
@@ -124,5 +124,6 @@ export class ConnectionRouter implements RespHandler {
 function addConnection(sum: ServersShare, { traffic }: RespConnection): void {
   sum.accepted += 1;
   sum.read += traffic.read;
+  sum.reads += traffic.reads;
   sum.written += traffic.written;
 }

@@ -6,6 +6,9 @@ import { dataBytesOf, KeyspaceStats } from '../serving/reads/keyspace-stats.ts';
 import { replicasOf, type State } from '../state.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
 import type { Replica } from '../replication/replica.ts';
+import { indexSummaryOf } from '../../common/message/index-summary.ts';
+import { searchSections } from '../../redis/frontend/info/search-sections.ts';
+import { indexReportsOf } from '../search/reports.ts';
 
 /** The figures that come from `ClientServer`. */
 export interface ClientStats {
@@ -72,6 +75,11 @@ export class SlaveInfo {
       count === 'leftoverRecords' ? leftoverRecordsOf(replicas) : host[count],
     );
     return [['Memory', [['used_memory_dataset', dataBytesOf(this.#owned)]]], ...sections];
+  }
+
+  /** The sections about this slave's own search indexes. */
+  get search(): readonly InfoSection[] {
+    return searchSections([indexSummaryOf(indexReportsOf(this.#state))]);
   }
 
   get #owned(): readonly Replica[] {

@@ -90,7 +90,10 @@ function furtherSections(dispatcher: SessionDeps, sessions: readonly Session[]):
         ['number_of_libraries', libraries.all.size],
       ],
     ],
-    ['Replication', [['repl_backlog_size', settings.shownOf('repl-backlog-size')]]],
+    [
+      'Replication',
+      [...replicationIds(dispatcher.clusterId), ['repl_backlog_size', settings.shownOf('repl-backlog-size')]],
+    ],
     [
       'Stats',
       [
@@ -100,6 +103,14 @@ function furtherSections(dispatcher: SessionDeps, sessions: readonly Session[]):
     ],
   ];
 }
+
+const REPLICATION_ID_DIGITS = 40;
+
+/** All servers of a cluster have one history of writes, which a failover continues. So its id is that of the cluster. */
+const replicationIds = (clusterId = ''): readonly InfoField[] => [
+  ['master_replid', clusterId.padEnd(REPLICATION_ID_DIGITS, '0')],
+  ['master_replid2', ''.padEnd(REPLICATION_ID_DIGITS, '0')],
+];
 
 const pauseFields = ({ leftMs, isForAll }: PauseState): readonly InfoField[] => [
   ['paused_reason', leftMs > 0 ? 'client_pause' : 'none'],

@@ -52,6 +52,8 @@ export interface ProcessFacts {
   /** Bytes read from and written to clients: the totals since startup, and the current rates. */
   readonly traffic: Traffic;
   readonly trafficPerSecond: Traffic;
+  /** How often bytes have arrived from clients. */
+  readonly reads: number;
   /** The socket implementation for clients: `epoll`, or `net` for Node's own. */
   readonly sockets: string;
   readonly memory: MemoryFacts;
@@ -233,6 +235,7 @@ const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
   ['instantaneous_ops_per_sec', facts.commandsPerSecond],
   ['total_net_input_bytes', facts.traffic.read],
   ['total_net_output_bytes', facts.traffic.written],
+  ['total_reads_processed', facts.reads],
   ['instantaneous_input_kbps', kibibytes(facts.trafficPerSecond.read)],
   ['instantaneous_output_kbps', kibibytes(facts.trafficPerSecond.written)],
   ['rejected_connections', facts.connectionsRejected],
@@ -255,6 +258,11 @@ const kibibytes = (bytes: number): string => (bytes / 1024).toFixed(2);
 
 const ALL_ARGS = new Set(['all', 'everything']);
 
+/** Whether a section is one of `search-sections.ts`. */
+export const isOfSearch = (title: string): boolean => title.startsWith('search_');
+
+const SEARCH_ARGS = ['search', 'modules', 'everything'];
+
 /** Sections that are printed only if requested by name, or with `all` or `everything`. */
 const SPECIAL = new Set(['commandstats', 'latencystats']);
 
@@ -266,9 +274,10 @@ export function renderInfo(sections: readonly InfoSection[], wanted: readonly st
   const args = new Set(wanted.map((arg) => arg.toLowerCase()));
   const isAll = [...args].some((arg) => ALL_ARGS.has(arg));
   const isDefault = args.size === 0 || args.has('default');
-  const isWanted = (name: string): boolean => args.has(name) || (isDefault && !SPECIAL.has(name));
+  const isImplied = (name: string): boolean =>
+    isOfSearch(name) ? SEARCH_ARGS.some((arg) => args.has(arg)) : isAll || (isDefault && !SPECIAL.has(name));
   return sections
-    .filter(([name]) => isAll || isWanted(name.toLowerCase()))
+    .filter(([name]) => args.has(name.toLowerCase()) || isImplied(name.toLowerCase()))
     .map(
       ([name, fields]) => `# ${name}\r\n${fields.map(([field, value]) => `${field}:${value}\r\n`).join('')}`,
     )

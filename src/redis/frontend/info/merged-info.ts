@@ -4,10 +4,10 @@
  * | source | fields |
  * | --- | --- |
  * | the sum over all servers | counters of clients, commands, errors and key accesses |
- * | the master | the rest of `Memory`, `Stats` and `CPU`, and `Keyspace` |
+ * | the master | the rest of `Memory`, `Stats` and `CPU`, `Keyspace`, and the sections of search |
  * | the server that received INFO | its process, its dumps, and values that are the same on every server |
  */
-import type { InfoField, InfoSection } from './info.ts';
+import { type InfoField, type InfoSection, isOfSearch } from './info.ts';
 
 /** The field of the `Piazza` section that says whether a server is the master. */
 export const IS_MASTER = 'is_master';
@@ -41,8 +41,11 @@ export function mergedInfo(
     const ofAll = all.map(({ sections }) => new Map(fieldsOf(sections, title)));
     if (LISTED.includes(title)) return [title, summedLists(ofAll)];
     // For `Keyspace`, the local replica is more accurate than a stale report from the master.
-    const isMasters = title === 'Keyspace' ? master?.isFresh === true : OF_MASTER.includes(title);
-    const base = isMasters && master !== undefined ? fieldsOf(master.sections, title) : fields;
+    const isMasters =
+      title === 'Keyspace' ? master?.isFresh === true : OF_MASTER.includes(title) || isOfSearch(title);
+    // A master of an earlier version lacks some sections.
+    const ofMaster = isMasters ? fieldsOf(master?.sections ?? own, title) : fields;
+    const base = ofMaster.length === 0 && isOfSearch(title) ? fields : ofMaster;
     return [title, base.map((field) => together(field, ofAll))];
   });
 }

@@ -3,7 +3,7 @@ import type { InfoSection } from './info.ts';
 
 /** The counters that must not really be zeroed, because code other than INFO relies on their totals since startup. */
 const COUNTS =
-  /^(keyspace_|expired_|evicted_|total_(net|connections|commands)_|rejected_|acl_|client_|eventloop_)/;
+  /^(keyspace_|expired_|evicted_|total_(net|connections|commands|reads)_|rejected_|acl_|client_|eventloop_)/;
 
 export class ResetCounts {
   readonly #atReset = new Map<string, number>();

@@ -9,7 +9,7 @@ import { keylessReply } from './server-commands.ts';
 import type { Client, RoleCommands } from './role.ts';
 import type { Session, SessionDeps } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
-import { noCluster } from './standalone.ts';
+import { needsCluster, noCluster } from './standalone.ts';
 
 type Server = SessionDeps & { readonly pubsub: PubSub };
 type Role = Pick<RoleCommands<Client>, 'clusterReply'>;
@@ -36,7 +36,7 @@ function replyInScript(
 ): Reply | undefined {
   if (isPublish(spec)) return deps.pubsub.receiversOf(messageIn(spec, args));
   if (spec.name === 'pubsub') return pubsubReply(args, deps.pubsub);
-  if (deps.standalone !== undefined && (spec.name === 'cluster' || spec.name === 'asking')) return noCluster;
+  if (deps.standalone !== undefined && needsCluster(spec.name, args)) return noCluster;
   if (spec.name === 'sentinel') return notFromScript;
   // A script's keyless commands read no other field of a session, and their changes to it are discarded.
   const connection = { isForReads: false, database: 0 } as Session;

@@ -7,6 +7,8 @@
 import type { Address } from '../../../common/address.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { type InfoField, type InfoSection, NO_BACKLOG } from '../info/info.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { isKeyword } from '../../resp/parse/keyword.ts';
 
 export interface Standalone {
   /** The client address of the server that owns the data; undefined if unknown. */
@@ -16,6 +18,11 @@ export interface Standalone {
 }
 
 export const noCluster = new Failure('ERR This instance has cluster support disabled');
+
+/** Whether one Redis answers the command with `noCluster`. As in Valkey, CLUSTER KEYSLOT works everywhere. */
+export const needsCluster = (name: string, [, subcommand = EMPTY]: readonly Buffer[]): boolean =>
+  name === 'asking' || (name === 'cluster' && !isKeyword(subcommand, 'keyslot'));
+
 export const readOnlyReplica = new Failure("READONLY You can't write against a read only replica.");
 
 const NOWHERE: Address = { host: '?', port: 0 };
@@ -75,7 +82,7 @@ export function standaloneInfo(
       ? [
           ...new Map([
             ...replicationOf(standalone, isForReads),
-            ...fields.filter(([name]) => name.startsWith('repl_')),
+            ...fields.filter(([name]) => /^(repl_|master_replid)/.test(name)),
           ]),
         ]
       : fields.map(changed),

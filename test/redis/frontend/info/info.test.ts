@@ -7,6 +7,7 @@ import {
   type ProcessFacts,
   renderInfo,
 } from '../../../../src/redis/frontend/info/info.ts';
+import { searchSections } from '../../../../src/redis/frontend/info/search-sections.ts';
 
 const facts: ProcessFacts = {
   version: '0.1.0',
@@ -26,6 +27,7 @@ const facts: ProcessFacts = {
   runId: 'a'.repeat(40),
   wallMs: 5_000,
   traffic: { read: 10, written: 20 },
+  reads: 3,
   trafficPerSecond: { read: 1_536, written: 0 },
   memory: { used: 3 << 20, resident: 6 << 20, peak: 7 << 20, ofMachine: 2 ** 34 },
   processor: { user: 1.5, system: 0.25 },
@@ -44,6 +46,21 @@ describe('INFO', () => {
       'uptime_in_seconds:90000',
       'uptime_in_days:1',
     ]);
+  });
+
+  it('has the sections of search only on request, as Redis 8 does', () => {
+    const summary = (ready: number) => ({
+      counts: { failed: 0, 'over-limit': 0, building: 1, ready },
+      bytes: 5,
+      listed: [],
+    });
+    const sections = infoSections(facts, searchSections([summary(2), summary(1)]));
+    for (const name of ['SEARCH', 'modules', 'everything'])
+      expect(renderInfo(sections, [name]))
+        .to.include('search_number_of_indexes:3')
+        .and.include('search_used_memory_indexes:10');
+    for (const wanted of [[], ['all']]) expect(renderInfo(sections, wanted)).not.to.include('search_');
+    expect(renderInfo(sections, ['search'])).not.to.include('# Modules');
   });
 
   it('has what exporters, dashboards and libraries read, as numbers where they want numbers', () => {

@@ -42,7 +42,7 @@ import { DispatchBatch, restartTiming } from './batch.ts';
 import { CommandLogs, NO_ARGS } from './command-logs.ts';
 import type { Dismiss, Handler } from './handler.ts';
 import { ConnectionOutput } from './connection-output.ts';
-import { type Arrival, OpenCommands, requestLimitsOf, type Traffic, type Work } from './shared.ts';
+import { type Arrival, countRead, OpenCommands, requestLimitsOf, type Traffic, type Work } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import type { SuspendedCommand } from '../../../resp/suspension/suspended-command.ts';
 
@@ -112,7 +112,7 @@ export class RespConnection implements Holder {
   /** The bytes that the handler holds for this client between commands, such as a queued transaction. */
   keptBytes = 0;
   #gathered = 0;
-  #readBytes = 0;
+  readonly #received = { read: 0, reads: 0 };
   /** Whether the socket is not read because there is no room for more commands. */
   #stalled = false;
   /** Whether the client has ended its side of the connection. */
@@ -143,7 +143,7 @@ export class RespConnection implements Holder {
   }
 
   get traffic(): Traffic {
-    return { read: this.#readBytes, written: this.#output.writtenBytes };
+    return { written: this.#output.writtenBytes, ...this.#received };
   }
 
   /** The number of deferred commands without a reply. */
@@ -380,8 +380,8 @@ export class RespConnection implements Holder {
   }
 
   #onReceived(input: Input): void {
-    this.#deps.traffic.read += input.end - input.at;
-    this.#readBytes += input.end - input.at;
+    countRead(this.#deps.traffic, input.end - input.at);
+    countRead(this.#received, input.end - input.at);
     if (this.#stage !== 'open') return;
     this.#takeInPlace(input);
     this.#answerInPlace(input);

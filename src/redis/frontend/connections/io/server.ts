@@ -282,7 +282,7 @@ class Clients {
   readonly #nextId: () => number;
   accepted = 0;
   rejected = 0;
-  readonly traffic: Traffic = { read: 0, written: 0 };
+  readonly traffic: Traffic = { read: 0, reads: 0, written: 0 };
   #emptied: () => void = () => undefined;
 
   constructor(limits: RespLimits, { handler, latencies, encryption, log, nextId }: RespServerOptions) {

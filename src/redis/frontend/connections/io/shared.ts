@@ -45,7 +45,14 @@ export interface Arrival {
 /** The bytes read and written for all clients since the start. With TLS, the plaintext is counted. */
 export interface Traffic {
   read: number;
+  /** How often bytes have arrived. */
+  reads: number;
   written: number;
+}
+
+export function countRead(traffic: Omit<Traffic, 'written'>, bytes: number): void {
+  traffic.read += bytes;
+  traffic.reads += 1;
 }
 
 export type Work = () => void;

@@ -28,13 +28,13 @@ const NO_CLIENTS = {
   accepted: 0,
   rejected: 0,
   dismissals: { evicted: 0, overLimit: 0, overInputLimit: 0 },
-  traffic: { read: 0, written: 0 },
+  traffic: { read: 0, reads: 0, written: 0 },
 };
 
 /** The part of the connection and traffic counts that is due to other servers rather than clients. */
-export type ServersShare = Record<'accepted' | keyof Traffic, number>;
+export type ServersShare = Record<'accepted' | 'reads' | keyof Traffic, number>;
 
-const NO_SHARE: ServersShare = { accepted: 0, read: 0, written: 0 };
+const NO_SHARE: ServersShare = { accepted: 0, read: 0, reads: 0, written: 0 };
 
 /** Commands and traffic, either as totals since startup or as rates per second. */
 interface Counts extends Traffic {
@@ -87,6 +87,7 @@ export class ProcessInfo {
       commandsPerSecond: Math.round(commands),
       traffic,
       trafficPerSecond,
+      reads: all.reads - leftOut.reads,
       memory: {
         ...heapStats(),
         atStart: this.#usedAtStart,
