@@ -131,6 +131,8 @@ const FEATURE_VERSIONS = {
   'time-series': 15,
   /** The schema of a search index may have SVS-VAMANA, INT8 and UINT8. */
   'redis-8-vectors': 15,
+  /** Owners report overwritten keys, changed types and the fields of hashes. Earlier servers would pass on nonsense. */
+  'redis-8-events': 15,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

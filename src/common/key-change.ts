@@ -38,3 +38,38 @@ const NO_WRITES = /^(?:xgroup-|xsetid$|keymiss$|ran$|read$|waits$)/;
 /** Whether caches must drop the key. */
 export const isModification = ({ events }: KeyChange): boolean =>
   events.some((event) => !NO_WRITES.test(event));
+
+/** A pseudo-event that begins with this has the hash fields of the event before it, in base64 and between commas. */
+const FIELDS = '#';
+
+/**
+ * The limit for the messages about one event's fields, if each field gets its own. Beyond it, only the key is
+ * reported, so that one command cannot flood the links and the subscribers.
+ */
+const FIELD_MESSAGES_BYTES_MAX = 16 << 20;
+const MESSAGE_BYTES = 64;
+
+export const FIELDS_MAX = FIELD_MESSAGES_BYTES_MAX / MESSAGE_BYTES;
+
+/** The change, with these fields behind each of its events that `fieldsOf` knows. */
+export const withFields = (
+  change: KeyChange,
+  fieldsOf: (event: string) => readonly Buffer[] | undefined,
+): KeyChange => ({
+  ...change,
+  events: change.events.flatMap((event) => [event, ...fieldsEventOf(change.key, fieldsOf(event) ?? [])]),
+});
+
+function fieldsEventOf(key: Key, fields: readonly Buffer[]): readonly string[] {
+  const bytes = fields.reduce((sum, { length }) => sum + MESSAGE_BYTES + key.length + length, 0);
+  if (bytes === 0 || bytes > FIELD_MESSAGES_BYTES_MAX) return [];
+  return [FIELDS + fields.map((field) => field.toString('base64')).join()];
+}
+
+export const isFieldsEvent = (event: string): boolean => event.startsWith(FIELDS);
+
+export const fieldsIn = (event: string): readonly Buffer[] =>
+  event
+    .slice(FIELDS.length)
+    .split(',')
+    .map((text) => Buffer.from(text, 'base64'));

@@ -24,6 +24,7 @@ import { type State, URGENT_TICK_MS } from './state.ts';
 import { costOfKey, expiredKeys, nextExpiryOf } from './tables/expired.ts';
 import { LONG_AGO, pageKey } from '../redis/keyspace/pages/write-set-pages.ts';
 import type { TableStore } from '../storage/table-store.ts';
+import { areFieldsNamed } from './serving/notifications/command-notifications.ts';
 
 /** The most keys that one sweep removes. That takes some milliseconds. */
 const BUDGET = 2_048;
@@ -140,7 +141,7 @@ function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget
   for (const note of keys.filter(isFieldNote)) {
     if (cost >= budget) break;
     const part = new WriteSet(pendingEntry.readView);
-    cost += removeFields(part, note, budget - cost);
+    cost += removeFields(part, note, budget - cost, areFieldsNamed(host.notifications, part));
     batch.add(pendingEntry, part, []);
   }
   sweep.logged.set(replica.partition, batch.seqOf(pendingEntry));

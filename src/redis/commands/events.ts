@@ -1,7 +1,7 @@
 /** The events in keyspace notifications: the names that Redis gives to what a command does to a key. */
 import { noteWork } from '../../common/memory/drawing.ts';
 import { isHidden, nameOf } from '../../common/ids.ts';
-import type { KeyChange } from '../../common/key-change.ts';
+import { type KeyChange, withFields } from '../../common/key-change.ts';
 import type { Effect } from '../keyspace/write-set.ts';
 import { NEVER } from '../keyspace/time.ts';
 import { commandOf, type CommandSpec } from './registry.ts';
@@ -16,7 +16,8 @@ export const expired = ({ key }: Effect): KeyChange => ({ key, events: EXPIRED }
 const EMPTIED: readonly string[] = ['hexpired', 'del'];
 
 /** The change of a hash that was deleted because its last field had expired. */
-export const emptied = ({ key }: Effect): KeyChange => ({ key, events: EMPTIED });
+export const emptied = ({ key }: Effect, fields: readonly Buffer[] = []): KeyChange =>
+  withFields({ key, events: EMPTIED }, (event) => (event === 'hexpired' ? fields : undefined));
 
 export const evicted = ({ key }: Effect): KeyChange => ({ key, events: EVICTED });
 

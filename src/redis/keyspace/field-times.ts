@@ -25,7 +25,7 @@ const WITH_TIMES = { code: HASH_CODE, layout: TIMED_PAIRS, hasTimes: true } as c
 const WITHOUT_TIMES = { code: HASH_CODE, layout: PAIRS };
 
 /** Decodes a record that has times. Returns undefined if it is damaged, or comes from a later version. */
-const timedFieldsIn = (record: Buffer): RecordContents | undefined =>
+export const timedFieldsIn = (record: Buffer): RecordContents | undefined =>
   record[0] === HASH_CODE && hasKnownForm(record) ? decodeContents(TIMED_PAIRS, record) : undefined;
 
 export const isTimed = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'value'>): boolean =>

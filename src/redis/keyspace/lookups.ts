@@ -7,6 +7,8 @@
 import type { Key } from '../../common/ids.ts';
 import type { Mark } from '../../common/mark.ts';
 import type { Instant } from '../../common/time.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import type { Entry } from './entry.ts';
 
 /**
  * The LFU counter of a new key, high enough to survive the next eviction, and the counter's maximum. Both are as in
@@ -45,6 +47,9 @@ export interface Interest {
   /** Whether the keyspace events `keymiss` and `new` are wanted. */
   readonly wantsMisses: boolean;
   readonly wantsNew: boolean;
+  /** Whether `overwritten` or `type_changed` is wanted, and whether the fields of hashes are. */
+  readonly wantsOverwrites?: boolean;
+  readonly wantsFields?: boolean;
 }
 
 interface LookupsDeps {
@@ -67,6 +72,8 @@ export class Lookups {
   /** Whether a read with BLOCK found no data. Its client will then block, unless it is in a transaction or script. */
   wouldBlock = false;
   #missed: Key[] | undefined;
+  #former: KeyMap<Entry | undefined> | undefined;
+  #fields: Map<string, readonly Buffer[]> | undefined;
   readonly #deps: LookupsDeps;
   #lookupMode = UNNOTICED;
   #countsLeft = 0;
@@ -92,9 +99,28 @@ export class Lookups {
     return this.#missed ?? [];
   }
 
+  /** What a stored key held before the current command replaced or deleted it, if overwrites are wanted. */
+  formerAt(key: Key): Entry | undefined {
+    return this.#former?.get(key);
+  }
+
+  noteFormer(key: Key, entry: Entry | undefined): void {
+    this.#former ??= new KeyMap();
+    if (!this.#former.has(key)) this.#former.set(key, entry);
+  }
+
+  /** The hash fields that each event of the current command is about, if fields are wanted. */
+  get fields(): ReadonlyMap<string, readonly Buffer[]> | undefined {
+    return this.#fields;
+  }
+
+  noteFields(event: string, fieldsOf: () => readonly Buffer[]): void {
+    if (this.#deps.interest?.wantsFields === true) (this.#fields ??= new Map()).set(event, fieldsOf());
+  }
+
   /** Must be called at the start of each command. */
   begin(lookupMode: LookupMode): void {
-    this.#missed = undefined;
+    this.#missed = this.#former = this.#fields = undefined;
     this.#lookupMode = lookupMode;
     this.#countsLeft = lookupMode.counted;
     this.#last = this.#beforeLast = undefined;

@@ -349,9 +349,14 @@ export class WriteSet implements Data, ReadView {
   /** Prepares for a new value at this name, and returns its stored key. */
   #overwritten(name: Key): Key {
     const key = this.keyOf(name);
-    this.#workspace.close(key);
+    this.#close(key);
     this.lookups?.put(key);
     return key;
+  }
+
+  #close(key: Key): void {
+    if (this.lookups?.interest?.wantsOverwrites === true) this.lookups.noteFormer(key, this.find(key));
+    this.#workspace.close(key);
   }
 
   /** Saves a paged value that was changed or created without `open`, and puts it at the key. */
@@ -365,7 +370,7 @@ export class WriteSet implements Data, ReadView {
   delete(name: Key): boolean {
     const key = this.keyOf(name);
     const isThere = this.find(key) !== undefined;
-    this.#workspace.close(key);
+    this.#close(key);
     if (isThere) this.#workspace.add({ kind: 'delete', key });
     return isThere;
   }

@@ -57,13 +57,19 @@ export const savePoints: Reader = (bytes) => {
 /** The keyspace event classes that the flag `A` stands for, in the order in which Redis shows them. */
 const ALL_EVENTS = 'g$lshzxetd';
 
-/** Parses `notify-keyspace-events`, and normalises the order of its flags: `KEA` becomes `AKE`. */
+/** The classes that `A` leaves out, and the kinds of channels. */
+const OTHER_FLAGS = 'nocKEmSTIV';
+
+/**
+ * Parses `notify-keyspace-events`, and normalises the order of its flags: `KEA` becomes `AKE`. The class `a` is dropped,
+ * because it is that of arrays, which Piazza lacks. The error is Valkey's.
+ */
 export const events: Reader = (bytes) => {
   const letters = new Set(bytes.toString('latin1'));
-  if ([...letters].some((letter) => !`A${ALL_EVENTS}KEmn`.includes(letter)))
+  if ([...letters].some((letter) => !`Aa${ALL_EVENTS}${OTHER_FLAGS}`.includes(letter)))
     return { why: "Invalid event class character. Use 'Ag$lshzxeKEtmdn'." };
   const chosen = (among: string): string =>
     among.replaceAll(/./g, (letter) => (letters.has(letter) ? letter : ''));
   const hasAll = letters.has('A') || chosen(ALL_EVENTS) === ALL_EVENTS;
-  return { value: `${hasAll ? 'A' : chosen(ALL_EVENTS)}${chosen('nKEm')}` };
+  return { value: `${hasAll ? 'A' : chosen(ALL_EVENTS)}${chosen(OTHER_FLAGS)}` };
 };

@@ -21,7 +21,7 @@ import { builtInModuleOf } from './modules.ts';
 import { passedOver, refused } from './other-directives.ts';
 import type { Reader } from '../../redis/settings/setting-values.ts';
 import { tunedReaderOf } from '../../redis/settings/settings.ts';
-import { EVENTS, tuned } from '../../redis/settings/tuning.ts';
+import { tuned } from '../../redis/settings/tuning.ts';
 import { isRedisName, readerOf, type RedisName, redisNames } from './redis-settings.ts';
 import { levelOf } from '../../redis/settings/loglevel.ts';
 
@@ -159,20 +159,11 @@ function takeSetting(classified: Classified, directive: Directive, name: RedisNa
 
 function takeTuned(classified: Classified, directive: Directive, read: Reader): Complaint | undefined {
   if (directive.args.length === 0 || hasComment(directive)) return wrongCount(directive);
-  const value = valueOf(directive);
-  const isEvents = directive.name === EVENTS;
-  const missing = isEvents ? MISSING_EVENTS.exec(value)?.[0] : undefined;
-  if (missing !== undefined)
-    return complaintAbout(directive, `not supported: Piazza sends no events of the class ${missing}`);
-  // The class `a` is that of arrays, which Piazza lacks, so no event is missed.
-  const found = read(Buffer.from(isEvents ? value.replaceAll('a', '') : value));
+  const found = read(Buffer.from(valueOf(directive)));
   if ('why' in found) return complaintAbout(directive, found.why);
   classified.tuned.push([directive.name, found.value]);
   return undefined;
 }
-
-/** The classes of Redis 8 for overwritten keys, changed types, and the fields of hashes. */
-const MISSING_EVENTS = /[ocSTIV]/;
 
 /** Merges a `save` line with the earlier ones. Save points are cumulative, and `save ""` clears them. */
 function withEarlierPoints(classified: Classified, directive: Directive): Directive {

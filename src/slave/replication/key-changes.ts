@@ -38,6 +38,9 @@ export class Notifications {
   isOfFollowers = true;
   /** `notify-keyspace-events` */
   events = '';
+  /** Whether `events` has the classes for overwritten keys, and those for the fields of hashes. */
+  wantsOverwrites = false;
+  wantsFields = false;
   /** Changes in entries that are not committed yet, in order. */
   readonly #drafted = new Map<Partition, Drafted[]>();
   #told: KeyChange[] = [];
@@ -104,6 +107,8 @@ export function notificationsFor(
   const notifications = before ?? new Notifications();
   notifications.isOfFollowers = wanted === 'all';
   notifications.events = events;
+  notifications.wantsOverwrites = /[oc]/.test(events);
+  notifications.wantsFields = /[STIV]/.test(events);
   return notifications;
 }
 

@@ -96,8 +96,10 @@ describe('the setup of piazza-server', () => {
       expect(complaints('bind ""')).to.include('bind: needs a value');
     });
 
-    it('refuses classes of events that only Redis 8 sends', () => {
-      expect(complaints('notify-keyspace-events KEAo')).to.include('no events of the class o');
+    it('takes the classes of events that only Redis 8 sends', () => {
+      expect(setup('notify-keyspace-events TKEAo').tuned).to.deep.equal([
+        ['notify-keyspace-events', 'AoKET'],
+      ]);
       expect(setup('notify-keyspace-events KEAa').tuned).to.deep.equal([['notify-keyspace-events', 'AKE']]);
     });
 

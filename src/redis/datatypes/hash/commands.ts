@@ -30,14 +30,19 @@ const fieldNotAFloat = new Failure('ERR hash value is not a float');
 const hashOf = (args: readonly Buffer[], data: Data): Hash | TimedHash =>
   withTimes(data.open(key(argument(args, 1)), Hash), data);
 
-/** If the command has replaced expired fields, emits `hexpired` before the command's own keyspace event. */
-function tellExpired(
+/**
+ * Notes the fields that a command has set. If it has replaced expired fields, emits `hexpired` before its own keyspace
+ * event.
+ */
+function tellFields(
   args: readonly Buffer[],
   writeSet: WriteSet,
   hash: Hash | TimedHash,
   event: string,
 ): void {
+  writeSet.lookups?.noteFields(event, () => args.filter((_, at) => at > 0 && at % 2 === 0));
   if (!(hash instanceof TimedHash) || hash.expired === 0) return;
+  writeSet.lookups?.noteFields('hexpired', () => hash.expiredNames);
   writeSet.tell(key(argument(args, 1)), ['hexpired', event]);
   writeSet.expiredFields += hash.expired;
 }
@@ -111,7 +116,7 @@ function set(args: readonly Buffer[], writeSet: WriteSet, command: string): numb
   if (hash instanceof Hash) hash.expect(args.length / 2 - 1);
   for (let index = 2; index < args.length; index += 2)
     hash.set(argument(args, index), argument(args, index + 1));
-  tellExpired(args, writeSet, hash, 'hset');
+  tellFields(args, writeSet, hash, 'hset');
   return hash.size - size;
 }
 
@@ -127,13 +132,15 @@ const hsetnx: Write = (args, writeSet) => {
   const field = argument(args, 2);
   if (hash.get(field) !== undefined) return 0;
   hash.set(field, argument(args, 3));
-  tellExpired(args, writeSet, hash, 'hset');
+  tellFields(args, writeSet, hash, 'hset');
   return 1;
 };
 
 const hdel: Write = (args, writeSet) => {
   const hash = hashOf(args, writeSet);
-  return args.slice(2).filter((field) => hash.delete(field)).length;
+  const deleted = args.slice(2).filter((field) => hash.delete(field));
+  writeSet.lookups?.noteFields('hdel', () => deleted);
+  return deleted.length;
 };
 
 const hincrby: Write = (args, writeSet) => {
@@ -147,7 +154,7 @@ const hincrby: Write = (args, writeSet) => {
   const sum = add(count, step);
   if (sum === undefined) return sumOverflows;
   hash.update(field, Buffer.from(sum.toString(), 'latin1'));
-  tellExpired(args, writeSet, hash, 'hincrby');
+  tellFields(args, writeSet, hash, 'hincrby');
   return sum;
 };
 
@@ -164,7 +171,7 @@ const hincrbyfloat: Write = (args, writeSet): Reply => {
   if (sum === undefined) return sumNotFinite;
   const value = Buffer.from(formatLongDouble(sum), 'latin1');
   hash.update(field, value);
-  tellExpired(args, writeSet, hash, 'hincrbyfloat');
+  tellFields(args, writeSet, hash, 'hincrbyfloat');
   return value;
 };
 

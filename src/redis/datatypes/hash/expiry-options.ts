@@ -25,11 +25,11 @@ interface Syntax<Options> {
   readonly from: number;
   /** The number of arguments per field: 1 for a name, 2 for a name and a value. */
   readonly width: number;
-  /** Parses the options. It is passed the arguments before FIELDS. */
+  /** Parses the options. It is passed the command without `FIELDS count field …`. */
   readonly optionsOf: (args: readonly Buffer[]) => Options | Failure;
 }
 
-/** Parses a command that has options before `FIELDS count field …`. */
+/** Parses a command that has options before `FIELDS count field …`, or, as Redis 8 allows, after the fields. */
 export function optionsAndFieldsOf<Options>(
   args: readonly Buffer[],
   { from, width, optionsOf }: Syntax<Options>,
@@ -39,7 +39,12 @@ export function optionsAndFieldsOf<Options>(
   const options = optionsOf(args.slice(0, at));
   if (options instanceof Failure) return options;
   const fieldArgs = countedAt(args, at + 1, width, wrongCount);
-  return fieldArgs instanceof Failure ? fieldArgs : { options, args: fieldArgs };
+  if (!(fieldArgs instanceof Failure)) return { options, args: fieldArgs };
+  // What follows the fields must be valid options. Otherwise the count is wrong, as in Valkey.
+  const end = at + 2 + width * Number(integerOf(argument(args, at + 1)) ?? 0);
+  if (end <= at + 2 || end >= args.length) return fieldArgs;
+  const all = optionsOf(args.slice(0, at).concat(args.slice(end)));
+  return all instanceof Failure ? fieldArgs : { options: all, args: args.slice(at + 2, end) };
 }
 
 function countedAt(

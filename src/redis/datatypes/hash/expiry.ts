@@ -7,7 +7,6 @@ import { type Key, key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { syntaxError } from '../../resp/errors.ts';
-import { isKeyword } from '../../resp/parse/keyword.ts';
 import { repliesTo } from '../../keyspace/reply-size.ts';
 import { read, type Row, write } from '../row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
@@ -44,7 +43,7 @@ function checkFeatureVersion(writeSet: WriteSet): void {
 /** Sets the expiry time of an existing field. Returns true if the time has passed, which deletes the field. */
 function expire(hash: TimedHash, field: Buffer, instant: number, { expiredUpTo }: WriteSet): boolean {
   if (instant > expiredUpTo) hash.setTime(field, instant);
-  else if (hash.delete(field)) hash.expired += 1;
+  else if (hash.delete(field)) hash.noteExpired(field);
   return instant <= expiredUpTo;
 }
 
@@ -61,6 +60,7 @@ function persist(hash: TimedHash, field: Buffer): boolean {
  */
 function tellExpired(args: readonly Buffer[], writeSet: WriteSet, hash: TimedHash): void {
   if (hash.expired === 0) return;
+  writeSet.lookups?.noteFields('hexpired', () => hash.expiredNames);
   writeSet.tell(nameIn(args), hash.size === 0 ? ['hexpired', 'del'] : ['hexpired']);
   writeSet.expiredFields += hash.expired;
 }
@@ -80,6 +80,7 @@ const expiring =
       if (!allHold(parsed.options, time, instant)) return NOT_MET;
       return expire(hash, field, instant, writeSet) ? DELETED : CHANGED;
     });
+    writeSet.lookups?.noteFields('hexpire', () => parsed.args.filter((_, at) => replies[at] === CHANGED));
     tellExpired(args, writeSet, hash);
     return replies;
   };
@@ -104,10 +105,12 @@ const hpersist: Write = (args, writeSet) => {
   const fields = fieldsOf(args);
   if (fields instanceof Failure) return fields;
   const hash = hashOf(args, writeSet);
-  return fields.map((field) => {
+  const replies = fields.map((field) => {
     if (hash.timeOf(field) === undefined) return ABSENT;
     return persist(hash, field) ? CHANGED : FOR_EVER;
   });
+  writeSet.lookups?.noteFields('hpersist', () => fields.filter((_, at) => replies[at] === CHANGED));
+  return replies;
 };
 
 /** The instant that an expiry option names, or undefined if it names none. */
@@ -132,8 +135,10 @@ function valuesOf(hash: TimedHash, fields: readonly Buffer[], isTaken: boolean):
   });
 }
 
+const HGETEX = { from: 2, width: 1, optionsOf: getexOptionsOf };
+
 const hgetex: Write = (args, writeSet) => {
-  const parsed = optionsAndFieldsOf(args, { from: 2, width: 1, optionsOf: getexOptionsOf });
+  const parsed = optionsAndFieldsOf(args, HGETEX);
   if (parsed instanceof Failure) return parsed;
   const { options, args: fields } = parsed;
   const hash = hashOf(args, writeSet);
@@ -141,25 +146,30 @@ const hgetex: Write = (args, writeSet) => {
   if (instant instanceof Failure) return instant;
   const values = valuesOf(hash, fields, instant !== undefined && instant <= writeSet.expiredUpTo);
   if (values instanceof Failure) return values;
-  for (const field of fields) {
-    if (options.expiry === 'persist') persist(hash, field);
-    else if (instant !== undefined && hash.timeOf(field) !== undefined)
-      expire(hash, field, instant, writeSet);
-  }
+  const changed = fields.filter((field) => {
+    if (options.expiry === 'persist') return persist(hash, field);
+    return (
+      instant !== undefined && hash.timeOf(field) !== undefined && !expire(hash, field, instant, writeSet)
+    );
+  });
+  writeSet.lookups?.noteFields(options.expiry === 'persist' ? 'hpersist' : 'hexpire', () => changed);
   tellExpired(args, writeSet, hash);
   return values;
 };
 
-/** The keyspace event of HGETEX. If PERSIST is given, it is always the argument after the key. */
-const hgetexEvent = (args: readonly Buffer[]): string =>
-  isKeyword(argument(args, 2), 'persist') ? 'hpersist' : 'hexpire';
+function hgetexEvent(args: readonly Buffer[]): string {
+  const parsed = optionsAndFieldsOf(args, HGETEX);
+  return !(parsed instanceof Failure) && parsed.options.expiry === 'persist' ? 'hpersist' : 'hexpire';
+}
 
 const hgetdel: Write = (args, writeSet) => {
   const fields = fieldsOf(args);
   if (fields instanceof Failure) return fields;
   const hash = hashOf(args, writeSet);
   const values = valuesOf(hash, fields, true);
-  if (!(values instanceof Failure)) for (const field of fields) hash.delete(field);
+  if (values instanceof Failure) return values;
+  const deleted = fields.filter((field) => hash.delete(field));
+  writeSet.lookups?.noteFields('hdel', () => deleted);
   return values;
 };
 
@@ -180,10 +190,17 @@ const hsetex: Write = (args, writeSet) => {
     else if (options.expiry === 'keepttl') hash.update(field, value);
     else hash.set(field, value, instant);
   }
+  noteSetFields(writeSet, fields, isOver ? fields : hash.expiredNames);
   writeSet.tell(nameIn(args), hsetexEvents(hash, instant !== undefined, isOver));
   writeSet.expiredFields += hash.expired + (isOver ? fields.length : 0);
   return 1;
 };
+
+function noteSetFields({ lookups }: WriteSet, set: readonly Buffer[], expired: readonly Buffer[]): void {
+  lookups?.noteFields('hset', () => set);
+  lookups?.noteFields('hexpire', () => set);
+  lookups?.noteFields('hexpired', () => expired);
+}
 
 const maySet = (hash: TimedHash, field: Buffer, { onFields }: SetOptions): boolean =>
   onFields === undefined || (hash.timeOf(field) === undefined) === (onFields === 'fnx');

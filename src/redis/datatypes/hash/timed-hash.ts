@@ -35,6 +35,8 @@ export const withTimes = (hash: Hash, data: Data): Hash | TimedHash =>
 export class TimedHash {
   /** The number of expired fields that were removed or replaced through this object. */
   expired = 0;
+  /** The names of those fields, except for the ones that were removed with the last live field. */
+  readonly expiredNames: Buffer[] = [];
   readonly #stored: Hash;
   readonly #storage: CollectionStorage;
   readonly #data: Pick<Data, 'expiredUpTo' | 'replyPart' | 'noteLapse'>;
@@ -82,9 +84,15 @@ export class TimedHash {
    * Sets a field and its expiry time, which must be in the future. Without `time`, any earlier expiry time is removed.
    */
   set(field: Buffer, value: Buffer, time = NEVER): void {
-    if (this.#isPast(this.#times.timeOf(field))) this.expired += 1;
+    if (this.#isPast(this.#times.timeOf(field))) this.noteExpired(field);
     this.#stored.set(field, value);
     this.setTime(field, time);
+  }
+
+  noteExpired(field: Buffer): void {
+    this.expired += 1;
+    // The name may be a part of the stored record, which changes.
+    this.expiredNames.push(Buffer.from(field));
   }
 
   /** Sets a field, and keeps its expiry time. */
@@ -121,8 +129,8 @@ export class TimedHash {
       for (const field of fields) {
         const bytes = field.length + (this.#stored.get(field)?.length ?? 0);
         cost += (areScattered ? SCATTERED_FIELD_COST : FIELD_COST) + Math.floor(bytes / COST_BYTES);
+        this.noteExpired(field);
         this.#remove(field);
-        this.expired += 1;
         if (cost >= budget) break;
       }
     }

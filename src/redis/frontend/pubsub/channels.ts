@@ -58,6 +58,9 @@ const NOTHING = new TextSet();
 const KEYSPACE = '__keyspace@';
 const KEYEVENT = '__keyevent@';
 
+/** With those, the beginning of the channels for the fields of hashes (`event-messages.ts`). */
+const BEGINNINGS = [KEYSPACE, KEYEVENT, '__subkey'];
+
 /** The prefixes of a database's keyspace and keyevent channels. */
 export const keyspaceOf = (database: number): Buffer => Buffer.from(`${KEYSPACE}${database}__:`);
 export const keyeventOf = (database: number): Buffer => Buffer.from(`${KEYEVENT}${database}__:`);
@@ -71,8 +74,8 @@ const PATTERN_MAX = 64;
 /** Whether a subscription to this name or pattern may receive changes of keys. */
 export function isAboutKeys(kind: Listening, name: string): boolean {
   if (kind === 'shard') return false;
-  if (kind === 'channel') return name.startsWith(KEYSPACE) || name.startsWith(KEYEVENT);
-  return name.length > PATTERN_MAX || [KEYSPACE, KEYEVENT].some((start) => matchesBeginning(name, start));
+  if (kind === 'channel') return BEGINNINGS.some((start) => name.startsWith(start));
+  return name.length > PATTERN_MAX || BEGINNINGS.some((start) => matchesBeginning(name, start));
 }
 
 /** Whether the pattern can match a text that starts with `start`, in which case a prefix of it matches `start`. */
@@ -180,11 +183,11 @@ export class Channels<L extends Listener = Listener> {
   }
 }
 
-const NOTIFICATION = /^__key(?:space|event)@(\d+)__:/;
+const NOTIFICATION = /^__(?:(?:sub)?key(?:space|event)|subkeyspace(?:item|event))@(\d+)__:/;
 
 /** The database of a keyspace notification channel; undefined for any other channel. */
 function databaseToldIn(channel: string): number | undefined {
-  const digits = channel.startsWith('__key') ? NOTIFICATION.exec(channel)?.[1] : undefined;
+  const digits = channel.startsWith('__') ? NOTIFICATION.exec(channel)?.[1] : undefined;
   return digits === undefined ? undefined : Number(digits);
 }
 

@@ -6,6 +6,8 @@ import { DATA_TYPES } from '../../datatypes/table.ts';
 const classes: readonly EventClass[] = [
   { letter: 'n', names: /^new$/ },
   { letter: 'm', names: /^keymiss$/ },
+  { letter: 'o', names: /^overwritten$/ },
+  { letter: 'c', names: /^type_changed$/ },
   { letter: 'x', names: /^expired$/ },
   { letter: 'e', names: /^evicted$/ },
   ...DATA_TYPES.map(({ events }) => events),
@@ -13,8 +15,8 @@ const classes: readonly EventClass[] = [
 
 const classOf = (event: string): string => classes.find(({ names }) => names.test(event))?.letter ?? 'g';
 
-/** `wanted` is the normalised setting, in which `A` stands for all classes except `n` and `m`. */
+/** `wanted` is the normalised setting, in which `A` stands for all classes except `n`, `m`, `o` and `c`. */
 export function isWanted(wanted: string, event: string): boolean {
   const letter = classOf(event);
-  return wanted.includes(letter) || (wanted.includes('A') && letter !== 'n' && letter !== 'm');
+  return wanted.includes(letter) || (wanted.includes('A') && !'nmoc'.includes(letter));
 }

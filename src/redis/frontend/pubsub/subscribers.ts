@@ -13,16 +13,15 @@ import { isSwap } from '../../keyspace/database-map.ts';
 import { mayHear } from '../../acl/permission.ts';
 import type { User } from '../../keyspace/rights.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { databaseOf, keyBytes } from '../../../common/ids.ts';
 import { isReport, type KeyChange } from '../../../common/key-change.ts';
 import type { Mark } from '../../../common/mark.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, OK, Push, type Reply } from '../../../common/reply.ts';
 import { encodeReply } from '../../resp/writer.ts';
-import { Channels, isAboutKeys, keyeventOf, keyspaceOf } from './channels.ts';
+import { Channels, isAboutKeys } from './channels.ts';
 import { echoing } from '../../resp/errors.ts';
 import type { Subscriber } from './early-subscription.ts';
-import { isWanted } from './event-classes.ts';
+import { messagesOf } from './event-messages.ts';
 import type { InfoSection } from '../info/info.ts';
 import { Monitors } from '../client/monitors.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
@@ -259,23 +258,9 @@ export class Subscribers implements SubscriberSet {
   #notify(changes: readonly KeyChange[]): void {
     const set = this.#deps.wantedEvents();
     const [wanted, literalMin] = set === undefined ? [UNSET.wanted, UNSET.beginning.length] : [set, 0];
-    for (const { key, events } of changes) {
+    for (const change of changes) {
       noteProgress();
-      const name = keyBytes(key);
-      const toKeyspace = keyspaceOf(databaseOf(key));
-      const toKeyevent = keyeventOf(databaseOf(key));
-      for (const event of events.filter((each) => isWanted(wanted, each)).map((arg) => Buffer.from(arg))) {
-        if (wanted.includes('K'))
-          this.deliver(
-            { isShard: false, channel: Buffer.concat([toKeyspace, name]), payload: event },
-            literalMin,
-          );
-        if (wanted.includes('E'))
-          this.deliver(
-            { isShard: false, channel: Buffer.concat([toKeyevent, event]), payload: name },
-            literalMin,
-          );
-      }
+      for (const message of messagesOf(change, wanted)) this.deliver(message, literalMin);
     }
   }
 

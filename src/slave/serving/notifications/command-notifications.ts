@@ -23,8 +23,16 @@ export function interestIn(
   if (notifications === undefined) return undefined;
   const wantsMisses = notifications.events.includes('m');
   const wantsNew = notifications.events.includes('n');
-  if (mark === undefined && !wantsMisses && !wantsNew) return undefined;
-  return { mark, isTracked: mark !== undefined && isTracked(mark), wantsMisses, wantsNew };
+  const { wantsOverwrites, wantsFields } = notifications;
+  if (mark === undefined && !wantsMisses && !wantsNew && !wantsOverwrites && !wantsFields) return undefined;
+  return {
+    mark,
+    isTracked: mark !== undefined && isTracked(mark),
+    wantsMisses,
+    wantsNew,
+    wantsOverwrites,
+    wantsFields,
+  };
 }
 
 /** A command's notifications: its `changes`, plus any requested reports of its key lookups and of its execution. */
@@ -48,3 +56,7 @@ export function notificationsOf(
   if (staysBlocked && !writeSet.supports('waits')) return marked;
   return [{ key: NO_KEY, events: staysBlocked ? WAITS : RAN, by }, ...marked];
 }
+
+/** Whether events that no command causes must name the fields of hashes. */
+export const areFieldsNamed = (notifications: Notifications | undefined, writeSet: WriteSet): boolean =>
+  notifications?.wantsFields === true && writeSet.supports('redis-8-events');

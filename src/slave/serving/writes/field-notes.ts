@@ -14,10 +14,14 @@ import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { runOn } from '../../../redis/commands/run.ts';
 import type { WriteSet, Effect, Entry } from '../../../redis/keyspace/write-set.ts';
-import { lifetimeOf } from '../../../redis/keyspace/field-times.ts';
+import { lifetimeOf, timedFieldsIn } from '../../../redis/keyspace/field-times.ts';
 import { NEVER } from '../../../redis/keyspace/time.ts';
 import { Hash } from '../../../redis/datatypes/hash/hash.ts';
 import { TimedHash } from '../../../redis/datatypes/hash/timed-hash.ts';
+import { FIELDS_MAX, withFields } from '../../../common/key-change.ts';
+import { CommandError } from '../../../redis/keyspace/command-error.ts';
+import { isLarge, largeIn, sizeOfLarge, timesOf } from '../../../redis/keyspace/pages/large.ts';
+import { nameIn } from '../../../redis/keyspace/pages/names.ts';
 
 /**
  * Returns the writes that bring the notes up to date with a command's writes, `effects`. `before` must return a key's
@@ -37,21 +41,46 @@ export function notesFor(effects: readonly Effect[], before: (key: Key) => Entry
   return notes;
 }
 
-/** Removes expired fields from the hash of an expired note, up to a cost of `budget`. Returns the cost. */
-export function removeFields(writeSet: WriteSet, note: Key, budget: number): number {
+/**
+ * Removes expired fields from the hash of an expired note, up to a cost of `budget`. Returns the cost. `namesFields`
+ * says whether the keyspace event names them.
+ */
+export function removeFields(writeSet: WriteSet, note: Key, budget: number, namesFields = false): number {
   const name = writeSet.databaseMap.nameFor(hashOfNote(note));
   const write = (): number => {
     const hash = new TimedHash(writeSet.open(name, Hash), writeSet);
     const cost = hash.removeExpired(budget);
     if (hash.expired > 0 && !writeSet.databaseMap.isDiscarded(databaseOf(hashOfNote(note))))
-      writeSet.tell(name, ['hexpired']);
+      writeSet.tell(
+        name,
+        withFields({ key: name, events: ['hexpired'] }, () => (namesFields ? hash.expiredNames : [])).events,
+      );
     writeSet.expiredFields += hash.expired;
     return cost;
   };
   const cost = runOn(writeSet, { kind: 'write', write }, []);
-  if (cost instanceof Failure && isLimit(cost) && budget > 1) return removeFields(writeSet, note, 1);
+  if (cost instanceof Failure && isLimit(cost) && budget > 1)
+    return removeFields(writeSet, note, 1, namesFields);
   if (cost instanceof Failure && cost.kind === 'shortage') return 1;
   // The note of a damaged hash is removed like any key that has expired, or the sweep would come back to it for ever.
   if (cost instanceof Failure || cost === 0) writeSet.find(note);
   return typeof cost === 'number' ? Math.max(1, cost) : 1;
+}
+
+/** The names of the fields of a hash that has expired as a whole. None if they are too many for a keyspace event. */
+export function timedNamesIn({ value }: Entry, { typeOfRecord, pages }: WriteSet): readonly Buffer[] {
+  if (!isLarge(value)) return timedFieldsIn(value)?.texts.filter((_, at) => at % 2 === 0) ?? [];
+  const count = sizeOfLarge(value);
+  if (count > FIELDS_MAX) return [];
+  try {
+    return (
+      timesOf(largeIn(typeOfRecord(value), value, pages))
+        ?.earliest(count)
+        .map(nameIn) ?? []
+    );
+  } catch (error) {
+    // The key must be removed even if its pages are damaged, or memory is short.
+    if (error instanceof CommandError) return [];
+    throw error;
+  }
 }

@@ -33,8 +33,8 @@ import type { Swap } from '../transactions/watched-keys.ts';
 import type { Waiters } from '../blocking/waiters.ts';
 import { waitersOf, watchedKeysOf } from '../../replication/role.ts';
 import type { State } from '../../state.ts';
-import { notificationsOf } from '../notifications/command-notifications.ts';
-import { notesFor } from './field-notes.ts';
+import { areFieldsNamed, notificationsOf } from '../notifications/command-notifications.ts';
+import { notesFor, timedNamesIn } from './field-notes.ts';
 import { labelNoteFor, labelNotesFor, type PageVersions, putsSeries } from './label-notes.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
 import type { ClientCommand } from '../requests/request.ts';
@@ -177,7 +177,11 @@ export class WriteBatch {
     const seq = this.seqOf(pendingEntry);
     host.notifications?.proposal(partition, { epoch: configuration.epoch, seq }, [
       ...pendingEntry.readView.databaseMap.selectedChanges(
-        flat(removals.map((one) => changesOfRemoval(pendingEntry, one))),
+        flat(
+          removals.map((one) =>
+            changesOfRemoval(pendingEntry, one, areFieldsNamed(host.notifications, writeSet)),
+          ),
+        ),
       ),
       ...notificationsOf(writeSet, args, changesBy(writeSet, args, changes)),
     ]);
@@ -392,10 +396,16 @@ const putsNoted = (effect: Effect): boolean =>
 const entryBefore = ({ readView, replica: { prepared, table } }: PendingEntry, key: Key): Entry | undefined =>
   prepared.has(key) || table.paged.mayHave(key) ? readView.find(key) : undefined;
 
-function changesOfRemoval(pendingEntry: PendingEntry, removal: Effect): readonly KeyChange[] {
+function changesOfRemoval(
+  pendingEntry: PendingEntry,
+  removal: Effect,
+  namesFields: boolean,
+): readonly KeyChange[] {
   if (isHidden(removal.key)) return [];
-  const isEmptied = expiredFieldsIn(entryBefore(pendingEntry, removal.key), pendingEntry.readView.now) > 0;
-  return [isEmptied ? emptied(removal) : expired(removal)];
+  const { readView } = pendingEntry;
+  const entry = entryBefore(pendingEntry, removal.key);
+  if (entry === undefined || expiredFieldsIn(entry, readView.now) === 0) return [expired(removal)];
+  return [emptied(removal, namesFields ? timedNamesIn(entry, new WriteSet(readView)) : [])];
 }
 
 function withHiddenEffects(

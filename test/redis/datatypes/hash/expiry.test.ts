@@ -154,3 +154,24 @@ for (const [form, recordBytes] of [
       }
     });
   });
+
+describe('options after the fields', () => {
+  const MISCOUNTED = 'ERR numfields should be greater than 0 and match the provided number of fields';
+
+  it('count like those before them', () => {
+    expectTalk(
+      `
+      HSETEX h FNX FIELDS 2 a 1 EX 2 EX 100 → 1
+      HMGET h a EX → ["1" "2"]
+      HEXPIRE h 50 FIELDS 1 a GT → [0]
+      HTTL h FIELDS 1 a → [100]
+      HGETEX h FIELDS 1 a PERSIST → ["1"]
+      HTTL h FIELDS 1 a → [-1]
+      HSETEX h FIELDS 1 a 2 b 3 → ${MISCOUNTED}
+      HSETEX h FNX FIELDS 1 a 2 FXX → ${MISCOUNTED}
+      HGETEX h FIELDS 0 PERSIST → ${MISCOUNTED}
+      HGETEX h FIELDS -1 a PERSIST → ${MISCOUNTED}
+      `,
+    );
+  });
+});
