@@ -64,6 +64,13 @@ interface LookupsDeps {
   readonly areFollowersRead: boolean;
 }
 
+/** What the current command's keyspace events need. Most requests have none of it. */
+interface Noted {
+  missed?: Key[];
+  former?: KeyMap<Entry | undefined>;
+  fields?: Map<string, readonly Buffer[]>;
+}
+
 export class Lookups {
   hits = 0;
   misses = 0;
@@ -71,9 +78,7 @@ export class Lookups {
   isBlocked = false;
   /** Whether a read with BLOCK found no data. Its client will then block, unless it is in a transaction or script. */
   wouldBlock = false;
-  #missed: Key[] | undefined;
-  #former: KeyMap<Entry | undefined> | undefined;
-  #fields: Map<string, readonly Buffer[]> | undefined;
+  #noted: Noted | undefined;
   readonly #deps: LookupsDeps;
   #lookupMode = UNNOTICED;
   #countsLeft = 0;
@@ -96,31 +101,32 @@ export class Lookups {
 
   /** The keys that the current command did not find. Collected only if `keymiss` events are wanted. */
   get missed(): readonly Key[] {
-    return this.#missed ?? [];
+    return this.#noted?.missed ?? [];
   }
 
   /** What a stored key held before the current command replaced or deleted it, if overwrites are wanted. */
   formerAt(key: Key): Entry | undefined {
-    return this.#former?.get(key);
+    return this.#noted?.former?.get(key);
   }
 
   noteFormer(key: Key, entry: Entry | undefined): void {
-    this.#former ??= new KeyMap();
-    if (!this.#former.has(key)) this.#former.set(key, entry);
+    const former = ((this.#noted ??= {}).former ??= new KeyMap());
+    if (!former.has(key)) former.set(key, entry);
   }
 
   /** The hash fields that each event of the current command is about, if fields are wanted. */
   get fields(): ReadonlyMap<string, readonly Buffer[]> | undefined {
-    return this.#fields;
+    return this.#noted?.fields;
   }
 
   noteFields(event: string, fieldsOf: () => readonly Buffer[]): void {
-    if (this.#deps.interest?.wantsFields === true) (this.#fields ??= new Map()).set(event, fieldsOf());
+    if (this.#deps.interest?.wantsFields === true)
+      ((this.#noted ??= {}).fields ??= new Map()).set(event, fieldsOf());
   }
 
   /** Must be called at the start of each command. */
   begin(lookupMode: LookupMode): void {
-    this.#missed = this.#former = this.#fields = undefined;
+    this.#noted = undefined;
     this.#lookupMode = lookupMode;
     this.#countsLeft = lookupMode.counted;
     this.#last = this.#beforeLast = undefined;
@@ -167,7 +173,7 @@ export class Lookups {
 
   #miss(key: Key): void {
     this.misses += 1;
-    if (this.#deps.interest?.wantsMisses === true) (this.#missed ??= []).push(key);
+    if (this.#deps.interest?.wantsMisses === true) ((this.#noted ??= {}).missed ??= []).push(key);
   }
 
   #isNew(key: Key): boolean {
