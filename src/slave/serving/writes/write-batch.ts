@@ -177,11 +177,7 @@ export class WriteBatch {
     const seq = this.seqOf(pendingEntry);
     host.notifications?.proposal(partition, { epoch: configuration.epoch, seq }, [
       ...pendingEntry.readView.databaseMap.selectedChanges(
-        flat(
-          removals.map((one) =>
-            changesOfRemoval(pendingEntry, one, areFieldsNamed(host.notifications, writeSet)),
-          ),
-        ),
+        changesOfRemovals(pendingEntry, removals, areFieldsNamed(host.notifications, writeSet)),
       ),
       ...notificationsOf(writeSet, args, changesBy(writeSet, args, changes)),
     ]);
@@ -395,6 +391,12 @@ const putsNoted = (effect: Effect): boolean =>
  */
 const entryBefore = ({ readView, replica: { prepared, table } }: PendingEntry, key: Key): Entry | undefined =>
   prepared.has(key) || table.paged.mayHave(key) ? readView.find(key) : undefined;
+
+const changesOfRemovals = (
+  pendingEntry: PendingEntry,
+  removals: readonly Effect[],
+  namesFields: boolean,
+): readonly KeyChange[] => flat(removals.map((one) => changesOfRemoval(pendingEntry, one, namesFields)));
 
 function changesOfRemoval(
   pendingEntry: PendingEntry,
