@@ -133,6 +133,8 @@ const FEATURE_VERSIONS = {
   'redis-8-vectors': 15,
   /** A ring has search. Its catalog is in partition 0. */
   'ring-search': 15,
+  /** Owners report overwritten keys, changed types and the fields of hashes. Earlier servers would pass on nonsense. */
+  'redis-8-events': 15,
 } as const;
 
 export type Feature = keyof typeof FEATURE_VERSIONS;

@@ -96,8 +96,10 @@ describe('the setup of piazza-server', () => {
       expect(complaints('bind ""')).to.include('bind: needs a value');
     });
 
-    it('refuses classes of events that only Redis 8 sends', () => {
-      expect(complaints('notify-keyspace-events KEAo')).to.include('no events of the class o');
+    it('takes the classes of events that only Redis 8 sends', () => {
+      expect(setup('notify-keyspace-events TKEAo').tuned).to.deep.equal([
+        ['notify-keyspace-events', 'AoKET'],
+      ]);
       expect(setup('notify-keyspace-events KEAa').tuned).to.deep.equal([['notify-keyspace-events', 'AKE']]);
     });
 
@@ -245,7 +247,8 @@ describe('the setup of piazza-server', () => {
       ['loadmodule rejson.so json-auto-create-deep-paths yes', /deep-paths: not supported/],
       ['json-auto-create-deep-paths yes', /json-auto-create-deep-paths: not supported/],
       ['search-on-timeout return', /search-on-timeout: not supported/],
-      ['search-default-scorer BM25STD', /search-default-scorer: not supported/],
+      ['search-default-scorer MINE', /search-default-scorer: Invalid default scorer/],
+      ['redis-version 8', /redis-version: must be 7.4 or 8.4/],
       ['search.max-indexes 5', /search.max-indexes: not supported/],
       ['locale-collate de_DE.UTF-8', /locale-collate: not supported/],
       ['lua-enable-deprecated-api yes', /lua-enable-deprecated-api: not supported/],

@@ -4,7 +4,7 @@ import type { PubSub } from '../pubsub/pubsub.ts';
 import type { Subscribers } from '../pubsub/subscribers.ts';
 import type { DatasetState } from '../session/dataset-state.ts';
 import type { Session, SessionDeps } from '../session/session.ts';
-import type { InfoField, InfoSection } from './info.ts';
+import { type InfoField, type InfoSection, versionSection } from './info.ts';
 import { withHuman } from './memory-fields.ts';
 import { moduleFieldsOf } from '../session/modules.ts';
 
@@ -23,6 +23,7 @@ type Described = SessionDeps & {
 };
 
 export const dispatcherSections = (dispatcher: Described): readonly InfoSection[] => [
+  versionSection(dispatcher.settings.redisVersion),
   ['Server', [['availability_zone', dispatcher.settings.zone]]],
   ['Clients', clientCounts(dispatcher)],
   ['Persistence', [['loading', Number(dispatcher.dataset.isLoading)], ...(dispatcher.saving?.info ?? [])]],
@@ -89,7 +90,10 @@ function furtherSections(dispatcher: SessionDeps, sessions: readonly Session[]):
         ['number_of_libraries', libraries.all.size],
       ],
     ],
-    ['Replication', [['repl_backlog_size', settings.shownOf('repl-backlog-size')]]],
+    [
+      'Replication',
+      [...replicationIds(dispatcher.clusterId), ['repl_backlog_size', settings.shownOf('repl-backlog-size')]],
+    ],
     [
       'Stats',
       [
@@ -99,6 +103,14 @@ function furtherSections(dispatcher: SessionDeps, sessions: readonly Session[]):
     ],
   ];
 }
+
+const REPLICATION_ID_DIGITS = 40;
+
+/** All servers of a cluster have one history of writes, which a failover continues. So its id is that of the cluster. */
+const replicationIds = (clusterId = ''): readonly InfoField[] => [
+  ['master_replid', clusterId.padEnd(REPLICATION_ID_DIGITS, '0')],
+  ['master_replid2', ''.padEnd(REPLICATION_ID_DIGITS, '0')],
+];
 
 const pauseFields = ({ leftMs, isForAll }: PauseState): readonly InfoField[] => [
   ['paused_reason', leftMs > 0 ? 'client_pause' : 'none'],

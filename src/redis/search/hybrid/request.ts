@@ -49,7 +49,7 @@ export function parseHybrid(
   const { plan, combination } = readTail(args, options, settings);
   const request = queryRequestOf({ ...options, dialect }, schema, settings);
   checkNoVector(request.query, 'SEARCH');
-  const context = { schema, dialect, params: options.params, hasStopwords: true };
+  const context = { schema, dialect, params: options.params, hasStopwords: true, settings };
   const vectorScoreName = vectorPart.scoreName;
   const names = [textScoreName, vectorScoreName, combination.scoreName];
   return {
