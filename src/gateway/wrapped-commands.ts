@@ -9,6 +9,7 @@ import { crossSlot } from '../redis/resp/errors.ts';
 import { spansWhenNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
 import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
 import type { Queued } from '../redis/frontend/transactions/transaction.ts';
+import { isForGateway } from '../redis/search/steps.ts';
 import { type TicketWrapper, completed, numbered } from './commands/tickets.ts';
 import type { Job } from './transactions/job.ts';
 
@@ -40,9 +41,10 @@ export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried 
 }
 
 /** Parses the arguments that follow `PIAZZA ONCE`: `writer number until command …`. */
-export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
+export function numberedCommandIn(args: readonly Buffer[], partitions: number): Carried | Failure {
   const write = numberedWriteIn(args);
   if (write instanceof Failure) return write;
+  if (partitions > 1 && isForGateway(write.spec, write.args)) return spansWhenNumbered;
   return {
     command: { spec: write.spec, args: write.args },
     split: spansWhenNumbered,

@@ -20,7 +20,7 @@ import { DumpedLibraries, librariesText } from './cluster/dumped-libraries.ts';
 import { addUsers } from './cluster/dumped-users.ts';
 import { findsKeys, hasKeys, isWritable } from './cluster/databases.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
-import { clusterSupports } from './cluster/features.ts';
+import { clusterLacksSearch, clusterSupports } from './cluster/features.ts';
 import { loadCatalog, indexesText } from './indexes/loading.ts';
 import { skipping } from './skipped-keys.ts';
 import { Loader } from './load/loader.ts';
@@ -217,18 +217,19 @@ export class Restore {
     } catch (error) {
       return `${this.#name} ${await dumpComplaint(error, this.#source)}`;
     }
-    this.#checkCatalog(options, options.isPartly ? leftOut : stopping);
+    await this.#checkCatalog(options, options.isPartly ? leftOut : stopping);
     return this.#verdict(options, stopping, leftOut);
   }
 
   /** Indexes are not restored if only matching keys, or only strings, are wanted. */
-  #checkCatalog(
+  async #checkCatalog(
     { match, isStringsOnly, skippedIndexes = [] }: RestoreOptions,
     unsupported: UnsupportedData,
-  ): void {
+  ): Promise<void> {
     const items = withoutSkipped(this.#reader.catalog, skipping(skippedIndexes));
     if (items.length === 0 || match !== undefined || isStringsOnly) return;
-    this.#catalog = fitting(items, unsupported);
+    const lacksSearch = !this.#isWithoutCluster && (await clusterLacksSearch(this.#context));
+    this.#catalog = fitting(items, unsupported, lacksSearch);
   }
 
   /** Returns why the search indexes cannot be loaded, if they cannot. */

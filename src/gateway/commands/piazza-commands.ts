@@ -63,7 +63,7 @@ export class GatewayPiazzaCommands {
       // Without arguments, `PIAZZA ONCE` returns the current time, from which clients compute the deadlines of their
       // idempotent writes.
       if (args.length === 2) connection.reply(this.#options.clock.wall());
-      else this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
+      else this.#passOn(connection, args, numberedCommandIn(args.slice(2), this.#options.partitions));
     },
     snapshot: (connection, args) => {
       const [, arg = EMPTY, step = EMPTY] = args;

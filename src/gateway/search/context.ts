@@ -40,8 +40,11 @@ export interface Search extends Sender, Asker {
   readonly token: string;
   /** Returns an account that is closed when the command ends. */
   account(): MemoryAccount;
-  /** Waits before partitions are asked again. `isReady`: only for a turn. Calls `then` with the error that ends the wait. */
-  pause(isReady: boolean, then: (error: Failure | undefined) => void): void;
+  /**
+   * Waits for a turn of the event loop, for a moment, or ever longer. It also waits while CLIENT PAUSE holds the command.
+   * Calls `then` with the error that ends the command, if any.
+   */
+  pause(length: 'turn' | 'poll' | 'backoff', then: (error: Failure | undefined) => void): void;
   /** From now on, an error of the command must not claim that nothing was done. */
   noteDeletion(): void;
   /** Runs a command on keys or on the catalog, as the client would. */

@@ -40,6 +40,8 @@ export interface Asking {
   /** The command, with the index's own name. */
   readonly args: readonly Buffer[];
   readonly memory: MemoryAccount;
+  /** @throws CommandError if the user has lost the right to the index's keys. */
+  checkAccess(): void;
 }
 
 /** Why an owner has not given a share. */
@@ -49,6 +51,7 @@ interface Reading {
   readonly slave: SlaveId | undefined;
   readonly wanted: readonly Partition[];
   covered: readonly Partition[];
+  seqs: readonly number[];
   count: number;
   readonly chunks: Buffer[];
 }
@@ -71,6 +74,7 @@ export function* cover(asking: Asking, question: Question): Procedure<readonly S
   let servedAt = clock.now();
   while (true) {
     const results = yield* round(asking, question, left);
+    asking.checkAccess();
     for (const share of results.filter(isShare)) {
       if (!share.partitions.every((partition) => left.delete(partition)))
         throw new CommandError(invalidReply);
@@ -78,12 +82,14 @@ export function* cover(asking: Asking, question: Question): Procedure<readonly S
     }
     const [first] = left;
     if (first === undefined) return shares.sort(byFirstPartition);
-    if (results.some((result) => isShare(result) || result === 'indexing' || result === 'again'))
-      servedAt = clock.now();
+    if (results.some((result) => isShare(result) || ALIVE.has(result))) servedAt = clock.now();
     if (clock.now() - servedAt > requestTimeoutMs) throw new CommandError(unserved(first));
     yield* pauseAfter(search, results);
   }
 }
+
+/** The setbacks which show that an owner is there. */
+const ALIVE: ReadonlySet<Setback> = new Set(['again', 'indexing', 'queued']);
 
 const isShare = (result: Share | Setback): result is Share =>
   typeof result === 'object' && !(result instanceof Failure);
@@ -93,7 +99,8 @@ const byFirstPartition = (a: Share, b: Share): number => (a.partitions[0] ?? 0) 
 function* pauseAfter(search: Search, results: readonly (Share | Setback)[]): Procedure<void> {
   if (results.includes('changed')) throw CHANGED_INDEX;
   const isReady = results.every((result) => isShare(result) || result === 'again');
-  const error = yield* awaited<Failure | undefined>((then) => search.pause(isReady, then));
+  const waiting = results.includes('queued') ? 'poll' : 'backoff';
+  const error = yield* awaited<Failure | undefined>((then) => search.pause(isReady ? 'turn' : waiting, then));
   if (error !== undefined) throw new CommandError(error);
 }
 
@@ -116,7 +123,7 @@ function* round(
       question,
       isResp3: search.protocol === 3,
     } as const;
-    inbox.send({ slave, wanted, covered: [], count: 0, chunks: [] }, request, args);
+    inbox.send({ slave, wanted, covered: [], seqs: [], count: 0, chunks: [] }, request, args);
   }
   const results: (Share | Setback)[] = [];
   while (results.length < byOwner.size) {
@@ -149,24 +156,24 @@ function stepIn(reply: Reply): ShareStep | Failure {
 
 function take(
   reading: Reading,
-  { covered, count, chunk }: ShareStep & { readonly kind: 'rows' },
+  { covered, seqs, count, chunk }: ShareStep & { readonly kind: 'rows' },
   memory: MemoryAccount,
 ): void {
-  if (covered.length > 0) reading.covered = covered;
+  if (covered.length > 0) Object.assign(reading, { covered, seqs });
   memory.take(chunk.length);
   reading.count += count;
   if (chunk.length > 0) reading.chunks.push(chunk);
 }
 
 function shareOf(
-  { slave, covered, count, chunks }: Reading,
+  { slave, covered, seqs, count, chunks }: Reading,
   bytes: Buffer | undefined,
   memory: MemoryAccount,
 ): Share {
   memory.take(SUMMARY_FACTOR * (bytes?.length ?? 0));
   const summary = bytes && decoded(SUMMARY, bytes);
   if (summary === undefined || covered.length === 0) throw new CommandError(invalidReply);
-  return { slave, partitions: covered, count, chunks, summary };
+  return { slave, partitions: covered, seqs, count, chunks, summary };
 }
 
 /** The memory of a decoded summary, for each of its bytes. */

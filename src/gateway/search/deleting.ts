@@ -1,6 +1,9 @@
 /** The commands that delete documents, at a ring's gateway. An index is dropped after its last batch (protocol, Q2). */
 import type { Partition } from '../../common/ids.ts';
-import { type Failure, OK, type Reply } from '../../common/reply.ts';
+import { fault } from '../../common/fault.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { invalidReply } from '../../redis/commands/scatter-gather.ts';
+import { type Failure, isList, OK, type Reply } from '../../common/reply.ts';
 import { partitionOfKey, UNSHARDED } from '../../common/slot.ts';
 import { addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -18,6 +21,14 @@ import { type Index, indexOf, queriedIndexOf } from './target.ts';
 
 const DEL = Buffer.from('DEL');
 const DROP = Buffer.from('FT.DROPINDEX');
+const KEEP = Buffer.from('KEEPDOCS');
+
+/** How often a drop tries to delete a document that is written again and again. */
+const ROUNDS_MAX = 100;
+
+const TOO_BUSY = new CommandError(
+  fault('TRYAGAIN', 'some documents are written too often: stop their writers'),
+);
 
 export function* ftDel(search: Search): Procedure<Reply> {
   if (search.args.length > 4) return wrongArity(search.name);
@@ -32,40 +43,66 @@ export function* ftDropWithDocuments(search: Search): Procedure<Reply> {
   checkParsed(index);
   if (search.database !== 0) throw OTHER_DATABASE;
   const name = index.args[1] ?? EMPTY;
-  const listing = { ...index, args: [DROP, name] };
-  for (let isLast = false; !isLast;) {
-    const { bytes } = index.memory;
-    const gathered = yield* gather(listing);
-    yield* deleteBatch(index, gathered);
-    index.memory.release(index.memory.bytes - bytes);
-    isLast = gathered.shares.every(({ summary }) => summary.unsent === 0);
-    // The name may have gone to another index meanwhile.
-    const now = yield* indexOf({ ...search, args: listing.args }, 'write');
-    if (now?.record.equals(index.record) !== true) throw CHANGED;
-  }
+  yield* deleteDocuments({ ...index, args: [DROP, name] });
   const keeping = search.name.includes('index') ? [] : [KEEP];
   return yield* awaited<Reply>((then) => search.run([search.args[0] ?? DROP, name, ...keeping], then));
 }
 
-const KEEP = Buffer.from('KEEPDOCS');
+/** Once a listing has all documents, later rounds are only for those of them that were written meanwhile. */
+function* deleteDocuments(index: Index): Procedure<void> {
+  const { memory } = index;
+  let left: KeyMap<true, string> | undefined;
+  for (let rounds = 0; left?.size !== 0; rounds += Number(left !== undefined)) {
+    if (rounds > ROUNDS_MAX) throw TOO_BUSY;
+    const { bytes } = memory;
+    const gathered = yield* gather(index);
+    const spared = yield* deleteBatch(index, gathered, left);
+    left = gathered.shares.every(({ summary }) => summary.unsent === 0) ? KeyMap.of(spared) : undefined;
+    memory.release(memory.bytes - bytes);
+  }
+  yield* checkUnchanged(index);
+}
 
-function* deleteBatch({ search, record }: Index, gathered: Gathered): Procedure<void> {
+/** The name may have gone to another index meanwhile. */
+function* checkUnchanged({ search, args, definition }: Index): Procedure<void> {
+  const now = (yield* indexOf({ ...search, args }, 'write'))?.definition;
+  if (now?.serial !== definition.serial || !now.record.equals(definition.record)) throw CHANGED;
+}
+
+/** Deletes the keys, or those among `wanted`, and returns those that were written after they were found. */
+function* deleteBatch(
+  index: Index,
+  gathered: Gathered,
+  wanted: KeyMap<true, string> | undefined,
+): Procedure<readonly string[]> {
+  const { search } = index;
   const sharding = search.gateway.view()?.settings ?? UNSHARDED;
   const byPartition = new Map<Partition, Buffer[]>();
   for (const { key } of eachRowOf(gathered)) {
-    addTo(byPartition, partitionOfKey(key, sharding), bytesOfText(key));
+    if (wanted?.has(key) !== false) addTo(byPartition, partitionOfKey(key, sharding), bytesOfText(key));
     yield;
   }
-  if (byPartition.size === 0) return;
-  const paused = yield* awaited<Failure | undefined>((then) => search.pause(true, then));
+  if (byPartition.size === 0) return [];
+  const paused = yield* awaited<Failure | undefined>((then) => search.pause('turn', then));
   if (paused !== undefined) throw new CommandError(paused);
+  yield* checkUnchanged(index);
   search.noteDeletion();
+  const seqs = new Map(
+    gathered.shares.flatMap((share) => share.partitions.map((one, place) => [one, share.seqs[place]])),
+  );
   const replies: Reply[] = [];
   yield (resume) => {
     for (const [partition, keys] of byPartition)
-      ask(search, inLane(partition, true, ['DROPPART', `${partition}`, record, ...keys]), (reply) => {
-        if (replies.push(reply) === byPartition.size) resume();
-      });
+      ask(
+        search,
+        inLane(partition, true, ['DROPPART', `${partition}`, `${seqs.get(partition)}`, ...keys]),
+        (reply) => {
+          if (replies.push(reply) === byPartition.size) resume();
+        },
+      );
   };
-  replies.forEach(checked);
+  return replies.map(checked).flatMap((reply) => {
+    if (!isList(reply)) throw new CommandError(invalidReply);
+    return reply.map((key) => (Buffer.isBuffer(key) ? key.toString('latin1') : ''));
+  });
 }

@@ -104,7 +104,7 @@ export class RingSearch {
 
   #searchOf({ connection, spec, args, run }: SearchCommand, progress: Progress): Search {
     const deps = this.#deps;
-    const { id: client, user, database, protocol } = connection;
+    const { id: client, database, protocol } = connection;
     const retry = {
       client: connection,
       since: deps.clock.now(),
@@ -118,7 +118,7 @@ export class RingSearch {
       client,
       name: spec.name,
       args,
-      writeSet: { user },
+      writeSet: connection,
       database,
       protocol,
       state: this.#state,
@@ -130,8 +130,12 @@ export class RingSearch {
         progress.accounts.push(account);
         return account;
       },
-      pause: (isReady, then) =>
-        isReady ? deps.indexWaiters.addReady(retry, then) : deps.indexWaiters.add(retry, then),
+      pause(length, then) {
+        // With a backoff, newer queries would take each free place in a slave's job table.
+        retry.backoffMsMax = length === 'poll' ? 0 : BACKOFF_MS_MAX;
+        if (length === 'turn') deps.indexWaiters.addReady(retry, then);
+        else deps.indexWaiters.add(retry, then);
+      },
       noteDeletion: () => void (progress.hasDeleted = true),
     };
   }

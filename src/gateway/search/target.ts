@@ -5,6 +5,7 @@ import { commandIn } from '../../redis/search/catalog.ts';
 import { argAt } from '../../redis/search/commands/call.ts';
 import { type Access, checkAccess, checkParsed } from '../../redis/search/commands/target.ts';
 import { noSuchIndex, searchError } from '../../redis/search/errors.ts';
+import type { Definition } from '../../redis/search/ring/messages.ts';
 import type { IndexSchema } from '../../redis/search/schema/index-schema.ts';
 import { parseStoredSchema } from '../../redis/search/schema/parser.ts';
 import { catalogOf, type Search } from './context.ts';
@@ -13,7 +14,7 @@ import type { Procedure } from './procedure.ts';
 
 export interface Index extends Asking {
   readonly schema: IndexSchema;
-  readonly record: Buffer;
+  readonly definition: Definition;
 }
 
 export function* indexOf(search: Search, access: Access): Procedure<Index | undefined> {
@@ -27,9 +28,10 @@ export function* indexOf(search: Search, access: Access): Procedure<Index | unde
     search,
     catalog,
     schema,
-    record,
+    definition,
     args: search.args.with(1, bytesOfText(name)),
     memory: search.account(),
+    checkAccess: () => checkAccess(search, schema, access),
   };
 }
 

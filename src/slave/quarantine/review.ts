@@ -11,20 +11,27 @@ export function reviewQuarantine(state: State): void {
   const { quarantine, links } = state;
   quarantine.review((slave) => links.has(slave), existingIndexesOf(state)?.isBuilding === true);
   if (quarantine.documents.size === 0 || quarantine.isLoading) return;
-  // A document's quarantine ends with its key, so that its indexes return, and a corrected document may take its name.
+  releaseDeleted(state);
+}
+
+/** A document's quarantine ends with its key, so that its indexes return, and a corrected document may take its name. */
+function releaseDeleted(state: State): void {
+  const { quarantine, replicas, view } = state;
   for (const name of quarantine.documents) {
-    if (!isDeleted(state, name)) continue;
-    quarantine.release(name);
-    existingIndexesOf(state)?.release(name);
+    if (view === undefined && isOfRing(state)) return;
+    const replica = replicas[partitionOfKey(name, view?.settings ?? UNSHARDED)];
+    // A learner has not got all keys yet. A ring's indexes need no document of a partition that has moved away.
+    if (replica === undefined || !isMember(replica)) state.ringIndexes?.manager.release(name);
+    else if (isDeleted(state, replica, name)) {
+      quarantine.release(name);
+      existingIndexesOf(state)?.release(name);
+    }
   }
 }
 
-function isDeleted(state: State, name: Key): boolean {
-  const { replicas, host, view } = state;
-  if (view === undefined && isOfRing(state)) return false;
-  const replica = replicas[partitionOfKey(name, view?.settings ?? UNSHARDED)];
-  // A learner has not got all keys yet.
-  if (replica === undefined || !isMember(replica) || !isRecovered(state, replica)) return false;
+function isDeleted(state: State, replica: Replica, name: Key): boolean {
+  const { host } = state;
+  if (!isRecovered(state, replica)) return false;
   const { table } = replica;
   const isAbsent = (): boolean =>
     lookup(host.tables, table, databaseMapOf(table).storedKey(name)) === undefined;

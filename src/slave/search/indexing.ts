@@ -1,6 +1,6 @@
 /** Creates the search indexes of a single partition's table, and updates them, or those of a ring, in each tick. */
 import { INDEXES } from '../../common/ids.ts';
-import type { Sharding } from '../../common/slot.ts';
+import { partitionOfKey, type Sharding } from '../../common/slot.ts';
 import { UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { IndexManager } from '../../redis/search/index/index-manager.ts';
 import type { Replica } from '../replication/replica.ts';
@@ -64,6 +64,9 @@ export const ringIndexesOf = (state: State, sharding: Sharding): RingIndexes =>
     replicas: state.replicas,
     sourceOf: (data) => sourceOf(state, { databaseMap: UNSWAPPED, ...data }),
     entriesOf: (replica) => committedOf(state, replica).entriesIn(0, 0),
+    hasQuarantined: (partition) =>
+      state.quarantine.documents.size > 0 &&
+      [...state.quarantine.documents].some((name) => partitionOfKey(name, sharding) === partition),
     onIndexed: () => state.onIndexed?.(),
   }));
 

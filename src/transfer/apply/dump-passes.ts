@@ -29,6 +29,7 @@ export interface DumpDeps extends Sharding {
   readonly isSkipped: IsSkipped;
   /** Undefined if this dump's search indexes are ignored, because they are copied from another source server. */
   readonly isIndexSkipped: IsSkipped | undefined;
+  readonly lacksSearch: boolean;
   /** The number of databases in the cluster. */
   readonly databases: number;
   readonly sweepBytes: number;
@@ -59,7 +60,7 @@ export class DumpPass {
       for (const record of records) if (record.goesOn !== true && this.#isWanted(record)) this.#fits(record);
     });
     if (this.#unsupported.count > 0) return this.#unfit();
-    const obstacle = obstacleIn(this.#catalog);
+    const obstacle = obstacleIn(this.#catalog, this.#deps.lacksSearch);
     return obstacle === undefined ? undefined : new ApplyError(obstacle);
   }
 

@@ -64,6 +64,7 @@ export async function checkMove(context: Context, options: CheckOptions): Promis
     isSkipped: skipping(options.skip),
     unsupported: new UnsupportedData(),
     partitions: api.partitions,
+    lacksSearch: api.lacksSearch,
     isIndexSkipped: skippingIndexes(options.skip),
   };
   const checked = await Promise.all(options.sources.map((server) => checkSource(server, sampling)));
@@ -105,7 +106,7 @@ async function checkSource(
   try {
     facts = await sourceFacts(server);
     findings = sourceFindings(facts, sampling.databases);
-    addAll(findings, await indexFindings(server, sampling.isIndexSkipped));
+    addAll(findings, await indexFindings(server, sampling.isIndexSkipped, sampling.lacksSearch));
     if (!(await sampleKeys(server, { ...sampling, used: [...facts.keyCounts.keys()] })))
       findings.push({
         severity: 'note',

@@ -10,6 +10,7 @@ import type { CheckFinding } from './finding.ts';
 export async function indexFindings(
   server: Pick<RemoteServer, 'name' | 'ask'>,
   isSkipped: IsSkipped,
+  lacksSearch = false,
 ): Promise<readonly CheckFinding[]> {
   const items = withoutSkipped(await catalogOfRedis(server), isSkipped);
   const [first] = items;
@@ -17,7 +18,10 @@ export async function indexFindings(
   const findings: CheckFinding[] = [];
   const warn = (text: string): void => void findings.push({ severity: 'warning', text });
   // An index that FT.INFO does not fully describe is no obstacle, since the source's dump has its definition.
-  const obstacle = obstacleIn(items.filter((item) => !isUnread(item)));
+  const obstacle = obstacleIn(
+    items.filter((item) => !isUnread(item)),
+    lacksSearch,
+  );
   if (obstacle !== undefined) findings.push({ severity: 'obstacle', text: obstacle });
   const lack = items.find(isUnread)?.lack;
   if (lack !== undefined) warn(`not all search indexes were checked, and a move by scan would stop: ${lack}`);

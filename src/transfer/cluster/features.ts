@@ -3,6 +3,7 @@
  * (`common/feature-version.ts`).
  */
 import { type Feature, versionHas, featureVersionOf } from '../../common/feature-version.ts';
+import type { Status } from '../../common/message/admin.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
 
@@ -16,12 +17,16 @@ export async function clusterSupports({ cluster, call }: Context, feature: Featu
   }
 }
 
-/** The target's number of partitions. A Redis, which refuses Piazza's status command, counts as one partition. */
-export async function partitionsOf({ cluster, call }: Context): Promise<number> {
+/** Whether the cluster is a ring that cannot hold search indexes yet. */
+export const lacksSearch = (status: Status): boolean =>
+  status.partitions > 1 && !versionHas(featureVersionOf(status), 'ring-search');
+
+/** A Redis, which refuses Piazza's status command, is assumed to have search. */
+export async function clusterLacksSearch({ cluster, call }: Context): Promise<boolean> {
   try {
-    return (await cluster.status(call)).partitions;
+    return lacksSearch(await cluster.status(call));
   } catch (error) {
-    if (error instanceof RefusedError) return 1;
+    if (error instanceof RefusedError) return false;
     throw error;
   }
 }

@@ -10,6 +10,7 @@ import { randomBytes, randomInt } from 'node:crypto';
 import { isShortage } from '../../common/fault.ts';
 import { type Partition, partition as partitionAt } from '../../common/ids.ts';
 import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
+import type { Status } from '../../common/message/admin.ts';
 import { move } from '../../common/message/value-shapes.ts';
 import { failureInBatch, type Move, moveAfter, type MoveChange } from '../../common/move.ts';
 import { isList, type Reply } from '../../common/reply.ts';
@@ -19,13 +20,13 @@ import {
   type Unpacked,
 } from '../../redis/frontend/transactions/packed-commands.ts';
 import { hasKeys } from './databases.ts';
+import { lacksSearch } from './features.ts';
 import type { Context } from '../context.ts';
 import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
 import { judge } from '../../client/retry.ts';
 import type { Args } from '../../client/args.ts';
 import { REFUSED } from '../../common/wire/shape.ts';
 import { addAll } from '../../common/util/add-to.ts';
-import type { Sharding } from '../../common/slot.ts';
 import type { SlotRules } from '../../common/slot-rules.ts';
 
 export type { Move };
@@ -82,15 +83,18 @@ export class MoveApi {
   readonly together: SlotRules | undefined;
   /** Whether a batch may have SWAPDB. */
   readonly canSwap: boolean;
+  /** Whether the cluster is a ring that cannot hold search indexes yet. */
+  readonly lacksSearch: boolean;
   readonly #deps: MoveApiDeps;
   /** Each partition's last known applied offset, used by `write`. */
   readonly #appliedOffsets = new Map<number, number>();
 
-  private constructor(deps: MoveApiDeps, { partitions, together }: Sharding, canSwap: boolean) {
+  private constructor(deps: MoveApiDeps, status: Status) {
     this.#deps = deps;
-    this.canSwap = canSwap;
-    this.partitions = partitions;
-    this.together = together;
+    this.canSwap = status.partitions === 1 && versionHas(featureVersionOf(status), 'swapped-databases');
+    this.lacksSearch = lacksSearch(status);
+    this.partitions = status.partitions;
+    this.together = status.together;
   }
 
   /** @throws RefusedError if the cluster is not a Piazza, or its upgrade is not finished. */
@@ -101,8 +105,7 @@ export class MoveApi {
         'ERR',
         'a move needs a finished upgrade: upgrade all servers of the cluster first',
       );
-    const canSwap = status.partitions === 1 && versionHas(featureVersionOf(status), 'swapped-databases');
-    return new MoveApi(deps, status, canSwap);
+    return new MoveApi(deps, status);
   }
 
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined if there never was a move. */

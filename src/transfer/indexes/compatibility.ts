@@ -12,6 +12,8 @@ import type { IsSkipped } from '../skipped-keys.ts';
 
 export const SKIP_ADVICE = '--skip-index leaves indexes out';
 
+export const RING_LACKS_SEARCH = 'search in a ring needs a finished upgrade';
+
 export const onlyInDatabase0 = (database: number): string =>
   `it is in database ${database}, and Piazza has indexes only in database 0`;
 
@@ -31,20 +33,24 @@ export const withoutSkipped = (items: readonly CatalogItem[], isSkipped: IsSkipp
   items.filter(({ index }) => index === undefined || !isSkipped(index));
 
 /** Returns the items that a cluster can hold, and adds the other indexes to `unsupported`. */
-export function fitting(items: readonly CatalogItem[], unsupported: UnsupportedData): readonly CatalogItem[] {
+export function fitting(
+  items: readonly CatalogItem[],
+  unsupported: UnsupportedData,
+  lacksSearch = false,
+): readonly CatalogItem[] {
   const unfit = new Set<string>();
   for (const item of items.filter(({ kind }) => kind === 'index')) {
-    const why = schemaOf(item);
+    const why = lacksSearch ? RING_LACKS_SEARCH : schemaOf(item);
     if (typeof why !== 'string') continue;
     unsupported.add(BAD_INDEX, Buffer.from(item.name, 'latin1'), why);
     unfit.add(item.name);
   }
-  return withoutSkipped(items, (index) => unfit.has(index));
+  return lacksSearch ? [] : withoutSkipped(items, (index) => unfit.has(index));
 }
 
 /** An error message that lists the unsupported indexes, or undefined if there are none. */
-export function obstacleIn(items: readonly CatalogItem[]): string | undefined {
+export function obstacleIn(items: readonly CatalogItem[], lacksSearch = false): string | undefined {
   const unsupported = new UnsupportedData();
-  fitting(items, unsupported);
+  fitting(items, unsupported, lacksSearch);
   return unsupported.count === 0 ? undefined : `the source has ${unsupported.text}; ${SKIP_ADVICE}`;
 }

@@ -128,7 +128,7 @@ export const busy: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/quarantine/review.ts',
-        find: ' || !isRecovered(state, replica)',
+        find: 'if (!isRecovered(state, replica)) return false;',
         replace: '',
       },
     ],

@@ -109,6 +109,19 @@ export const ringSearch: readonly Bug[] = [
     ],
   },
   {
+    name: 'drop-deletes-a-later-write',
+    rule: 'Q25',
+    leavesOut: 'A delayed batch of a drop deletes a key that was written since it was found.',
+    test: SHARES,
+    edits: [
+      {
+        file: `${SLAVE}/catalog-commands.ts`,
+        find: 'written?.has(key(name)) === false && ',
+        replace: 'written !== undefined && ',
+      },
+    ],
+  },
+  {
     name: 'loaded-index-of-an-unknown-partition',
     rule: 'Q20',
     leavesOut: 'A saved index is believed for a partition whose log cannot tell what has changed.',

@@ -107,6 +107,36 @@ describe('search in a ring', function () {
     await expectEqualAnswers(QUERIES / 5);
   });
 
+  it('does so after one Redis has moved into the ring, with a change on the way', async () => {
+    await say('FLUSHALL');
+    const moving = [
+      '--connect',
+      `${single.host}:${single.port}`,
+      'move-out',
+      '--dir',
+      join(cluster.dir, 'spool'),
+    ];
+    const mover = new Program('piazza-client', [...moving, '--to', `redis://${HOST}:${cluster.ports.port}`]);
+    try {
+      await mover.line('caught up');
+      await say('FT.ALIASADD moved h', connect(single));
+      const cutOver = new Program('piazza-client', [...moving, '--cut-over', '--pause', '30']);
+      expect((await cutOver.ended).status, cutOver.tail).to.equal(0);
+    } finally {
+      await mover.kill();
+    }
+    expect(await say('FT.SEARCH moved * LIMIT 0 0')).to.deep.equal([DOCUMENTS]);
+    await expectEqualAnswers(QUERIES / 5);
+  });
+
+  it('takes its commands from piazza-client', async () => {
+    await client('FT.CREATE', 'c', 'PREFIX', '1', 'c:', 'SCHEMA', 'n', 'NUMERIC');
+    await client('HSET', 'c:1', 'n', '1');
+    await client('FT.SEARCH', 'c', '*');
+    await client('FT.DROPINDEX', 'c', 'DD');
+    expect(await say('KEYS c:*')).to.deep.equal([]);
+  });
+
   it('counts each document and each failure once, and gives all rows through a cursor', async () => {
     await say('HSET h:bad n text');
     const info = (await say('FT.INFO h')) as unknown[];
@@ -157,6 +187,17 @@ describe('search in a ring', function () {
       'FT.CREATE mine SCHEMA t TAG',
     ])
       expect(await say(line, reader), line).to.include('NOPERM');
+  });
+
+  it('stops a drop whose user loses the right to the keys', async () => {
+    await say('ACL SETUSER dropper on >secret ~* +@all');
+    const dropper = connect(cluster.ports, { username: 'dropper', password: 'secret' });
+    await Promise.all([say('PING', dropper), say('FT.CREATE k PREFIX 1 k: SCHEMA n NUMERIC')]);
+    await Promise.all(Array.from({ length: 30_000 }, (_, at) => say(`HSET k:${at} n 1`)));
+    const dropping = say('FT.DROPINDEX k DD', dropper);
+    await say('ACL SETUSER dropper resetkeys');
+    expect(await dropping).to.include('NOPERM');
+    expect(((await say('FT.SEARCH k * LIMIT 0 0')) as number[])[0]).to.be.above(0);
   });
 
   it('is refused in a script, and at a slave', async () => {

@@ -36,6 +36,7 @@ export interface Setting {
   readonly dump?: Buffer;
   readonly stream?: Buffer;
   readonly partitions?: number;
+  readonly featureVersion?: number;
   readonly seed?: number;
   /** Of a hundred batches, so many are lost, so many come late, and so many lose their reply. */
   readonly faults?: number;
@@ -77,7 +78,14 @@ export class Scene implements SpoolReader {
   #nowMs = 0;
 
   constructor(setting: Setting) {
-    const defaults = { dump: dumpOf([]), stream: streamOf(), partitions: 1, seed: 1, faults: 0 };
+    const defaults = {
+      dump: dumpOf([]),
+      stream: streamOf(),
+      partitions: 1,
+      featureVersion: FEATURE_VERSION,
+      seed: 1,
+      faults: 0,
+    };
     this.#setting = {
       ...defaults,
       errorOf: () => undefined,
@@ -182,7 +190,7 @@ export class Scene implements SpoolReader {
   }
 
   #context(): Context {
-    const status = { partitions: this.appliedOffsets.length, level: FEATURE_VERSION };
+    const status = { partitions: this.appliedOffsets.length, level: this.#setting.featureVersion };
     const command = (args: Args, { signal }: Context['call']): Promise<Reply> => this.#command(args, signal);
     return {
       call: { timeoutMs: 1_000 },

@@ -39,7 +39,7 @@ describe('the search indexes of a Redis', () => {
     });
     const ours = itemsOf(JOBS, NOTES, 'FT.ALIASUPDATE work jobs', 'FT.ALIASUPDATE gone jobs');
     const theirs = await catalogOfRedis(server, ours);
-    expect(obstacleIn(theirs, 1)).to.equal(undefined);
+    expect(obstacleIn(theirs)).to.equal(undefined);
     expect(catalogDifferences(ours, theirs)).to.deep.equal(['search alias "gone": only here']);
   });
 
@@ -66,10 +66,10 @@ describe('the search indexes of a Redis', () => {
     const usual = await itemsWith(
       'punctuation ,.<>{}[]"\':;!@#$%^&*()-+=~/\\|? with_offsets 0 min_stem_size 4',
     );
-    expect(obstacleIn(usual, 1)).to.equal(undefined);
+    expect(obstacleIn(usual)).to.equal(undefined);
     expect(usual[0].command.join(' ')).to.include('NOOFFSETS');
-    expect(obstacleIn(await itemsWith('punctuation ,.'), 1)).to.include('PUNCTUATION');
-    expect(obstacleIn(await itemsWith('min_stem_size 6'), 1)).to.include('MINSTEMSIZE');
+    expect(obstacleIn(await itemsWith('punctuation ,.'))).to.include('PUNCTUATION');
+    expect(obstacleIn(await itemsWith('min_stem_size 6'))).to.include('MINSTEMSIZE');
   });
 
   for (const count of ['search_number_of_indexes:2', ''])
@@ -90,7 +90,7 @@ describe('the search indexes of a Redis', () => {
       };
       const items = await catalogOfRedis({ name: 'old', ask });
       expect([items.map(({ name }) => name), selected]).to.deep.equal([['jobs', 'db3:jobs'], 0]);
-      expect(obstacleIn(items, 1)).to.include('db3:jobs').and.include('only in database 0');
+      expect(obstacleIn(items)).to.include('db3:jobs').and.include('only in database 0');
     });
 
   it('are none without the module', async () => {
@@ -104,6 +104,6 @@ describe('the search indexes of a Redis', () => {
     '--by psync': { 'FT.INFO jobs': infoWith(list('identifier v attribute v type VECTOR')) },
   }))
     it(`stop a move by scan with: ${why}`, async () => {
-      expect(obstacleIn(await catalogOfRedis(serverWith({ ...jobs, ...replies })), 1)).to.include(why);
+      expect(obstacleIn(await catalogOfRedis(serverWith({ ...jobs, ...replies })))).to.include(why);
     });
 });

@@ -172,7 +172,10 @@ const rows = {
   seriespart: internal('partition command ...', 'The time series that match a query by labels'),
   indexes: internal('[name]', 'The definition of a search index, or of all, from partition 0 (Q21)'),
   searchpart: internal('message [command ...]', "A step of a search in some of the slave's partitions (Q22)"),
-  droppart: internal('partition schema key ...', 'Deletes these keys if they are documents of that schema'),
+  droppart: internal(
+    'partition seq key ...',
+    'Deletes these keys, unless they were written after that position',
+  ),
   flushindexes: internal('', 'Drops all search indexes and aliases of a ring'),
   databases: internal('partition [COUNTS]', 'The databases in which the partition has keys'),
   flush: internal(

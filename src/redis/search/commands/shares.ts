@@ -14,7 +14,7 @@ import { type Question, type ShareRequest, type ShareStep, SUMMARY, type Summary
 import { aggregateShare, hybridShare } from '../ring/pipeline-share.ts';
 import { ROW } from '../ring/rows.ts';
 import { type Output, searchShare } from '../ring/search-share.ts';
-import { interimIn } from '../steps.ts';
+import { interimIn, QUEUED } from '../steps.ts';
 import type { Work } from '../work.ts';
 import type { Call } from './call.ts';
 import { settingsOf } from './config.ts';
@@ -68,11 +68,13 @@ export function resumeShare(call: Call, name: string): ShareStep | Failure {
 function stepOf(reply: Reply, rows: Buffer[]): ShareStep | Failure {
   if (reply instanceof Failure) return reply;
   const { kind = 'work', progress: job } = interimIn(reply) ?? {};
-  if (kind !== 'work') return { kind: kind === 'again' ? 'again' : 'indexing' };
+  if (kind === 'again') return { kind };
+  if (kind === 'wait') return { kind: job === QUEUED ? 'queued' : 'indexing' };
   const summary = Buffer.isBuffer(reply) ? reply : undefined;
   return {
     kind: 'rows',
     covered: [],
+    seqs: [],
     count: rows.length,
     chunk: Buffer.concat(rows.splice(0)),
     job,

@@ -191,12 +191,6 @@ export class Segment {
     return docId;
   }
 
-  /** Whether the index would have a doc for this entry. */
-  accepts(name: Key, entry: Entry | undefined, view: ReadView): boolean {
-    const values = isOfKeyType(entry, this.schema) ? this.#read(name, entry, view) : undefined;
-    return values !== undefined && !('message' in values);
-  }
-
   /** Must not be called while a large document is being added. */
   save(image: ImageWriter): void {
     for (const weight of [this.liveWeight, this.#keysWeight, this.#writer.weight]) image.number(weight);

@@ -5,6 +5,7 @@
  */
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
+import { searchLimit } from '../errors.ts';
 import { sortedPlaces } from '../results/sorting.ts';
 import type { Dictionary } from '../structures/dictionary.ts';
 import type { Expansion } from '../structures/expansion.ts';
@@ -60,7 +61,14 @@ export interface Lexicon {
   termsOf(local: LocalLookup): Work<PlannedTerms>;
 }
 
-export const TERM_BYTES = 100;
+const TERM_BYTES = 100;
+
+/** A gateway decodes a slave's terms without a pause. */
+const TERMS_MAX = 500_000;
+
+const TOO_MANY_TERMS = searchLimit(
+  `in a ring, the words and patterns of a query match at most ${TERMS_MAX} terms`,
+);
 
 export const plainTermsOf = ({ ids, isCut }: Expansion): PlannedTerms => ({
   terms: ids.map((id) => ({ id })),
@@ -72,6 +80,7 @@ export const compareTexts = (a: string, b: string): number => (a < b ? -1 : Numb
 export class RecordingLexicon implements Lexicon {
   readonly lookups: Lookup[] = [];
   readonly #memory: MemoryAccount;
+  #terms = 0;
 
   constructor(memory: MemoryAccount) {
     this.#memory = memory;
@@ -84,6 +93,7 @@ export class RecordingLexicon implements Lexicon {
         const documents = yield* local.documentsOf(id);
         yield;
         if (documents === 0) continue;
+        if ((this.#terms += 1) > TERMS_MAX) throw TOO_MANY_TERMS;
         const text = local.dictionary.textOf(id);
         this.#memory.take(TERM_BYTES + text.length);
         terms.push({ text, documents, isFound: ids === local.ids });

@@ -15,6 +15,8 @@ const ROW_BYTES = 200;
 export interface Share {
   readonly slave: SlaveId | undefined;
   readonly partitions: readonly Partition[];
+  /** The log position at which each of them was read. */
+  readonly seqs: readonly number[];
   readonly count: number;
   readonly chunks: readonly Buffer[];
   readonly summary: Summary;

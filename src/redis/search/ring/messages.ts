@@ -80,14 +80,17 @@ export type ShareStep =
   | {
       readonly kind: 'rows';
       readonly covered: readonly Partition[];
+      /** The committed log position of each of them. */
+      readonly seqs: readonly number[];
       readonly count: number;
       readonly chunk: Buffer;
       readonly job: string | undefined;
       readonly summary: Buffer | undefined;
     }
-  /** `again`: ask at once. `indexing`: ask later. `refused`: the partitions or the job are not here. */
+  /** `again`: ask at once. `indexing`, `queued`: ask later. `refused`: the partitions or the job are not here. */
   | { readonly kind: 'again' }
   | { readonly kind: 'indexing' }
+  | { readonly kind: 'queued' }
   | { readonly kind: 'refused' }
   /** The slave knows of a later change of the index. */
   | { readonly kind: 'changed' };
@@ -174,9 +177,17 @@ export const SUMMARY = struct<Summary>({
 });
 
 export const SHARE_STEP = oneOf<ShareStep>({
-  rows: { covered: partitions, count: f64, chunk: bytes, job: maybe(latin1), summary: maybe(bytes) },
+  rows: {
+    covered: partitions,
+    seqs: listOf(f64),
+    count: f64,
+    chunk: bytes,
+    job: maybe(latin1),
+    summary: maybe(bytes),
+  },
   again: {},
   indexing: {},
+  queued: {},
   refused: {},
   changed: {},
 });

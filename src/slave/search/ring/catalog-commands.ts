@@ -1,14 +1,12 @@
 /** The requests with which a ring's gateway reads the catalog in partition 0, empties it, and deletes documents. */
-import { INDEXES, key, partition as partitionAt } from '../../../common/ids.ts';
+import { INDEXES, type Key, key, partition as partitionAt } from '../../../common/ids.ts';
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
-import { EMPTY } from '../../../common/util/empty.ts';
 import { encoded } from '../../../common/wire/layout.ts';
 import type { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import {
   aliasKeyOf,
-  commandIn,
   flushCatalog,
   isSchemaKey,
   NAME_BYTES_MAX,
@@ -20,18 +18,20 @@ import {
 } from '../../../redis/search/catalog.ts';
 import { settingsWith } from '../../../redis/search/commands/config.ts';
 import { aliasedIn } from '../../../redis/search/commands/target.ts';
-import { Segment } from '../../../redis/search/index/segment.ts';
 import { CATALOG } from '../../../redis/search/ring/messages.ts';
-import { parseStoredSchema } from '../../../redis/search/schema/parser.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
+import { badNumber, numberIn as numberArgOf } from '../../serving/commands/greeting.ts';
+import { keysWrittenSince } from '../../serving/cross-partition/read-steps.ts';
 import { committedOf } from '../../serving/reads/scan.ts';
 import { type ClientCommand, partitionWrite } from '../../serving/requests/request.ts';
 import type { State } from '../../state.ts';
 import { checkComplete, lookup } from '../../tables/tables.ts';
-import { searchStateOf } from '../index-source.ts';
 
 export const CATALOG_PARTITION = partitionAt(0);
+
+/** A deletion that would have to search more of the log than this spares all its keys. */
+const SEARCHED_BYTES_MAX = 16 << 20;
 
 const DROP = Buffer.from('DROPPART');
 
@@ -48,8 +48,7 @@ export function catalogRead(state: State, [wanted]: readonly Buffer[]): ClientCo
 function catalogAt(state: State, replica: Replica, wanted: string | undefined): Buffer {
   const { table } = replica;
   checkComplete(table);
-  const valueOf = (name: Parameters<typeof lookup>[2]): Buffer | undefined =>
-    lookup(state.host.tables, table, name)?.value;
+  const valueOf = (name: Key): Buffer | undefined => lookup(state.host.tables, table, name)?.value;
   const resolved = (name: string): string => {
     const alias = valueOf(schemaKeyOf(name)) === undefined ? valueOf(aliasKeyOf(name)) : undefined;
     return alias === undefined ? name : aliasedIn(alias);
@@ -81,24 +80,37 @@ export const catalogFlush = (state: State): ClientCommand =>
     return OK;
   });
 
-/** `PIAZZA DROPPART partition schema key …`. A key may have been given another value since a search has found it. */
+/**
+ * `PIAZZA DROPPART partition seq key …` deletes the documents that a search has found at that log position. It spares
+ * and returns the keys that may have been written since: they may hold no document now, or their index may be gone.
+ */
 export function documentsDeletion(
   state: State,
   [index, ...args]: readonly Buffer[],
 ): ClientCommand | Failure {
   const partition = partitionIn(index, state.view?.settings.partitions);
   if (partition instanceof Failure) return partition;
-  const write = ([, record = EMPTY, ...names]: readonly Buffer[], writeSet: WriteSet): Reply => {
-    const segment = new Segment(parseStoredSchema('', commandIn(record)), searchStateOf(state).pool);
-    try {
-      for (const name of names.map(key)) {
-        noteWork();
-        if (segment.accepts(name, writeSet.entry(name), writeSet)) writeSet.delete(name);
-      }
-      return OK;
-    } finally {
-      segment.close();
+  const seq = numberArgOf(args[0]);
+  if (seq === undefined) return badNumber;
+  const write = ([, , ...names]: readonly Buffer[], writeSet: WriteSet): Reply => {
+    const replica = state.replicas[partition];
+    if (replica === undefined) return CLUSTERDOWN;
+    const written = keysWrittenSince(replica, seq, SEARCHED_BYTES_MAX);
+    const spared: Buffer[] = [];
+    for (const name of names) {
+      noteWork();
+      if (written?.has(key(name)) === false && isCommitted(state, replica, key(name), writeSet))
+        writeSet.delete(key(name));
+      else spared.push(Buffer.from(name));
     }
+    return spared;
   };
   return { ...partitionWrite(state, partition, write), args: [DROP, ...args] };
+}
+
+/** Whether the write set sees the key as it is committed. An earlier write of the same batch is not in `prepared` yet. */
+function isCommitted({ host }: State, { prepared, table }: Replica, name: Key, writeSet: WriteSet): boolean {
+  const seen = writeSet.find(name);
+  const stored = lookup(host.tables, table, name);
+  return !prepared.has(name) && (seen === undefined || stored?.value.equals(seen.value) === true);
 }

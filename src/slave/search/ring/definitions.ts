@@ -16,6 +16,7 @@ export class Definitions {
   #whole: Position = { epoch: -1, seq: -1 };
   /** The positions of the definitions that are later than that. */
   readonly #later = new Map<string, Position>();
+  readonly #serials = new Map<string, number>();
 
   constructor(manager: IndexManager) {
     this.#manager = manager;
@@ -46,6 +47,7 @@ export class Definitions {
       if (names.has(name) || this.#later.has(name)) continue;
       this.#manager.define(name, undefined);
       this.#manager.noteSerial(name, undefined);
+      this.#serials.delete(name);
     }
     for (const definition of definitions) if (!this.#later.has(definition.name)) this.#define(definition);
     this.#whole = position;
@@ -56,7 +58,11 @@ export class Definitions {
   }
 
   #define({ name, record, serial }: Definition): void {
+    // An index that was dropped and created again starts afresh, as at one Redis.
+    const isRecreated = this.#serials.get(name) !== serial;
+    this.#serials.set(name, serial);
     this.#manager.noteSerial(name, serial);
+    if (isRecreated) this.#manager.define(name, undefined);
     if (this.#manager.byName.get(name)?.record.equals(record) !== true)
       this.#manager.define(name, Buffer.from(record));
   }

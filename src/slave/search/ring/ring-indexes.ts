@@ -8,9 +8,11 @@
  * Invariant: every document of a ready partition is indexed or stale, and no other key of that partition has a live doc
  * unless it is stale.
  */
-import { type Key, nameOf, type Partition, partition as partitionAt } from '../../../common/ids.ts';
+import { isHidden, type Key, nameOf, type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { partitionOfKey, type Sharding } from '../../../common/slot.ts';
+import { Failure } from '../../../common/reply.ts';
+import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import type { Entry } from '../../../redis/keyspace/entry.ts';
 import { IndexManager, type IndexSource } from '../../../redis/search/index/index-manager.ts';
 import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
@@ -31,9 +33,12 @@ export interface RingDeps {
   ): IndexSource;
   /** The committed keys of database 0. */
   entriesOf(replica: Replica): Iterable<readonly [Key, Entry]>;
+  hasQuarantined(partition: Partition): boolean;
   /** Called when a partition that the slave owns has become ready. */
   onIndexed(): void;
 }
+
+const UNREADABLE = new CommandError(new Failure('ERR the document is damaged on this disk'));
 
 interface Left {
   readonly partition: Partition;
@@ -55,11 +60,7 @@ export class RingIndexes {
     const { host, sharding } = deps;
     this.#deps = deps;
     this.heardAt = host.now;
-    // An unreadable key counts as absent, since its table is then damaged, and leaves.
-    const finder = new RingFinder(sharding, (partition, key) => {
-      const table = this.#covered[partition]?.table;
-      return table && unlessBroken(host, table, () => lookup(host.tables, table, key));
-    });
+    const finder = new RingFinder(sharding, (partition, key) => this.#find(partition, key));
     this.manager = new IndexManager(
       deps.sourceOf({
         find: (key) => finder.find(key),
@@ -91,8 +92,7 @@ export class RingIndexes {
     const { replicas } = this.#deps;
     for (let index = 0; index < replicas.length; index += 1) {
       const replica = replicas[index];
-      const isWanted =
-        replica !== undefined && (isMember(replica) || canResume(replica)) && !replica.table.isDamaged;
+      const isWanted = replica !== undefined && this.#isWanted(replica);
       if (this.#covered[index]?.table !== (isWanted ? replica.table : undefined))
         this.#replace(partitionAt(index), isWanted ? replica : undefined);
     }
@@ -111,6 +111,21 @@ export class RingIndexes {
       this.#advanceChanges(sliceTimer());
       this.manager.work(sliceTimer);
     });
+  }
+
+  /** A document in quarantine would unload its indexes, which a table that serves nobody is not worth. */
+  #isWanted(replica: Replica): boolean {
+    if (replica.table.isDamaged) return false;
+    return isMember(replica) || (canResume(replica) && !this.#deps.hasQuarantined(replica.partition));
+  }
+
+  /** A damaged table leaves, and is searched no more. So its unreadable document only counts as absent, or as failed. */
+  #find(partition: Partition, key: Key): Entry | undefined {
+    const { host } = this.#deps;
+    const table = this.#covered[partition]?.table;
+    const entry = table && unlessBroken(host, table, () => lookup(host.tables, table, key));
+    if (table?.isDamaged === true && isHidden(key)) throw UNREADABLE;
+    return entry;
   }
 
   #advanceChanges(isLate: () => boolean): void {

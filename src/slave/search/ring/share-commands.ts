@@ -24,6 +24,7 @@ import {
 } from '../../../redis/search/ring/messages.ts';
 import { SEARCH_SETTINGS_PRESET } from '../../../redis/search/settings.ts';
 import type { Replica } from '../../replication/replica.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
 import type { DataCommands, DataHost } from '../../serving/commands/data-commands.ts';
 import { Client, nobody } from '../../serving/links/client.ts';
 import { ownersTime, readHere } from '../../serving/reads/committed-reads.ts';
@@ -131,7 +132,11 @@ export class ShareCommands {
     if (outcome instanceof Failure || outcome.kind !== 'rows') return ticket.answer(replyOf(outcome));
     const isSound = ready.every((replica) => this.#mayRead(replica, since) && !replica.table.isDamaged);
     if (!isSound || !this.#host.isAwake()) return ticket.answer(replyOf(REFUSED));
-    const step = { ...outcome, covered: [...partitions.keys()] };
+    const step = {
+      ...outcome,
+      covered: [...partitions.keys()],
+      seqs: ready.map(({ committed }) => committed),
+    };
     this.#commit(lapses, sharding, (failure) => ticket.answer(failure ?? replyOf(step)));
   }
 
@@ -160,7 +165,9 @@ export class ShareCommands {
     const read = (own: WriteSet): Reply => {
       const host = new ShareHost(state, { manager, ...covering }, own);
       const name = (args[0] ?? EMPTY).toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
-      outcome = run({ name, args, writeSet: new WriteSet(host.view), host, step: STEP }, host);
+      const call = { name, args, writeSet: new WriteSet(host.view), host, step: STEP };
+      // The damage may be in another table than this replica's. The next request finds it marked.
+      outcome = unlessBroken(state.host, undefined, () => run(call, host)) ?? REFUSED;
       return OK;
     };
     const reply = readHere(

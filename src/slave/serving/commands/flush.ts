@@ -117,7 +117,9 @@ function flush(
       return false;
   }
   const map = writeSet.find(DATABASE_MAP_KEY);
-  const kept = catalogOf({ committed, changed }).filter(([key]) => outlastsFlush(key, database));
+  // A ring's catalog is dropped by a request of its own, when all partitions are empty.
+  const isOfRing = view.settings.partitions > 1;
+  const kept = catalogOf({ committed, changed }).filter(([key]) => isOfRing || outlastsFlush(key, database));
   if (map !== undefined) kept.unshift([DATABASE_MAP_KEY, map]);
   addAll(kept, transactionRecordsOf(replica, committed, changed));
   flushAllBut(

@@ -35,14 +35,37 @@ export function checkStep(state: State, check: Check): Outcome {
 const mayAnyBeLocked = (replica: Replica, keys: readonly Key[]): boolean =>
   mayHaveLocks(replica) && keys.some((key) => mayBeLocked(replica, key));
 
-function mayBeWrittenSince({ log, committed }: Replica, { seq, keys }: Check): boolean {
-  if (seq >= committed) return seq > committed;
-  const checked = KeyMap.of([FLUSH_KEY, ...keys]);
+function mayBeWrittenSince(replica: Replica, { seq, keys }: Check): boolean {
+  if (seq === replica.committed) return false;
+  const checked = KeyMap.of(keys);
+  return someWrittenSince(replica, seq, SEARCHED_BYTES_MAX, (key) => checked.has(key));
+}
+
+/** The keys of the committed writes behind a log position. Undefined if it may be any key. */
+export function keysWrittenSince(replica: Replica, seq: number, bytesMax: number): KeyMap<Key> | undefined {
+  const written = new KeyMap<Key>();
+  const note = (key: Key): boolean => {
+    written.set(key, key);
+    return false;
+  };
+  return someWrittenSince(replica, seq, bytesMax, note) ? undefined : written;
+}
+
+/** Also true after a flush, and if the log cannot tell within `bytesMax`. */
+function someWrittenSince(
+  { log, committed }: Replica,
+  seq: number,
+  bytesMax: number,
+  isWanted: (key: Key) => boolean,
+): boolean {
   let bytes = 0;
   for (let next = seq + 1; next <= committed; next += 1) {
     const entry = log.entryAt(next);
-    if (entry === undefined || (bytes += entry.length) > SEARCHED_BYTES_MAX) return true;
-    for (const effect = new EffectReader(entry); effect.next();) if (checked.has(effect.key)) return true;
+    if (entry === undefined || (bytes += entry.length) > bytesMax) return true;
+    for (const effect = new EffectReader(entry); effect.next();) {
+      const { key } = effect;
+      if (key === FLUSH_KEY || isWanted(key)) return true;
+    }
   }
-  return false;
+  return seq > committed;
 }

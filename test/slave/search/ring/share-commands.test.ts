@@ -6,6 +6,7 @@ import { argsOf } from '../../../../src/redis/search/schema/create-command.ts';
 import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import { SEARCH_MESSAGE, SHARE_STEP, SUMMARY } from '../../../../src/redis/search/ring/messages.ts';
 import { SEARCH_SETTINGS_PRESET } from '../../../../src/redis/search/settings.ts';
+import { documentsDeletion } from '../../../../src/slave/search/ring/catalog-commands.ts';
 import { ShareCommands } from '../../../../src/slave/search/ring/share-commands.ts';
 import { Client, nobody } from '../../../../src/slave/serving/links/client.ts';
 import { indexCacheOn } from '../../../simulation/storage/index-cache.ts';
@@ -65,6 +66,20 @@ class RingSlave {
     return step.kind === 'rows' ? `${decoded(SUMMARY, step.summary).total} in ${covered.join()}` : step.kind;
   }
 }
+
+describe("a batch of a ring's drop", () => {
+  it('spares and names the keys that were written after they were found', () => {
+    const { slave, state } = new RingSlave();
+    const seq = state.replicas[0].committed;
+    slave.say(`HSET ${TAG}1 n 7`);
+    const batch = documentsDeletion(state, argsIn(`0 ${seq} ${TAG}0 ${TAG}1 ${TAG}2`));
+    const replies = [];
+    const answer = (reply): void => void replies.push(`${reply}`);
+    slave.commands.data.write(new Client({ ...nobody, defer: () => ({ ...nobody.defer(), answer }) }), batch);
+    slave.say();
+    expect([replies, slave.say(`EXISTS ${TAG}1`, 'DBSIZE')]).to.deep.equal([[`${TAG}1`], [':1', ':3']]);
+  });
+});
 
 describe("a share of a ring's search", () => {
   it('covers only partitions that the slave owns', () => {
