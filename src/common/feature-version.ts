@@ -129,6 +129,7 @@ const FEATURE_VERSIONS = {
   'bloom-filters': 15,
   /** Time series, and the hidden notes of their labels. */
   'time-series': 15,
+  'vector-sets': 15,
   /** The schema of a search index may have SVS-VAMANA, INT8 and UINT8. */
   'redis-8-vectors': 15,
 } as const;

@@ -36,6 +36,7 @@ const kinds = {
   'value of a later format': 'values of a later format',
   'invalid JSON document': 'invalid JSON documents',
   'JSON document of more than 128 levels': 'JSON documents of more than 128 levels',
+  'vector set with an unusual projection': 'vector sets with unusual projections',
   [BAD_LIBRARY]: 'function libraries that cannot be loaded',
   [BAD_INDEX]: 'search indexes that cannot be loaded',
   'key of a missing database': 'keys of missing databases',

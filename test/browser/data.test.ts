@@ -39,19 +39,22 @@ describe('the data browser', function () {
     await Promise.all([browser?.close(), server && removeAll([server])]);
   });
 
-  it('draws a time series, and describes a Bloom filter', async () => {
+  it('draws a time series, and describes a Bloom filter and a vector set', async () => {
     await redis.select(9);
     for (const time of [1, 2, 4])
       await redis.call('TS.ADD', 'series', time, time, 'LABELS', 'room', '<img src=x>');
     await redis.call('BF.ADD', 'filter', 'item');
+    await redis.call('VADD', 'vectors', 'VALUES', 2, 1, 0, 'member');
     await visit(9);
     await data.open('series');
     await data.panel.locator('svg[aria-label=samples]').waitFor();
     await data.panel.getByText('<img src=x>').waitFor();
     await data.open('filter');
     await data.panel.getByText('Number of filters').waitFor();
+    await data.open('vectors');
+    await data.panel.getByText('quant-type').waitFor();
     expect([await data.page.locator('img').count(), complaints]).to.deep.equal([0, []]);
-    await Promise.all([redis.del('series', 'filter'), data.page.close()]);
+    await Promise.all([redis.del('series', 'filter', 'vectors'), data.page.close()]);
   });
 
   for (const [database, colorScheme] of [

@@ -1,4 +1,4 @@
-/** Bloom filters and time series in the data browser: how they are counted, and how a series becomes a chart. */
+/** The types of Redis' modules in the data browser: how they are counted, and how a series becomes a chart. */
 import type { Command, ConsoleReply } from '../../common/message/console.ts';
 import { argOf, inGroupsOf, listOf } from '../replies.ts';
 
@@ -15,6 +15,7 @@ interface ModuleType {
 export const MODULE_TYPES: ReadonlyMap<string, ModuleType> = new Map([
   [BLOOM_FILTER, { units: ['item', 'items'], info: 'BF.INFO', count: 'Number of items inserted' }],
   [TIME_SERIES, { units: ['sample', 'samples'], info: 'TS.INFO', count: 'totalSamples' }],
+  ['vectorset', { units: ['member', 'members'], info: 'VINFO', count: 'size' }],
 ]);
 
 export type Fields = ReadonlyMap<string, ConsoleReply | undefined>;

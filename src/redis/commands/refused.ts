@@ -26,7 +26,7 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
   ['clusterscan', 'use SCAN, which covers all keys at the gateway and at piazza-server'],
   [
     'module|load module|loadex module|unload',
-    'JSON, search, time series and Bloom filters are built in, and no other module can be loaded: use scripts or functions instead',
+    'JSON, search, time series, Bloom filters and vector sets are built in, and no other module can be loaded: use scripts or functions instead',
   ],
   ['debug pfdebug pfselftest memory|malloc-stats', 'it is about the internals of Redis: use INFO instead'],
   ['hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
@@ -34,10 +34,6 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
     `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan
      arseek arset`,
     'arrays are not supported: use a list or a hash instead',
-  ],
-  [
-    'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim',
-    'vector sets are not supported',
   ],
 ];
 

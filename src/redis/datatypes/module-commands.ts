@@ -1,4 +1,4 @@
-/** What the commands of Redis' modules for Bloom filters and time series have in common. */
+/** What the commands of Redis' modules for Bloom filters, time series and vector sets have in common. */
 import type { Key } from '../../common/ids.ts';
 import { flat } from '../../common/util/add-to.ts';
 import { Pairs, PerProtocol, type Reply, Simple } from '../../common/reply.ts';

@@ -15,6 +15,7 @@ import { streams } from './stream/registration.ts';
 import { pagedStringType } from './string/paged-type.ts';
 import { strings } from './string/registration.ts';
 import { timeSeries } from './time-series/registration.ts';
+import { vectorSets } from './vector-set/registration.ts';
 import { sortedSets } from './zset/registration.ts';
 
 /** A new type needs only its entry here. COMMAND and the manual list the commands in this order. */
@@ -30,6 +31,7 @@ export const DATA_TYPES = [
   jsonDocuments,
   bloomFilters,
   timeSeries,
+  vectorSets,
 ] as const;
 
 export type CollectionType = NonNullable<(typeof DATA_TYPES)[number]['descriptor']>['name'];

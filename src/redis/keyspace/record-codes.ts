@@ -9,4 +9,5 @@ export const RECORD_CODES = {
   json: 7,
   bloom: 8,
   timeSeries: 9,
+  vectorSet: 10,
 } as const;

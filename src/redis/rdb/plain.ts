@@ -56,11 +56,11 @@ const IN_TWO_BYTES = 0x40;
 const IN_FIVE_BYTES = 0x80;
 const IN_NINE_BYTES = 0x81;
 
-const LONG_BYTES = 5;
+export const LONG_BYTES = 5;
 const lengthBytes = (length: number): number => (length < SHORT ? 1 : length < MIDDLE ? 2 : LONG_BYTES);
 
 /** Returns the position after the length. */
-function putLength(bytes: Buffer, at: number, length: number): number {
+export function putLength(bytes: Buffer, at: number, length: number): number {
   if (length < SHORT) return bytes.writeUInt8(length, at);
   if (length < MIDDLE) return bytes.writeUInt16BE((IN_TWO_BYTES << 8) | length, at);
   return putLongLength(bytes, at, length);

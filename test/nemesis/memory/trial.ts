@@ -45,7 +45,8 @@ export interface Result {
   readonly failure: string | undefined;
 }
 
-const KEYS = 'big to string hash list set zset geo stream hyperloglog json bloom timeseries indexed';
+const KEYS =
+  'big to string hash list set zset geo stream hyperloglog json bloom timeseries vectorset indexed';
 const CLEANUP = inputOf(
   `UNLINK ${KEYS}`,
   ...['index', 'new', 'many'].map((name) => `FT.DROPINDEX ${name} DD`),

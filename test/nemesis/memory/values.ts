@@ -84,6 +84,9 @@ const STRING = `GET big; GETRANGE big 1 -2; BITOP NOT to big; BITOP XOR to big b
 const SAMPLES = `TS.RANGE big - +; TS.REVRANGE big - + AGGREGATION min,twa 1 EMPTY; lua TS.RANGE big - +;
   TS.MRANGE - + FILTER size=big GROUPBY size REDUCE sum; ${GENERIC}`;
 
+const VECTORS = `VSIM big ELE 1 COUNT ${ALL} WITHSCORES WITHATTRIBS FILTER .a>=0; VRANGE big - +; lua VRANGE big - +;
+  VRANDMEMBER big -1000000; VLINKS big 1; ${GENERIC}`;
+
 const SEARCH = `FT.SEARCH many * LIMIT 0 1000000; FT.SEARCH many * SORTBY n LIMIT 0 1000000; FT.TAGVALS many g;
   FT.AGGREGATE many * LOAD * SORTBY 1 @n MAX 1000000; FT.AGGREGATE many * GROUPBY 1 @g REDUCE TOLIST 1 @t;
   FT.AGGREGATE many * LOAD * WITHCURSOR COUNT 1 MAXIDLE 2000; FT.SEARCH many common HIGHLIGHT LIMIT 0 1000000;
@@ -119,6 +122,22 @@ function collectionSeries(linesOf: (commands: string) => readonly string[]): rea
       { family, name: 'Bloom filter', count: 32_000 },
       (from, to) => [['BF.INSERT', 'big', 'CAPACITY', '100000000', 'ITEMS', ...between(from, to, String)]],
       linesOf(`BF.SCANDUMP big 1; ${GENERIC}`),
+    ),
+    growing(
+      { family, name: 'vector set', count: 8_000 },
+      (from, to) =>
+        between(from, to, (at) => [
+          'VADD',
+          'big',
+          'VALUES',
+          '2',
+          '1',
+          `${at}`,
+          `${at}`,
+          'SETATTR',
+          `{"a":${at},"b":"${'b'.repeat(8_000)}"}`,
+        ]),
+      linesOf(VECTORS),
     ),
     growing(
       { family: 'long strings', name: 'string', count: 448 },

@@ -1,4 +1,4 @@
-/** Conversations and dumps for the tests of Bloom filters and time series. */
+/** Conversations and dumps for the tests of Bloom filters, time series and vector sets. */
 import { expect } from 'chai';
 import fc from 'fast-check';
 

@@ -143,7 +143,7 @@ const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): bo
   subcommands === undefined &&
   !(
     blocks !== undefined ||
-    ['scripting', 'stream', 'json', 'search', 'bloom', 'timeseries'].includes(group) ||
+    ['scripting', 'stream', 'json', 'search', 'bloom', 'timeseries', 'vectorset'].includes(group) ||
     ['dump', 'migrate', 'swapdb'].includes(name) ||
     ONLY_IN_REDIS.has(name)
   );

@@ -37,6 +37,7 @@ describe('COLLECTION_TYPES', () => {
       'ReJSON-RL': 7,
       'MBbloom--': 8,
       'TSDB-TYPE': 9,
+      vectorset: 10,
     });
   });
 

@@ -7,8 +7,8 @@
  *     N          the number of repetitions
  *     ;          the next command
  *
- * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream`, `hyperloglog`, `json`, `bloom` and `timeseries` hold
- * such a value, with the element `1`.
+ * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream`, `hyperloglog`, `json`, `bloom`, `timeseries` and
+ * `vectorset` hold such a value, with the element `1`.
  * The search index `index` has one hash. Its fields begin with `_`, before which `@` stands for itself.
  */
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
@@ -26,6 +26,7 @@ export const SEEDS: readonly string[] = [
   'JSON.SET json $ {"1":1,"a":[1],"s":"1"}',
   'BF.ADD bloom 1',
   'TS.ADD timeseries 1 1 DUPLICATE_POLICY last LABELS 1 1',
+  'VADD vectorset VALUES 1 1 1 SETATTR {"a":1}',
   'FT.CREATE index PREFIX 1 indexed SCHEMA _text TEXT _tag TAG _n NUMERIC _v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2',
   'HSET indexed _text 1 _tag 1 _n 1 _v 1111',
 ];
@@ -131,6 +132,16 @@ ts.mget SELECTED_LABELS @ FILTER 1=1
 ts.mrange - + FILTER 1=@
 ts.mrevrange - + FILTER 1=1 GROUPBY @ REDUCE sum
 ts._restore timeseries [@ 1]
+vadd new VALUES N [#] 1
+vadd new REDUCE 1 FP32 @ 1 [CAS]
+vadd vectorset VALUES 1 1 @ SETATTR @
+vsim vectorset VALUES 1 1 [WITHSCORES]
+vsim vectorset ELE 1 [FILTER .a>0] FILTER @
+vemb vectorset 1 [RAW]
+vlinks vectorset 1 WITHSCORES
+vrandmember vectorset -1
+vrange vectorset - + 1
+v._restore vectorset [@ 123456789]
 ft.create new SCHEMA [@ TAG]
 ft.create new PREFIX N [@] FILTER 1 SCHEMA 1 TEXT WEIGHT 1
 ft.create new ON JSON STOPWORDS N [@] SCHEMA $.a AS a TEXT

@@ -42,12 +42,12 @@ const storable: readonly Command[] = [
   ...['small', 'large'].map((size) => ['HPEXPIREAT', `${size} hash`, 4_000_000_000_123, 'FIELDS', 1, 'c']),
 ];
 
-const lackingOfRedis: readonly Command[] = [
+const onlyOfRedis: readonly Command[] = [
   ['XNACK', 'stream', 'group', 'FAIL', 'IDS', 1, '1-1'],
   ['XADD', 'stream', 'IDMP', 'producer', 'first', '*', 'field', 'value'],
   ['ARSET', 'no: array', 0, 'short', 1, 3.5, 'a text that is longer'],
   ['ARINSERT', 'no: array', 'x'],
-  ['VADD', 'no: vectors', 'VALUES', 2, 0.5, 1.5, 'element'],
+  ['VADD', 'vectors', 'VALUES', 2, 0.5, 1.5, 'element'],
 ];
 
 /** In a form that does not depend on the server. Adding 0 takes the sign from a score of -0. */
@@ -59,6 +59,7 @@ async function valueOf(redis: Redis, key: string): Promise<unknown> {
   if (type === 'set') return (await redis.smembers(key)).sort();
   if (type === 'stream')
     return [await redis.xrange(key, '-', '+'), (await redis.xpending(key, 'group')).slice(0, 3)];
+  if (type === 'vectorset') return redis.callBuffer('VEMB', key, 'element', 'RAW');
   if (type !== 'zset') return redis.get(key);
   const flat = await redis.zrange(key, 0, -1, 'WITHSCORES');
   return flat.map((text, index) => (index % 2 === 0 ? text : Number(text.replace('inf', 'Infinity')) + 0));
@@ -68,7 +69,7 @@ const stateOf = (redis: Redis, keys: readonly string[]): Promise<unknown> =>
   Promise.all(keys.map(async (key) => [key, await valueOf(redis, key), await redis.pexpiretime(key)]));
 
 for (const [server, lacking, kinds] of [
-  [redis8(), lackingOfRedis, ['1 array', '1 module value']],
+  [redis8(), onlyOfRedis, ['1 array']],
   [valkey9(), [], []],
 ] as const) {
   describeWith(server, `dumps of ${server.name} in cluster mode`, function (program) {

@@ -1,4 +1,4 @@
-/** The container of a Bloom filter or a time series, whose code is loaded on demand. */
+/** The container of a Bloom filter, a time series or a vector set, whose code is loaded on demand. */
 import { useEffect, useRef } from 'preact/hooks';
 
 import { useAsked } from '../../io/requests.ts';

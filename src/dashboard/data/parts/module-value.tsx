@@ -1,4 +1,4 @@
-/** A Bloom filter or a time series: the fields that describe it, and for a series a chart. */
+/** A Bloom filter, a time series or a vector set: the fields that describe it, and for a series a chart. */
 import type { ConsoleReply } from '../../../common/message/console.ts';
 import { markText } from '../../axes.ts';
 import { dateAndTime } from '../../io/clock.ts';

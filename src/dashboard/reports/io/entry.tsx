@@ -1,7 +1,7 @@
 /**
  * The entry point of the separately loaded bundle with the Search and Slow log pages. The bundle has its own copy of
- * Preact, and its pages need no unmounting. It also finds the partitions of keys, and shows Bloom filters and
- * time series.
+ * Preact, and its pages need no unmounting. It also finds the partitions of keys, and shows Bloom filters,
+ * time series and vector sets.
  */
 import { render } from 'preact';
 

@@ -37,7 +37,11 @@ const PACKED_TIMES = 4;
 const SHORT_BYTES = 64;
 
 /** Reasons why Piazza cannot store a value of a known type, although the dump itself is intact. */
-export const FLAWS = ['invalid JSON document', 'JSON document of more than 128 levels'] as const;
+export const FLAWS = [
+  'invalid JSON document',
+  'JSON document of more than 128 levels',
+  'vector set with an unusual projection',
+] as const;
 
 export type Flaw = (typeof FLAWS)[number];
 

@@ -3,7 +3,15 @@ import { draw } from '../../../common/memory/drawing.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
 import { putSlices, totalLength } from '../../../common/util/slices.ts';
-import { exactLengthOf, lengthOf, type PartsWriter, type RdbWriter, textOf } from '../plain.ts';
+import {
+  exactLengthOf,
+  lengthOf,
+  LONG_BYTES,
+  type PartsWriter,
+  putLength,
+  type RdbWriter,
+  textOf,
+} from '../plain.ts';
 import { MODULE_VALUE, PART_KIND } from './module.ts';
 
 export const END_PART = lengthOf(PART_KIND.end);
@@ -16,6 +24,14 @@ const UNSIGNED_TAG = lengthOf(PART_KIND.unsigned);
 /** A negative number wraps around at 64 bits. */
 export const unsignedPart = (value: number | bigint | boolean): Buffer =>
   Buffer.concat([UNSIGNED_TAG, exactLengthOf(BigInt(value))]);
+
+/** One part for each number. The numbers must fit into 32 bits. */
+export function unsignedParts(values: readonly number[]): Buffer {
+  const bytes = roomFor((1 + LONG_BYTES) * values.length);
+  let at = 0;
+  for (const value of values) at = putLength(bytes, bytes.writeUInt8(PART_KIND.unsigned, at), value);
+  return bytes.subarray(0, at);
+}
 
 export function doublePart(value: number): Buffer {
   const bytes = roomFor(1 + 8);

@@ -4,11 +4,14 @@ import { fakeSession, depsOf, wireOf } from '../../commands/fake-session.ts';
 
 describe('the small commands about a server', () => {
   it('answer as Valkey does where nothing is monitored or loaded', () => {
-    const modules = ['$6 ReJSON $3 ver :20809', '$2 bf $3 ver :80800', '$10 timeseries $3 ver :80800'].map(
-      (module) => `*8 $4 name ${module} $4 path $0  $4 args *0`,
-    );
+    const modules = [
+      '$6 ReJSON $3 ver :20809',
+      '$2 bf $3 ver :80800',
+      '$10 timeseries $3 ver :80800',
+      '$9 vectorset $3 ver :1',
+    ].map((module) => `*8 $4 name ${module} $4 path $0  $4 args *0`);
     const table: Readonly<Record<string, string>> = {
-      'MODULE LIST': `*3 ${modules.join(' ')}`,
+      'MODULE LIST': `*4 ${modules.join(' ')}`,
       'LATENCY HISTOGRAM get': '*0',
       'CLIENT NO-TOUCH on': '+OK',
       'CLIENT NO-TOUCH maybe': '-ERR syntax error',

@@ -33,11 +33,14 @@ describe('HELLO', () => {
   it('greets in the dialect it was asked for, and stays in it', () => {
     const session = fakeSession();
     const facts = '$6 server $5 redis $7 version $5 7.4.0';
-    const modules = ['$6 ReJSON $3 ver :20809', '$2 bf $3 ver :80800', '$10 timeseries $3 ver :80800'].map(
-      (module) => `%4 $4 name ${module} $4 path $0  $4 args *0`,
-    );
+    const modules = [
+      '$6 ReJSON $3 ver :20809',
+      '$2 bf $3 ver :80800',
+      '$10 timeseries $3 ver :80800',
+      '$9 vectorset $3 ver :1',
+    ].map((module) => `%4 $4 name ${module} $4 path $0  $4 args *0`);
     expect(wireOf('HELLO 3', session)).to.equal(
-      `%8 ${facts} $5 proto :3 $2 id :7 $4 mode $7 cluster $4 role $6 master $7 modules *3 ${modules.join(' ')} $14 piazza_version $5 0.1.0`,
+      `%8 ${facts} $5 proto :3 $2 id :7 $4 mode $7 cluster $4 role $6 master $7 modules *4 ${modules.join(' ')} $14 piazza_version $5 0.1.0`,
     );
     expect(wireOf('HELLO', session)).to.match(/^%8 .* proto :3 /);
     expect(wireOf('HELLO 2', session)).to.match(/^\*16 .* proto :2 /);
