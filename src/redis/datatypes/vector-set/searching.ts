@@ -124,7 +124,7 @@ function replyOf(
   return new Pairs(rows.map(([name, score, attributes]) => [name, withScores ? score : attributes]));
 }
 
-/** `VLINKS key name [WITHSCORES]`. The reply is one layer, with as many nearest members as Redis links at most. */
+/** `VLINKS key name [WITHSCORES]`. The reply is one layer, with the M nearest members. */
 export const links: Read = (args, data) => {
   const withScores = args.length === 4 && isKeyword(argument(args, 3), 'withscores');
   if (args.length > 3 && !withScores) return wrongArity('VLINKS');
@@ -132,7 +132,7 @@ export const links: Read = (args, data) => {
   const own = argument(args, 2);
   const query = set.get(own);
   if (query === undefined) return undefined;
-  const count = 2 * set.header.links;
+  const count = set.header.links;
   const others = nearestIn(set, { query, count: count + 1, distanceMax: Infinity, passes: undefined })
     .filter(({ name }) => !name.equals(own))
     .slice(0, count);

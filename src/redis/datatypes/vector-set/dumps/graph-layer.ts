@@ -33,7 +33,9 @@ export class GraphLayer {
 
   linksOf(node: number): readonly number[] {
     const start = this.startOf(node);
-    return Array.from(this.lists.subarray(start + 1, start + 1 + (this.lists[start] ?? 0)));
+    const links: number[] = [];
+    for (let at = start + (this.lists[start] ?? 0); at > start; at -= 1) links.push(this.lists[at] ?? 0);
+    return links;
   }
 
   /** Adds a node, and links it both ways with `others`, each of which must have room. */

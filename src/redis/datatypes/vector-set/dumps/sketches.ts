@@ -30,25 +30,34 @@ export function withRoom<Numbers extends Int16Array | Int32Array>(
 export class Sketches {
   /** The numbers per sketch, which are a multiple of 4. */
   readonly #width: number;
+  readonly #signs: Float32Array;
+  readonly #sums = new Float64Array(WIDTH_MAX);
   #numbers = new Int16Array(0);
   #end = 0;
 
   constructor(dimensions: number) {
     this.#width = Math.min(WIDTH_MAX, 4 * Math.ceil(dimensions / 4));
+    this.#signs = new Float32Array(dimensions).map((_, index) => 1 - 2 * (finalise(index) & 1));
   }
 
   /** The sketches are numbered from 0, in the order in which they are added. */
   add(direction: Float32Array): void {
     const width = this.#width;
-    const sums = new Float64Array(width);
-    for (let index = 0; index < direction.length; index += 1) {
-      const at = index % width;
-      sums[at] = (sums[at] ?? 0) + (direction[index] ?? 0) * (1 - 2 * (finalise(index) & 1));
+    const signs = this.#signs;
+    const sums = this.#sums;
+    let squares = 0;
+    for (let at = 0; at < width; at += 1) {
+      let sum = 0;
+      for (let index = at; index < signs.length; index += width)
+        sum += (direction[index] ?? 0) * (signs[index] ?? 0);
+      sums[at] = sum;
+      squares += sum * sum;
     }
-    const scale = LENGTH / Math.sqrt(sums.reduce((sum, number) => sum + number * number, 0));
-    this.#numbers = withRoom(this.#numbers, this.#end + width, Int16Array);
+    const scale = LENGTH / Math.sqrt(squares);
+    const numbers = (this.#numbers = withRoom(this.#numbers, this.#end + width, Int16Array));
     // A vector without a direction gives NaN, which is stored as 0.
-    for (const sum of sums) this.#numbers[(this.#end += 1) - 1] = Math.round(sum * scale);
+    for (let at = 0; at < width; at += 1) numbers[this.#end + at] = (sums[at] ?? 0) * scale;
+    this.#end += width;
   }
 
   /** The squared distance between two sketches. */
