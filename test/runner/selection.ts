@@ -19,6 +19,7 @@ const FRESH_SEEDS = [
   '--reverts --count 2',
   '--waits --count 2',
   '--search --count 2',
+  '--ring-search --count 2',
   '--transactions --count 12',
   '--users --count 3',
 ];

@@ -20,7 +20,7 @@
  *     format-16   commit 45dd8b11: `format-15` with two more indexes, which have serial numbers
  *     format-17   commit 92827841: `format-16-0.4.0` with a `redis.conf`, saved users, and a later change that is not saved
  *     format-18   commit f0e5e49f: a ring with slot rules, and with locks, decisions and a bar of transactions
- *     format-19   commit 0877357b: one `piazza-server` with Bloom filters, and time series with labels and rules
+ *     format-19   commit cf64753f: one `piazza-server` with Bloom filters, time series with rules, and vector sets
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -49,7 +49,7 @@ import { Program, until } from '../../support/processes/program.ts';
 import { describeWith, redis7, startServer } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 import { checkOpenTransactions, checkSlotRules } from './released-ring.ts';
-import { checkBloomFilters, checkTimeSeries } from './released-types.ts';
+import { checkBloomFilters, checkTimeSeries, checkVectorSets } from './released-types.ts';
 import { checkChangedUsers, checkSavedUsers } from './released-users.ts';
 
 const FIXTURES = 'test/fixtures';
@@ -385,7 +385,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-16-0.4.0.tar.gz': [checkDocuments, checkIndexes, checkChangedUsers],
   'format-17.tar.gz': [checkDocuments, checkIndexes, checkChangedUsers, checkSavedUsers],
   'format-18.tar.gz': [checkOpenTransactions, checkSlotRules],
-  'format-19.tar.gz': [checkBloomFilters, checkTimeSeries],
+  'format-19.tar.gz': [checkBloomFilters, checkTimeSeries, checkVectorSets],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,

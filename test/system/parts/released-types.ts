@@ -35,3 +35,14 @@ export async function checkTimeSeries(redis: Redis): Promise<void> {
     ]);
   }
 }
+
+export async function checkVectorSets(redis: Redis): Promise<void> {
+  await redis.select(5);
+  for (const prefix of PREFIXES) {
+    expect(await ask(redis, 'VEMB', `${prefix}:bits`, 'a')).to.deep.equal(['1', '-1', '1']);
+    expect(await ask(redis, 'VEMB', `${prefix}:floats`, 'a')).to.deep.equal(['0', '3']);
+    expect(await ask(redis, 'VCARD', `${prefix}:paged`)).to.equal(600);
+    const search = ['VALUES', 3, 0, 100, 1, 'FILTER', '.n in [0, 599]'];
+    expect(await ask(redis, 'VSIM', `${prefix}:paged`, ...search)).to.deep.equal(['m0', 'm599']);
+  }
+}
