@@ -23,7 +23,7 @@ const DEL = Buffer.from('DEL');
 const DROP = Buffer.from('FT.DROPINDEX');
 const KEEP = Buffer.from('KEEPDOCS');
 
-/** How often a drop tries to delete a document that is written again and again. */
+/** How many rounds of a drop may gain nothing, because documents are written as quickly as they are deleted. */
 const ROUNDS_MAX = 100;
 
 const TOO_BUSY = new CommandError(
@@ -52,12 +52,16 @@ export function* ftDropWithDocuments(search: Search): Procedure<Reply> {
 function* deleteDocuments(index: Index): Procedure<void> {
   const { memory } = index;
   let left: KeyMap<true, string> | undefined;
-  for (let rounds = 0; left?.size !== 0; rounds += Number(left !== undefined)) {
-    if (rounds > ROUNDS_MAX) throw TOO_BUSY;
+  let fewestUnsent = Infinity;
+  for (let vainRounds = 0; left?.size !== 0;) {
+    if (vainRounds > ROUNDS_MAX) throw TOO_BUSY;
     const { bytes } = memory;
     const gathered = yield* gather(index);
     const spared = yield* deleteBatch(index, gathered, left);
-    left = gathered.shares.every(({ summary }) => summary.unsent === 0) ? KeyMap.of(spared) : undefined;
+    const unsent = gathered.shares.reduce((sum, { summary }) => sum + (summary.unsent ?? Infinity), 0);
+    left = unsent === 0 ? KeyMap.of(spared) : undefined;
+    if (unsent < fewestUnsent) fewestUnsent = unsent;
+    else vainRounds += 1;
     memory.release(memory.bytes - bytes);
   }
   yield* checkUnchanged(index);

@@ -140,7 +140,12 @@ function addWeight(writeSet: WriteSet, more: number): void {
   const weight = numberIn(writeSet.find(WEIGHT_KEY)?.value) + more;
   if (more > 0 && weight > Math.min(WEIGHT_MAX, shareOfMemory() / BYTES_A_WEIGHT)) throw FULL;
   if (weight > 0) writeSet.set(WEIGHT_KEY, Buffer.from(`${weight}`));
-  else for (const key of [WEIGHT_KEY, LAST_SERIAL_KEY]) writeSet.delete(key);
+  else for (const key of [WEIGHT_KEY, LAST_SERIAL_KEY]) discard(writeSet, key);
+}
+
+/** A ring never uses a serial number twice, because it tells an index from an earlier one of the same name (Q25). */
+function discard(writeSet: WriteSet, key: Key): void {
+  if (key !== LAST_SERIAL_KEY || writeSet.holdsAll === true) writeSet.delete(key);
 }
 
 /** A flush that includes database 0 drops indexes and aliases (Q2). `database` is undefined for FLUSHALL. */
@@ -149,5 +154,5 @@ export const outlastsFlush = (key: Key, database = 0): boolean => database !== 0
 /** Deletes the catalog records that a flush drops. Used when a flush deletes records one by one. */
 export function flushCatalog(writeSet: WriteSet, isOfAll: boolean): void {
   for (const [key] of catalogOf(writeSet.partitionKeys()))
-    if (!outlastsFlush(key, isOfAll ? 0 : writeSet.database)) writeSet.delete(key);
+    if (!outlastsFlush(key, isOfAll ? 0 : writeSet.database)) discard(writeSet, key);
 }

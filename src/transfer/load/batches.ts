@@ -9,6 +9,7 @@ import { type Key, key, keyIn } from '../../common/ids.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { copyOfPart } from '../../common/util/short-copy.ts';
 import { partitionOfKey, type Sharding } from '../../common/slot.ts';
+import { valueBytesMax } from '../../redis/dumps/value-writer.ts';
 
 /** A key and its value, as read from a file. */
 export interface Item extends KeyRecord {
@@ -24,6 +25,9 @@ const BATCH_MAX = 32;
 /** Longer values are not batched: storing one costs more than the overhead of its command. */
 const VALUE_BYTES_MAX = 1_024;
 
+/** A short record can have a long payload, such as the matrix of a vector set with REDUCE. */
+const PAYLOAD_BYTES_MAX = 64 * VALUE_BYTES_MAX;
+
 /** The maximum number of items in all batches together. */
 const ITEMS_MAX = 8_192;
 
@@ -32,7 +36,9 @@ export type Batch = ReadonlyMap<Key, Item>;
 export const nameOf = ({ key: bytes, database = 0 }: Pick<Item, 'key' | 'database'>): Key =>
   keyIn(database, key(bytes));
 
-export const isShort = ({ value }: Item): boolean => value.length <= VALUE_BYTES_MAX;
+/** The item must be a whole value. */
+export const isShort = (item: Item): boolean =>
+  item.value.length <= VALUE_BYTES_MAX && valueBytesMax(item) <= PAYLOAD_BYTES_MAX;
 
 const copyOf = (bytes: Buffer): Buffer => copyOfPart(bytes, 0, bytes.length);
 

@@ -14,6 +14,7 @@
 import type { Reply } from '../../common/reply.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Args } from '../../client/args.ts';
+import { valueBytesMax } from '../../redis/dumps/value-writer.ts';
 import { isPagedString } from '../../redis/keyspace/strings/pieces.ts';
 import { type Batch, LoadBatches, isShort, type Item, nameOf } from './batches.ts';
 import type { Context } from '../context.ts';
@@ -44,8 +45,11 @@ const WRITE_MS = 60_000;
  */
 const DECODED_TIMES = 64;
 
-const memoryOf = (item: Item): number =>
-  item.key.length + item.value.length * (!isPart(item) && isHeavy(item) ? DECODED_TIMES : 1);
+function memoryOf(item: Item): number {
+  const { key, value } = item;
+  if (item.isCollection !== true || isPart(item) || isPagedString(item)) return key.length + value.length;
+  return key.length + (isHeavy(item) ? value.length * DECODED_TIMES : valueBytesMax(item));
+}
 
 /** Supports only a single caller, which must await each call before the next. */
 export class Loader {

@@ -122,6 +122,19 @@ export const ringSearch: readonly Bug[] = [
     ],
   },
   {
+    name: 'serial-number-used-twice',
+    rule: 'Q25',
+    leavesOut: 'A drop takes an index that was created anew for its own, and deletes the new documents.',
+    test: SHARES,
+    edits: [
+      {
+        file: 'src/redis/search/catalog.ts',
+        find: 'if (key !== LAST_SERIAL_KEY || writeSet.holdsAll === true) writeSet.delete(key);',
+        replace: 'writeSet.delete(key);',
+      },
+    ],
+  },
+  {
     name: 'loaded-index-of-an-unknown-partition',
     rule: 'Q20',
     leavesOut: 'A saved index is believed for a partition whose log cannot tell what has changed.',

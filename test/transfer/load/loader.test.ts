@@ -6,7 +6,9 @@ import { RefusedError, UncertainError } from '../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
+import { valueIn } from '../../../src/redis/dumps/payload.ts';
 import { mapCluster, stringWorld } from '../../cli/string-world.ts';
+import { ModuleModel } from '../../redis/datatypes/module-model.ts';
 
 /** The cluster has as many. */
 const PARTITIONS = 256;
@@ -50,6 +52,14 @@ describe('a loader', () => {
     for (const args of asked)
       expect(new Set(keysIn(args).map((key) => partitionOf(slotOf(key), PARTITIONS))).size).to.equal(1);
     expect(asked.length).to.be.below(20_000 / 16);
+  });
+
+  it('stores a short record alone if its payload is long', async () => {
+    const model = new ModuleModel();
+    model.ask('VADD', 'k', 'REDUCE', 64, 'VALUES', 512, ...Array.from({ length: 512 }, () => 1), 'm');
+    const { value } = valueIn(model.dump('k'), Infinity);
+    const { asked } = await loaded(40, () => OK, { value, isCollection: true });
+    expect([value.length < 1_024, ...new Set(asked.map(([arg]) => arg))]).to.deep.equal([true, 'RESTORE']);
   });
 
   it('stores each key alone, and all that follow, if the cluster does not take them together', async () => {

@@ -56,8 +56,12 @@ export function moduleWriterOf(inParts: RdbWriter['inParts']): RdbWriter {
   return {
     numberOf: () => MODULE_VALUE,
     bytesMax: (record, key) => totalLength(piecesOf(record, key)),
-    put: (bytes, from, record, key) =>
-      piecesOf(record, key).reduce((at, piece) => putSlices(bytes, at, piece), from),
+    put(bytes, from, record, key) {
+      const pieces = piecesOf(record, key);
+      // The pieces may be far larger than the record, which its caller may keep.
+      made.delete(record);
+      return pieces.reduce((at, piece) => putSlices(bytes, at, piece), from);
+    },
     inParts,
   };
 }

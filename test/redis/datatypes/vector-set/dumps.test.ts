@@ -76,9 +76,9 @@ describe('the graph of a dump', () => {
   const next = clustered(prng(1), 70, 10);
 
   for (const [kind, vectorOf, placedMax] of [
-    ['clustered vectors', next, undefined],
-    ['equal vectors', () => [1, 2], undefined],
-    ['vectors without a direction', () => [NaN, 0], undefined],
+    ['clustered vectors', next, Infinity],
+    ['equal vectors', () => [1, 2], Infinity],
+    ['vectors without a direction', () => [NaN, 0], Infinity],
     ['more vectors than it places', next, 300],
   ] as const)
     it(`is connected by distinct links in both directions, with ${kind}`, () => {

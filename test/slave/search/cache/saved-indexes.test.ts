@@ -140,7 +140,7 @@ describe('saved indexes', () => {
     const inode = slave.volume.inodeOf(slave.filesOf('.index')[0]);
     const bytes = Buffer.alloc(inode.size - 4);
     inode.read(bytes, 0);
-    expect([IMAGE_FORMAT, checksum(bytes)]).to.deep.equal([1, 2_412_043_507]);
+    expect([IMAGE_FORMAT, checksum(bytes)]).to.deep.equal([2, 2_412_043_507]);
   });
 });
 

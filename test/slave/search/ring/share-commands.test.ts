@@ -4,9 +4,13 @@ import { decoded, encoded } from '../../../../src/common/wire/layout.ts';
 import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
 import { argsOf } from '../../../../src/redis/search/schema/create-command.ts';
 import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
-import { SEARCH_MESSAGE, SHARE_STEP, SUMMARY } from '../../../../src/redis/search/ring/messages.ts';
+import { CATALOG, SEARCH_MESSAGE, SHARE_STEP, SUMMARY } from '../../../../src/redis/search/ring/messages.ts';
 import { SEARCH_SETTINGS_PRESET } from '../../../../src/redis/search/settings.ts';
-import { documentsDeletion } from '../../../../src/slave/search/ring/catalog-commands.ts';
+import {
+  catalogFlush,
+  catalogRead,
+  documentsDeletion,
+} from '../../../../src/slave/search/ring/catalog-commands.ts';
 import { ShareCommands } from '../../../../src/slave/search/ring/share-commands.ts';
 import { Client, nobody } from '../../../../src/slave/serving/links/client.ts';
 import { indexCacheOn } from '../../../simulation/storage/index-cache.ts';
@@ -79,6 +83,21 @@ describe("a batch of a ring's drop", () => {
     slave.say();
     expect([replies, slave.say(`EXISTS ${TAG}1`, 'DBSIZE')]).to.deep.equal([[`${TAG}1`], [':1', ':3']]);
   });
+});
+
+describe("a ring's catalog", () => {
+  for (const [what, drop] of [
+    ['a drop', (slave) => slave.say('FT.DROPINDEX i')],
+    ['a flush', (slave) => slave.commands.data.write(new Client(nobody), catalogFlush(slave.bench.state))],
+  ] as const)
+    it(`gives an index a new serial number after ${what}`, () => {
+      const { slave, state } = new RingSlave(0);
+      slave.say(`FT.CREATE ${ALL}`);
+      drop(slave);
+      expect(slave.say(`FT.CREATE ${ALL}`)).to.deep.equal(['+OK']);
+      const { definitions } = decoded(CATALOG, catalogRead(state, []).run.look());
+      expect(definitions.map(({ serial }) => serial)).to.deep.equal([2]);
+    });
 });
 
 describe("a share of a ring's search", () => {

@@ -22,12 +22,6 @@ const PASSING_CANDIDATES = 4;
 /** Each layer has one in 2^3 of the nodes of the layer below. */
 const LAYER_BITS = 3;
 
-/**
- * A node takes about 400 bytes, and the dump must be written whatever the size of the set. So further nodes only form a chain,
- * which needs no memory. Redis loads them all, but finds them reliably only with TRUTH.
- */
-const PLACED_NODES_MAX = 1 << 20;
-
 interface Candidate {
   readonly node: number;
   readonly distance: number;
@@ -47,7 +41,11 @@ export class DumpGraph {
   #metBy = new Int32Array(0);
   #searches = 0;
 
-  constructor(dimensions: number, placedMax = PLACED_NODES_MAX) {
+  /**
+   * The nodes after the first `placedMax` only form a chain, which takes neither memory nor time. Redis loads them all,
+   * but finds them reliably only with TRUTH.
+   */
+  constructor(dimensions: number, placedMax: number) {
     this.#sketches = new Sketches(dimensions);
     this.#placedMax = placedMax;
   }

@@ -7,7 +7,13 @@ import { EMPTY } from '../../../../common/util/empty.ts';
 import { joined } from '../../../../common/util/slices.ts';
 import { DAMAGED } from '../../../keyspace/command-error.ts';
 import { PIECE_BYTES } from '../../../rdb/lzf.ts';
-import { exactLengthOf, lengthOf, type PartsWriter, type ValueHead } from '../../../rdb/plain.ts';
+import {
+  exactLengthOf,
+  lengthOf,
+  type PartsWriter,
+  type RdbWriter,
+  type ValueHead,
+} from '../../../rdb/plain.ts';
 import { MODULE_VALUE } from '../../../rdb/values/module.ts';
 import {
   END_PART,
@@ -34,10 +40,21 @@ import { directionOf } from '../vectors.ts';
 import { DumpGraph } from './graph.ts';
 import { FLAG, VECTOR_SET_ID } from './rdb-reader.ts';
 
+/**
+ * How many members get a place in the graph. A node takes about 400 bytes, which bounds a set that is written in parts.
+ * It also takes up to 0.5 ms, which bounds DUMP, since the server does nothing else meanwhile.
+ */
+const PLACED_MAX = { inParts: 1 << 20, atOnce: 1 << 13 };
+
 class VectorSetWriter implements PartsWriter {
+  readonly #placedMax: number;
   #known: { readonly header: Header; readonly graph: DumpGraph } | undefined;
   #hasAttributes = false;
   #written = 0;
+
+  constructor(placedMax: number) {
+    this.#placedMax = placedMax;
+  }
 
   /** @throws CommandError if no part had a header. */
   get #set(): { readonly header: Header; readonly graph: DumpGraph } {
@@ -49,7 +66,7 @@ class VectorSetWriter implements PartsWriter {
     for (const [key, value] of rowsOf(contentsOf(record)))
       if (key.equals(HEADER_KEY)) {
         const header = decodeHeader(value);
-        this.#known = header && { header, graph: new DumpGraph(header.dimensions) };
+        this.#known = header && { header, graph: new DumpGraph(header.dimensions, this.#placedMax) };
       } else if (isMemberKey(key)) this.#measureMember(value);
   }
 
@@ -113,4 +130,7 @@ function* projectionOf(header: Header): Iterable<Buffer> {
   }
 }
 
-export const vectorSetWriter = moduleWriterOf(() => new VectorSetWriter());
+export const vectorSetWriter: RdbWriter = {
+  ...moduleWriterOf(() => new VectorSetWriter(PLACED_MAX.atOnce)),
+  inParts: () => new VectorSetWriter(PLACED_MAX.inParts),
+};

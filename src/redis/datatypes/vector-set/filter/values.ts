@@ -1,5 +1,7 @@
 /** The values of FILTER expressions, and the operators on them. Strings have one character for each byte. */
 import { numberIn } from '../../../../common/libc/numbers.ts';
+import { draw } from '../../../../common/memory/drawing.ts';
+import { occurrencesOf } from '../../../../common/util/occurrences.ts';
 
 export const NULL = Symbol('null');
 
@@ -26,7 +28,9 @@ function areEqual(one: Value, other: Value): boolean {
 
 function isIn(part: Value, whole: Value): boolean {
   if (typeof whole === 'object') return whole.some((element) => areEqual(part, element));
-  return typeof part === 'string' && typeof whole === 'string' && whole.includes(part);
+  if (typeof part !== 'string' || typeof whole !== 'string' || part.length > whole.length) return false;
+  draw(part.length * Uint32Array.BYTES_PER_ELEMENT);
+  return occurrencesOf(whole, part) > 0;
 }
 
 /** In C, unlike JavaScript, any power of 1 is 1, and so is an infinite power of -1. */

@@ -3,6 +3,7 @@
  * only ASCII letters.
  */
 import { noteWork } from '../../../../common/memory/drawing.ts';
+import { occurrencesOf } from '../../../../common/util/occurrences.ts';
 import { type Pacer, OPERATION_BYTES } from '../pacer.ts';
 import { EvaluationError } from '../evaluation-error.ts';
 import { NULL, textOf, type Value } from '../value.ts';
@@ -28,7 +29,7 @@ export const STRING_FUNCTIONS: Readonly<Record<string, Builtin>> = {
   },
   contains: (args, pacer) => {
     checkCount('contains', args, 2);
-    return occurrencesOf(stringAt('contains', args, 0), stringAt('contains', args, 1), pacer);
+    return chargedOccurrencesOf(stringAt('contains', args, 0), stringAt('contains', args, 1), pacer);
   },
   substr,
   format,
@@ -63,28 +64,9 @@ function partOf(text: string, from: number, to: number): string {
   return part.length < SHARED_LENGTH_MIN ? part : Buffer.from(part, 'latin1').toString('latin1');
 }
 
-/**
- * Counts occurrences, including overlapping ones. Uses Knuth-Morris-Pratt, since `indexOf` can take O(part.length ×
- * text.length) time.
- */
-function occurrencesOf(text: string, part: string, pacer: Pacer): number {
-  if (part === '') return text.length + 1;
+function chargedOccurrencesOf(text: string, part: string, pacer: Pacer): number {
   pacer.spend(part.length * Uint32Array.BYTES_PER_ELEMENT);
-  const fallbacks = new Uint32Array(part.length + 1);
-  const advanced = (matched: number, code: number): number => {
-    noteWork();
-    let kept = matched;
-    while (kept > 0 && part.charCodeAt(kept) !== code) kept = fallbacks[kept] ?? 0;
-    return part.charCodeAt(kept) === code ? kept + 1 : 0;
-  };
-  for (let at = 1; at < part.length; at += 1)
-    fallbacks[at + 1] = advanced(fallbacks[at] ?? 0, part.charCodeAt(at));
-  let count = 0;
-  for (let at = 0, matched = 0; at < text.length; at += 1) {
-    matched = advanced(matched, text.charCodeAt(at));
-    if (matched === part.length) count += 1;
-  }
-  return count;
+  return occurrencesOf(text, part);
 }
 
 /** A negative offset or length counts from the end. An offset before the start gives the empty string. */
