@@ -3,11 +3,11 @@ import { PAIRS } from '../../keyspace/record.ts';
 import { RECORD_CODES } from '../../keyspace/record-codes.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { runsOf } from '../restore-commands.ts';
+import { inOrder } from '../row-order.ts';
 import { ROW_PAGES, rowsOf } from '../sorted-rows.ts';
 import { vectorSetJson } from './dumps/json.ts';
 import { vectorSetReaders } from './dumps/rdb-reader.ts';
 import { vectorSetWriter } from './dumps/rdb-writer.ts';
-import { inOrder } from './dumps/record-order.ts';
 import { COUNT_KEY, isMemberKey, TYPE_NAME } from './layout.ts';
 
 export const vectorSetType: TypeDescriptor<typeof TYPE_NAME> = {

@@ -1,9 +1,9 @@
-/** Sorts the rows of a vector set's record by their keys. Redis dumps the members in the order of its graph. */
-import { draw, noteWork } from '../../../../common/memory/drawing.ts';
-import { invariant } from '../../../../common/invariant.ts';
-import { roomFor } from '../../../../common/util/short-copy.ts';
-import { PackedElements } from '../../../keyspace/packed.ts';
-import { HEAD_BYTES, PAIRS } from '../../../keyspace/record.ts';
+/** Sorts the rows of a record by their keys (`sorted-rows.ts`), for a type that Redis dumps in another order. */
+import { draw, noteWork } from '../../common/memory/drawing.ts';
+import { invariant } from '../../common/invariant.ts';
+import { roomFor } from '../../common/util/short-copy.ts';
+import { PackedElements } from '../keyspace/packed.ts';
+import { HEAD_BYTES, PAIRS } from '../keyspace/record.ts';
 
 export function inOrder(record: Buffer): Buffer {
   const rows = PackedElements.of(record, PAIRS);
