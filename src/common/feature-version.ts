@@ -130,6 +130,7 @@ const FEATURE_VERSIONS = {
   /** Time series, and the hidden notes of their labels. */
   'time-series': 15,
   'vector-sets': 15,
+  suggestions: 15,
   /** The schema of a search index may have SVS-VAMANA, INT8 and UINT8. */
   'redis-8-vectors': 15,
   /** A ring has search. Its catalog is in partition 0. */

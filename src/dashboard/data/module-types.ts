@@ -7,15 +7,16 @@ export const TIME_SERIES = 'TSDB-TYPE';
 
 interface ModuleType {
   readonly units: readonly [one: string, many: string];
-  /** The command that describes a value, and the field of its reply that counts the elements. */
+  /** The command that describes a value, and the field of its reply that counts the elements, if it has fields. */
   readonly info: string;
-  readonly count: string;
+  readonly count?: string;
 }
 
 export const MODULE_TYPES: ReadonlyMap<string, ModuleType> = new Map([
   [BLOOM_FILTER, { units: ['item', 'items'], info: 'BF.INFO', count: 'Number of items inserted' }],
   [TIME_SERIES, { units: ['sample', 'samples'], info: 'TS.INFO', count: 'totalSamples' }],
   ['vectorset', { units: ['member', 'members'], info: 'VINFO', count: 'size' }],
+  ['trietype0', { units: ['suggestion', 'suggestions'], info: 'FT.SUGLEN' }],
 ]);
 
 export type Fields = ReadonlyMap<string, ConsoleReply | undefined>;

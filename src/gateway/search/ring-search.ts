@@ -15,6 +15,7 @@ import { SuspendedCommand } from '../../redis/resp/suspension/suspended-command.
 import { cursorWorkOf } from '../../redis/search/commands/queries.ts';
 import { SearchState } from '../../redis/search/commands/search-state.ts';
 import { hasLeft } from '../transactions/committing.ts';
+import { ftAdd } from './adding.ts';
 import { CatalogRelay } from './catalog-relay.ts';
 import type { Search, SearchGateway } from './context.ts';
 import { CHANGED_INDEX } from './covering.ts';
@@ -32,6 +33,7 @@ const QUERIES = new Map<string, RingCommand>([
   ['ft.tagvals', ftTagvals],
   ['ft.get', ftGet],
   ['ft.mget', ftGet],
+  ['ft.add', ftAdd],
   ['ft.del', ftDel],
   ['ft.cursor', (search) => cursorWorkOf(search, search.state.cursors, search.token)],
 ]);

@@ -61,6 +61,8 @@ export const isNoKey = ({ flags }: KeySearch): boolean => flags.includes('not_ke
  * Data types bring their own lines (`datatypes/data-type.ts`).
  */
 const ourMetadata = `
+ft._addfields -3 search 0.5.0 write denyoom module @write @search
+ft._addhash -5 hash 0.5.0 write denyoom module @write @search 1=RW,access,update
 ft._aliasaddifnx 3 search 2.0.0 write denyoom module @write @search
 ft._aliasdelifx 2 search 2.0.0 write module @write @search
 ft._alterifnx -5 search 2.0.0 write denyoom module @write @search
@@ -69,6 +71,7 @@ ft._createifnx -5 search 2.0.0 write denyoom module @write @search
 ft._dropifx -2 search 2.0.0 write module @write @search @slow @dangerous
 ft._dropindexifx -2 search 2.0.0 write module @write @search @slow @dangerous
 ft._list -1 search 2.0.0 readonly module @read @search @slow
+ft.add -4 search 1.0.0 write denyoom module @write @search 2=RW,access,update
 ft.aggregate -3 search 2.0.0 readonly module @read @search
 ft.aliasadd 3 search 2.0.0 write denyoom module @write @search
 ft.aliasdel 2 search 2.0.0 write module @write @search
@@ -80,6 +83,8 @@ ft.cursor -4 search 2.0.0 readonly module @read @search
 ft.del -3 search 1.0.0 write module @write @search 2=RM,delete
 ft.drop -2 search 2.0.0 write module @write @search @slow @dangerous
 ft.dropindex -2 search 2.0.0 write module @write @search @slow @dangerous
+ft.explain -3 search 1.0.0 readonly module @read @search
+ft.explaincli -3 search 1.0.0 readonly module @read @search
 ft.get -3 search 1.0.0 readonly module @read @search
 ft.hybrid -7 search 8.4.0 readonly module @read @search
 ft.info -2 search 2.0.0 readonly module @read @search

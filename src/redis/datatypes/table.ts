@@ -14,6 +14,7 @@ import { sets } from './set/registration.ts';
 import { streams } from './stream/registration.ts';
 import { pagedStringType } from './string/paged-type.ts';
 import { strings } from './string/registration.ts';
+import { suggestions } from './suggestions/registration.ts';
 import { timeSeries } from './time-series/registration.ts';
 import { vectorSets } from './vector-set/registration.ts';
 import { sortedSets } from './zset/registration.ts';
@@ -32,6 +33,7 @@ export const DATA_TYPES = [
   bloomFilters,
   timeSeries,
   vectorSets,
+  suggestions,
 ] as const;
 
 export type CollectionType = NonNullable<(typeof DATA_TYPES)[number]['descriptor']>['name'];

@@ -10,4 +10,5 @@ export const RECORD_CODES = {
   bloom: 8,
   timeSeries: 9,
   vectorSet: 10,
+  suggestions: 11,
 } as const;

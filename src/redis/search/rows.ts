@@ -8,6 +8,7 @@ import type { Read } from '../keyspace/data.ts';
 const run: Read = (args, data) => data.search(args);
 
 const SHAPED = { shaped: true };
+const OF_ADD = { remark: 'only in Piazza, for `FT.ADD` in a ring' };
 
 export const searchCommands: readonly Row[] = [
   write('ft.create', run, 'Create an index of hashes or JSON documents'),
@@ -27,6 +28,11 @@ export const searchCommands: readonly Row[] = [
   read('ft.cursor', run, 'Read or delete the cursor of an aggregation', SHAPED),
   read('ft.get', run, 'Get the fields of an indexed hash', SHAPED),
   read('ft.mget', run, 'Get the fields of several indexed hashes', SHAPED),
+  write('ft.add', run, 'Write a document as a hash', { event: 'hset' }),
+  write('ft._addfields', run, 'Make an index read the score, language or payload that FT.ADD stores', OF_ADD),
+  write('ft._addhash', run, 'Write the hash of an FT.ADD', { event: 'hset', ...OF_ADD }),
+  read('ft.explain', run, 'Show how a query is understood'),
+  read('ft.explaincli', run, 'FT.EXPLAIN, as a list of lines'),
   write('ft.del', run, 'Delete a document'),
   read('ft._catalog', run, 'List the commands that recreate all indexes, aliases and settings', {
     remark: 'Only Piazza has it.',

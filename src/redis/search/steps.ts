@@ -61,7 +61,7 @@ export const isStepped = ({ name, group }: { readonly name: string; readonly gro
 
 /** Whether a search command is about documents, and not only about the catalog. A drop is so only with DD. */
 export const needsDocuments = (name: string): boolean =>
-  name === 'ft.del' || (STEPPED.has(name) && !name.startsWith('ft.drop'));
+  name === 'ft.add' || name === 'ft.del' || (STEPPED.has(name) && !name.startsWith('ft.drop'));
 
 /** Whether a ring's gateway runs the command itself. It forwards the others to partition 0. */
 export function isForGateway(

@@ -46,7 +46,7 @@ export interface Result {
 }
 
 const KEYS =
-  'big to string hash list set zset geo stream hyperloglog json bloom timeseries vectorset indexed';
+  'big to string hash list set zset geo stream hyperloglog json bloom timeseries vectorset suggestion indexed';
 const CLEANUP = inputOf(
   `UNLINK ${KEYS}`,
   ...['index', 'new', 'many'].map((name) => `FT.DROPINDEX ${name} DD`),

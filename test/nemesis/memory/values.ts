@@ -87,6 +87,8 @@ const SAMPLES = `TS.RANGE big - +; TS.REVRANGE big - + AGGREGATION min,twa 1 EMP
 const VECTORS = `VSIM big ELE 1 COUNT ${ALL} WITHSCORES WITHATTRIBS FILTER .a>=0; VRANGE big - +; lua VRANGE big - +;
   VRANDMEMBER big -1000000; VLINKS big 1; ${GENERIC}`;
 
+const SUGGESTIONS = `FT.SUGGET big 1 FUZZY MAX ${ALL} WITHSCORES WITHPAYLOADS; lua FT.SUGGET big 1 MAX ${ALL}; ${GENERIC}`;
+
 const SEARCH = `FT.SEARCH many * LIMIT 0 1000000; FT.SEARCH many * SORTBY n LIMIT 0 1000000; FT.TAGVALS many g;
   FT.AGGREGATE many * LOAD * SORTBY 1 @n MAX 1000000; FT.AGGREGATE many * GROUPBY 1 @g REDUCE TOLIST 1 @t;
   FT.AGGREGATE many * LOAD * WITHCURSOR COUNT 1 MAXIDLE 2000; FT.SEARCH many common HIGHLIGHT LIMIT 0 1000000;
@@ -138,6 +140,11 @@ function collectionSeries(linesOf: (commands: string) => readonly string[]): rea
           `{"a":${at},"b":"${'b'.repeat(8_000)}"}`,
         ]),
       linesOf(VECTORS),
+    ),
+    growing(
+      { family, name: 'dictionary of suggestions', count: ELEMENTS_MAX / 4 },
+      (from, to) => [['FT._SUGRESTORE', 'big', ...between(from, to, (at) => [`${at}`, '1', 'a']).flat()]],
+      linesOf(SUGGESTIONS),
     ),
     growing(
       { family: 'long strings', name: 'string', count: 448 },

@@ -143,7 +143,8 @@ const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): bo
   subcommands === undefined &&
   !(
     blocks !== undefined ||
-    ['scripting', 'stream', 'json', 'search', 'bloom', 'timeseries', 'vectorset'].includes(group) ||
+    ['scripting', 'stream', 'json', 'bloom', 'timeseries', 'vectorset'].includes(group) ||
+    name.startsWith('ft.') ||
     ['dump', 'migrate', 'swapdb'].includes(name) ||
     ONLY_IN_REDIS.has(name)
   );

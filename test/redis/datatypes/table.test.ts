@@ -38,6 +38,7 @@ describe('COLLECTION_TYPES', () => {
       'MBbloom--': 8,
       'TSDB-TYPE': 9,
       vectorset: 10,
+      trietype0: 11,
     });
   });
 

@@ -7,8 +7,8 @@
  *     N          the number of repetitions
  *     ;          the next command
  *
- * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream`, `hyperloglog`, `json`, `bloom`, `timeseries` and
- * `vectorset` hold such a value, with the element `1`.
+ * The keys `string`, `hash`, `list`, `set`, `zset`, `geo`, `stream`, `hyperloglog`, `json`, `bloom`, `timeseries`,
+ * `vectorset` and `suggestion` hold such a value, with the element `1`.
  * The search index `index` has one hash. Its fields begin with `_`, before which `@` stands for itself.
  */
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
@@ -27,6 +27,7 @@ export const SEEDS: readonly string[] = [
   'BF.ADD bloom 1',
   'TS.ADD timeseries 1 1 DUPLICATE_POLICY last LABELS 1 1',
   'VADD vectorset VALUES 1 1 1 SETATTR {"a":1}',
+  'FT.SUGADD suggestion 1 1',
   'FT.CREATE index PREFIX 1 indexed SCHEMA _text TEXT _tag TAG _n NUMERIC _v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2',
   'HSET indexed _text 1 _tag 1 _n 1 _v 1111',
 ];
@@ -142,6 +143,11 @@ vlinks vectorset 1 WITHSCORES
 vrandmember vectorset -1
 vrange vectorset - + 1
 v._restore vectorset [@ 123456789]
+ft.sugadd suggestion @ 1
+ft.sugadd suggestion 1 1 INCR PAYLOAD @
+ft.sugget suggestion @ FUZZY MAX 9 WITHSCORES WITHPAYLOADS
+ft.sugdel suggestion @
+ft._sugrestore suggestion [# 1 @]
 ft.create new SCHEMA [@ TAG]
 ft.create new PREFIX N [@] FILTER 1 SCHEMA 1 TEXT WEIGHT 1
 ft.create new ON JSON STOPWORDS N [@] SCHEMA $.a AS a TEXT
@@ -153,6 +159,13 @@ ft.config GET @
 ft.info index [@]
 ft.mget index [@]
 ft.mget index [indexed]
+ft.add index indexed 1 REPLACE PARTIAL FIELDS [@ 1]
+ft.add index indexed 0.5 [REPLACE] PAYLOAD @ IF @_n==1 FIELDS _n 1
+ft.add index indexed 1 REPLACE IF '@' FIELDS _n 1
+ft._addfields index __score
+ft._addhash hash N [@ @ TEXT] 1 REPLACE IF 1 FIELDS 1 1
+ft.explain index @ [VERBATIM]
+ft.explaincli index 1 [FILTER _n 0 #]
 ft.dropindex index DD
 ft.tagvals index _tag
 ft.search index @ [VERBATIM] SORTBY _n LIMIT 0 1

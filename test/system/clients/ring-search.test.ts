@@ -167,6 +167,32 @@ describe('search in a ring', function () {
     expect(replies.slice(-4)).to.deep.equal([[40], 1, 1, [38]]);
   });
 
+  it('adds documents with FT.ADD, for a user who has no other command', async () => {
+    await say('FT.CREATE a PREFIX 1 a: SCHEMA count AS n NUMERIC');
+    await say('ACL SETUSER adder on >secret ~a:* +ft.add +info');
+    const adder = connect(cluster.ports, { username: 'adder', password: 'secret' });
+    const lines = [
+      ...Array.from({ length: 8 }, (_, at) => `FT.ADD a a:${at} 0.5 PAYLOAD p${at} FIELDS count ${at}`),
+      'FT.ADD a a:1 1 FIELDS count 9',
+      'FT.ADD a a:1 1 REPLACE IF @n>1 FIELDS count 9',
+      'FT.ADD a a:2 1 REPLACE PARTIAL IF @n>1 FIELDS count 10',
+    ];
+    const replies = await Promise.all(lines.map((line) => say(line, adder)));
+    expect(replies.slice(7)).to.deep.equal(['OK', 'error: Document already exists', 'NOADD', 'OK']);
+    expect(await say('FT.ADD a other 1 FIELDS count 1', adder)).to.include('NOPERM');
+    expect(await say('FT.SEARCH a @n:[9,10] WITHPAYLOADS')).to.deep.equal([1, 'a:2', 'p2', ['count', '10']]);
+    expect(await say('FT.EXPLAIN a *')).to.equal('<WILDCARD>\n');
+  });
+
+  it('has suggestions as ordinary keys, also in transactions and scripts', async () => {
+    const names = ['s:1', 's:2', 's:3', 's:4'];
+    await ring.multi(names.map((name) => ['call', 'FT.SUGADD', name, 'Shirt', '2'])).exec();
+    for (const name of names)
+      expect(await ring.eval('return redis.call("FT.SUGGET", KEYS[1], "sh")', 1, name)).to.deep.equal([
+        'Shirt',
+      ]);
+  });
+
   it('drops an index with all its documents, and spares other keys', async () => {
     await say('FT.CREATE d PREFIX 1 d: FILTER @n>=0 SCHEMA n NUMERIC');
     await Promise.all(Array.from({ length: 9_000 }, (_, at) => say(`HSET d:${at} n ${at - 1}`)));

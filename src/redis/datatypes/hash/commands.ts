@@ -120,7 +120,7 @@ function set(args: readonly Buffer[], writeSet: WriteSet, command: string): numb
   return hash.size - size;
 }
 
-const hset: Write = (args, writeSet) => set(args, writeSet, 'hset');
+export const hset: Write = (args, writeSet) => set(args, writeSet, 'hset');
 
 const hmset: Write = (args, writeSet) => {
   const added = set(args, writeSet, 'hmset');

@@ -32,7 +32,7 @@ const modulesOf = ({ hasSearch = false, settings }: Server): readonly Module[] =
 
 /** The name of the module that provides a command; undefined for a core Redis command. */
 export const moduleNameOf = ({ group }: CommandMetadata): string | undefined =>
-  MODULES.find((module) => module.group === group)?.name;
+  MODULES.find((module) => module.group === (group === 'suggestion' ? 'search' : group))?.name;
 
 /** The modules for `MODULE LIST` and `HELLO`. As in Redis, a built-in module has an empty path. */
 export const moduleListOf = (server: Server): Reply =>

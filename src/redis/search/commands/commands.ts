@@ -24,6 +24,8 @@ import { ftDrop } from './dropping.ts';
 import { ftAggregate, ftCursor, ftHybrid, ftSearch, ftTagvals } from './queries.ts';
 import { runJob } from './running.ts';
 import { keptArgs } from '../../resp/kept-args.ts';
+import { ftAdd, ftAddFields, ftAddHash } from './adding.ts';
+import { ftExplain, ftExplainCli } from './explaining.ts';
 import { ftDel, ftGet } from './legacy.ts';
 import { isBuilding, awaitsScan } from './querying.ts';
 import { ftInfo } from './info.ts';
@@ -51,11 +53,19 @@ const COMMANDS = new Map<string, SearchCommand>([
   ['ft.aggregate', ftAggregate],
   ['ft.hybrid', ftHybrid],
   ['ft.cursor', ftCursor],
+  ['ft.add', ftAdd],
+  ['ft._addfields', ftAddFields],
+  ['ft._addhash', ftAddHash],
+  ['ft.explain', ftExplain],
+  ['ft.explaincli', ftExplainCli],
   ['ft.del', ftDel],
   ['ft.get', ftGet],
   ['ft.mget', ftGet],
   [IS_BUILDING, (call) => Number(isBuilding(call))],
 ]);
+
+/** All other commands read keys that their arguments do not name (protocol, L8). A cursor's rows are in memory. */
+const NOT_STRAYING: ReadonlySet<SearchCommand> = new Set([ftCursor, ftAddHash]);
 
 export const runSearchCommand = (args: readonly Buffer[], writeSet: WriteSet, host: SearchHost): Reply =>
   notingWait(writeSet, replyTo(args, writeSet, host));
@@ -70,9 +80,7 @@ function replyTo(args: readonly Buffer[], writeSet: WriteSet, host: SearchHost):
   if (step !== undefined && keepsWaiting(call, step)) return interimReply('wait', step.progress);
   const job = step && host.state.jobs.take(step.progress, writeSet.user?.name);
   if (job !== undefined) return runJob(call, job, step?.progress);
-  // Every command but FT.CURSOR, whose rows are already in memory, reads keys that its arguments do not name (protocol,
-  // L8).
-  if (command !== ftCursor) writeSet.stray();
+  if (!NOT_STRAYING.has(command)) writeSet.stray();
   // Copy the arguments, because a job outlives the request's buffer.
   if (step !== undefined) call.args = keptArgs(args.toSpliced(1, 1));
   return command(call);

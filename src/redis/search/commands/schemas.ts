@@ -25,7 +25,7 @@ const EXISTS = searchError('Index already exists');
 
 const ALL_KEYS = { prefixes: [''] };
 
-function define({ writeSet, host }: Call, schema: IndexSchema): void {
+export function define({ writeSet, host }: Call, schema: IndexSchema): void {
   if (schema.fields.some(isOfRedis8) && !writeSet.supports('redis-8-vectors'))
     throw tooEarly('field of SVS-VAMANA, INT8 or UINT8');
   const args = argsOf(schema);

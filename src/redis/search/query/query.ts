@@ -26,6 +26,8 @@ export interface NodeOptions {
 export interface Pattern {
   readonly kind: 'term' | 'prefix' | 'suffix' | 'infix' | 'wildcard';
   readonly text: string;
+  /** Set for a tag that is written as several words. Only FT.EXPLAIN shows them apart. */
+  readonly words?: readonly string[];
 }
 
 export interface NumericRange {
@@ -43,6 +45,9 @@ export interface GeoRadius {
   readonly longitude: number;
   readonly latitude: number;
   readonly meters: number;
+  /** The same distance as the query has it. */
+  readonly radius: number;
+  readonly unit: string;
 }
 
 export interface Tags {
@@ -58,6 +63,11 @@ interface VectorQuery {
   readonly vector: Buffer;
   /** The name of the result property that holds the vector distance. */
   readonly distanceName: string | undefined;
+  /** The name of the vector's parameter and the clause's options, for FT.EXPLAIN. */
+  readonly written?: {
+    readonly parameter: string;
+    readonly options: readonly { readonly name: string; readonly value: string }[];
+  };
 }
 
 export interface VectorRange extends VectorQuery {

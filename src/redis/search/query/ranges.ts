@@ -86,10 +86,11 @@ function readCircle(
   const longitude = numberOf(reader, east);
   const latitude = numberOf(reader, north);
   const radius = numberOf(reader, size);
-  const unitMeters = METERS.get(reader.textOf(unit).toLowerCase());
+  const unitName = reader.textOf(unit);
+  const unitMeters = METERS.get(unitName.toLowerCase());
   if (unitMeters === undefined) throw searchError('Invalid GeoFilter unit');
   if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) throw searchError('Invalid GeoFilter lat/lon');
   if (radius <= 0) throw searchError('Invalid GeoFilter radius');
   if (field?.kind !== 'GEO') return { kind: 'none' };
-  return { kind: 'geo', field, longitude, latitude, meters: radius * unitMeters };
+  return { kind: 'geo', field, longitude, latitude, meters: radius * unitMeters, radius, unit: unitName };
 }

@@ -21,5 +21,7 @@ function readTag(reader: QueryReader): Pattern {
   const terms = reader.isAt('stopword') ? [reader.next()] : readTermList(reader);
   // Two apostrophes, as in `O'Brien | D'Arcy`, must not silently join two tags.
   if (terms.length > 1 && terms.some((term) => reader.isSingleQuoted(term))) throw reader.syntaxError();
-  return { kind: 'term', text: terms.map((term) => unescaped(reader.textOf(term))).join(' ') };
+  const words = terms.map((term) => unescaped(reader.textOf(term)));
+  const text = words.join(' ');
+  return words.length > 1 ? { kind: 'term', text, words } : { kind: 'term', text };
 }

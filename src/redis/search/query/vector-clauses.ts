@@ -87,12 +87,13 @@ export function vectorNodeOf(reader: QueryReader, clause: VectorClause): Query {
   const field = reader.fieldOf(clause.fieldName);
   if (field?.kind !== 'VECTOR') return { kind: 'none' };
   checkVectorBytes(vector, field);
+  const written = { parameter: clause.vector.text, options };
   if ('radius' in extent) {
     if (size < 0) throw invalid(`negative radius (${size}) given in a range query`);
     checkedOptions(options, field, 'range');
-    return { kind: 'vector-range', field, vector, distanceName, radius: size };
+    return { kind: 'vector-range', field, vector, distanceName, written, radius: size };
   }
-  return nearestOf({ field, vector, distanceName, count: size, filter: extent.filter }, options);
+  return nearestOf({ field, vector, distanceName, written, count: size, filter: extent.filter }, options);
 }
 
 export function checkVectorBytes({ length }: Buffer, field: VectorField): void {

@@ -41,6 +41,6 @@ export function readGeoFilter(args: Arguments, schema: IndexSchema): Query {
   if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) throw searchError('Invalid GeoFilter lat/lon');
   if (radius <= 0) throw searchError('Invalid GeoFilter radius');
   return field?.kind === 'GEO'
-    ? { kind: 'geo', field, longitude, latitude, meters: radius * unitMeters }
+    ? { kind: 'geo', field, longitude, latitude, meters: radius * unitMeters, radius, unit }
     : { kind: 'none' };
 }
