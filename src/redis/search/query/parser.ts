@@ -129,10 +129,12 @@ class QueryParser {
   }
 
   #inFields(names: readonly Token[]): Part {
-    const named = new Set(names.map((name) => this.#reader.fieldAt(name, 'TEXT')));
+    const named = new Set(names.map((name) => this.#reader.fieldAt(name)));
     this.#isInField = !this.#reader.isLegacy;
     const node = this.#operand('field');
     this.#isInField = false;
+    // As in RediSearch, a syntax error in the operand is reported before a field of the wrong kind.
+    for (const name of names) this.#reader.fieldAt(name, 'TEXT');
     if (node === undefined) return undefined;
     const textFields = (node.textFields ?? [...named]).filter(
       (field): field is TextField => isIndexedText(field) && named.has(field),
