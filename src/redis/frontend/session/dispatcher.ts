@@ -14,13 +14,11 @@
 import type { Message } from '../../../common/pubsub.ts';
 import { refusalOfKept } from '../client/kept-arguments.ts';
 import type { Accounts } from '../../acl/accounts.ts';
-import { maySee } from '../../keyspace/rights.ts';
 import { SERVER } from '../../acl/user.ts';
 import { checkCommandAt } from '../../commands/check.ts';
-import { type Listed, scatterGatherOf } from '../../commands/key-listing.ts';
-import { labelQueryOfRing } from '../../commands/label-queries.ts';
+import type { Listed } from '../../commands/key-listing.ts';
 import type { ScatterGather } from '../../commands/scatter-gather.ts';
-import { type CommandSpec, isKeyless, nameOf, isLabelQuery } from '../../commands/registry.ts';
+import { type CommandSpec, isKeyless, nameOf } from '../../commands/registry.ts';
 import { CursorTable } from '../../keyspace/cursor-table.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -50,6 +48,7 @@ import { isLibrariesChange } from './functions.ts';
 import { serveScripts } from './in-scripts.ts';
 import type { InfoSection } from '../info/info.ts';
 import { realRequestOf } from './renamed-commands.ts';
+import { listingFor } from './client-listings.ts';
 import { CooldownQueue } from './cooldown-queue.ts';
 import type { Client, DispatcherOptions, RoleCommands } from './role.ts';
 import { keylessReply } from './server-commands.ts';
@@ -236,21 +235,13 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   /** The scatter-gather command for SCAN, KEYS, RANDOMKEY or a label query; undefined for other commands. */
   scatterGatherOf(
-    { connection: { user, database } }: C,
+    { connection }: C,
     spec: CommandSpec,
     args: readonly Buffer[],
     ring: Listed,
   ): ScatterGather | Failure | undefined {
-    const isVisible =
-      user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key, database);
-    if (isLabelQuery(spec)) return labelQueryOfRing(args, { database, isVisible, ...ring });
-    return scatterGatherOf(spec.name, args, {
-      database,
-      isVisible,
-      cursorTable: this.cursorTable,
-      random: this.#options.random(),
-      ...ring,
-    });
+    const { random } = this.#options;
+    return listingFor(connection, { spec, args }, { ring, random, cursorTable: this.cursorTable });
   }
 
   /**
