@@ -173,6 +173,20 @@ describe('the dashboard', function () {
     expect(await calls.allInnerTexts(), 'at the gateway, and at the slaves').to.deep.equal(['1', '1']);
   });
 
+  it('tracks hot keys at all servers, and shows each as text, once, with its partition and owner', async () => {
+    const key = '<b>hot</b>';
+    await page.getByRole('link', { name: 'Hot keys' }).click();
+    await page.getByText('nothing tracked from 3 of 3 servers').waitFor();
+    await page.getByRole('button', { name: 'Track for a minute' }).click();
+    await page.getByText(/tracking for .* from 3 of 3 servers/).waitFor();
+    await gateway.set(key, 'a');
+    await page.getByRole('button', { name: 'Stop' }).click();
+    await page.getByText(/tracked from 3 of 3 servers/).waitFor();
+    const { partition, owner } = JSON.parse((await gateway.call('PIAZZA', 'WHERE', key)) as string);
+    const cells = await page.getByLabel('Keys by traffic').locator('td').allInnerTexts();
+    expect(cells).to.deep.equal([key, '42 B', '100.0%', `${partition}`, owner]);
+  });
+
   it('keeps its picture when the coordination server is gone, and goes on when it is back', async () => {
     await page.getByRole('link', { name: 'Overview' }).click();
     const complaints = [...watched.complaints];

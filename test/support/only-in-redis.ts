@@ -2,6 +2,12 @@
 export const ONLY_IN_REDIS: ReadonlySet<string> = new Set([
   'delex',
   'digest',
+  'hotkeys',
+  'hotkeys|get',
+  'hotkeys|help',
+  'hotkeys|reset',
+  'hotkeys|start',
+  'hotkeys|stop',
   'increx',
   'xackdel',
   'xcfgset',

@@ -96,8 +96,8 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
         </Data>
       ) : undefined}
       {page === 'clients' && lastStatus ? <Clients isOneList={isOneRedis(lastStatus)} /> : undefined}
-      {page === 'search' || page === 'slowlog' ? (
-        <LazyReport page={page} status={status} isOneList={hasOneList(present)} />
+      {page === 'search' || page === 'slowlog' || page === 'hotkeys' ? (
+        <LazyReport page={page} scene={scene} status={status} isOneList={hasOneList(present)} />
       ) : undefined}
       <CommandLine scene={scene} isShown={page === 'cli'} database={database} onSelect={select}>
         {choice}

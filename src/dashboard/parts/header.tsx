@@ -18,6 +18,7 @@ export const PAGES = [
   { page: 'clients', name: 'Clients', address: './#clients' },
   { page: 'statistics', name: 'Statistics', address: './#statistics' },
   { page: 'slowlog', name: 'Slow log', address: './#slowlog' },
+  { page: 'hotkeys', name: 'Hot keys', address: './#hotkeys' },
   { page: 'cli', name: 'Command line', address: './#cli' },
   { page: 'lab', name: 'Lab', address: 'lab' },
 ] as const;

@@ -5,6 +5,7 @@ import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { CountingDispatcher } from '../../redis/frontend/info/client-usage.ts';
+import type { HotKeys } from '../../redis/frontend/hot-keys/hot-keys.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import type { ServersShare } from '../../redis/frontend/session/io/process-info.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
@@ -134,6 +135,8 @@ export interface GatewayOptions {
   readonly scripts?: Interpreter;
   /** The process's pub/sub. Without it, messages reach only the gateway's own clients. */
   readonly pubsub?: PubSub;
+  /** The process's HOTKEYS, if another dispatcher has made it. */
+  readonly hotKeys?: HotKeys;
   readonly callbacks: GatewayCallbacks;
   readonly limits?: Partial<RespLimits>;
   readonly sockets?: RespServerOptions['sockets'];

@@ -152,7 +152,7 @@ export class CommandRulesDraft {
  */
 const OF_JSON = 'json.';
 
-/** Whether only Redis 8 has the command, such as `hotkeys` or `hotkeys|get`. A rule about it has no effect. */
+/** Whether only Redis 8 has the command, such as `arset`. A rule about it has no effect. */
 const isOfRedis8 = (name: string): boolean =>
   !categoriesByCommand.has(commandIn(name)) && adviceFor(commandIn(name)) !== undefined;
 

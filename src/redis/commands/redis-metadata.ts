@@ -180,6 +180,12 @@ hkeys 2 hash 2.0.0 readonly @read @hash @slow 1=RO,access ~nondeterministic_outp
 hlen 2 hash 2.0.0 readonly fast @read @hash @fast 1=RO
 hmget -3 hash 2.0.0 readonly fast @read @hash @fast 1=RO,access
 hmset -4 hash 2.0.0 write denyoom fast @write @hash @fast 1=RW,update
+hotkeys -2 server 8.6.0 @slow
+hotkeys|get 2 server 8.6.0 admin noscript @admin @slow @dangerous ~nondeterministic_output ~request_policy:special ~response_policy:special
+hotkeys|help 2 server 8.6.1 loading stale @slow
+hotkeys|reset 2 server 8.6.0 admin noscript @admin @slow @dangerous ~request_policy:special
+hotkeys|start -2 server 8.6.0 admin noscript @admin @slow @dangerous ~request_policy:special
+hotkeys|stop 2 server 8.6.0 admin noscript @admin @slow @dangerous ~request_policy:special
 hpersist -5 hash 9.0.0 write fast @write @hash @fast 1=RW,update
 hpexpire -6 hash 9.0.0 write fast @write @hash @fast 1=RW,update
 hpexpireat -6 hash 9.0.0 write fast @write @hash @fast 1=RW,update

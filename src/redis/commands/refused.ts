@@ -29,7 +29,6 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
     'JSON, search, time series, Bloom filters and vector sets are built in, and no other module can be loaded: use scripts or functions instead',
   ],
   ['debug pfdebug pfselftest memory|malloc-stats', 'it is about the internals of Redis: use INFO instead'],
-  ['hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
   [
     `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan
      arseek arset`,

@@ -1,6 +1,7 @@
 /** A connection and a process made of plain records, and commands said to them as text. */
 import { openUsers } from '../../../src/redis/acl/users.ts';
 import { interpreter, openAccounts } from '../../support/fakes/dispatcher-options.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Standing } from '../../../src/redis/frontend/session/session.ts';
 import { ClientPause } from '../../../src/redis/frontend/client/client-pause.ts';
@@ -9,6 +10,7 @@ import {
   sessionCommandOf,
   type SessionDeps,
 } from '../../../src/redis/frontend/session/session-commands.ts';
+import { HotKeys } from '../../../src/redis/frontend/hot-keys/hot-keys.ts';
 import { CommandStats } from '../../../src/redis/frontend/info/command-stats.ts';
 import { Settings } from '../../../src/redis/settings/settings.ts';
 import { LatencyMonitor } from '../../../src/redis/frontend/info/latency-monitor.ts';
@@ -88,6 +90,12 @@ export const depsOf = (...sessions: readonly Session[]): SessionDeps => ({
   standingOf: () => NOTHING_SPECIAL,
   sentinel: undefined,
   slowLog: new SlowLog(),
+  hotKeys: new HotKeys({
+    clock: new HandClock(),
+    random: () => 0,
+    sharding: () => undefined,
+    info: () => [],
+  }),
   latencyMonitor: new LatencyMonitor(),
   pause: new ClientPause({ now: () => 0, after: () => undefined }, interpreter()),
   tracking: new Tracking(),

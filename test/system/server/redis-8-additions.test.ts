@@ -116,7 +116,7 @@ for (const partitions of [1, 4])
         'search-gc-scan-size 5 ts-retention-policy 0',
       );
       expect(await ask('CONFIG SET ts-retention-policy 5')).to.include('give each series its RETENTION');
-      expect(await ask('ACL SETUSER u +@all -hotkeys +hotkeys|get -vadd -arset')).to.equal('OK');
+      expect(await ask('ACL SETUSER u +@all -trimslots -vadd -arset')).to.equal('OK');
       expect(await ask('ACL SETUSER u -hotkey')).to.include('Unknown command');
     });
   });

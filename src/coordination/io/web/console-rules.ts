@@ -59,6 +59,7 @@ const ASKING = [
   ...namesIn(
     'client|info client|id function|list function|stats script|exists lastsave latency|latest latency|history',
   ),
+  'hotkeys|get',
   ...namesIn('channels numsub numpat shardchannels shardnumsub').map((arg) => `pubsub|${arg}`),
   ...namesIn('status where events ring keyrange keyrange_read help').map((arg) => `piazza|${arg}`),
 ];

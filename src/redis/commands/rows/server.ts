@@ -73,6 +73,15 @@ export const server: readonly Row[] = [
       reset: 'Empty a log',
     },
   }),
+  command('server', 'hotkeys', 'Commands that find the most used keys', {
+    remark: 'see [hot keys](monitoring.md#hot-keys)',
+    subcommands: {
+      start: 'Begin to rank keys by time or bytes',
+      stop: 'End the tracking, and keep its result',
+      get: 'The result of the tracking',
+      reset: 'Forget the result',
+    },
+  }),
   command('server', 'save', 'Write a dump, and wait for it', {
     remark: 'only at [`piazza-server`](backups.md#dumps), like `BGSAVE` and `BGREWRITEAOF`',
   }),

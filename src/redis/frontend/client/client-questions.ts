@@ -25,7 +25,7 @@ export interface Spread extends Pick<MeshRequest, 'waitMs' | 'isConclusive'> {
 export const unanswered = (silent: readonly string[]): string => `no answer from ${silent.join(', ')}`;
 
 /** Merges the replies if every server answered. Otherwise the command's outcome is reported as uncertain. */
-const ifAllAnswered =
+export const ifAllAnswered =
   (merged: (replies: readonly Reply[]) => Reply): Spread['merged'] =>
   (own, { replies, silent }) =>
     silent.length > 0

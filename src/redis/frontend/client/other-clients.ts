@@ -3,6 +3,7 @@
  * lists are not replicated. Instead, a command runs locally, under its user's ACL, and is then broadcast.
  *
  *     CLIENT LIST, KILL, UNBLOCK, PAUSE, UNPAUSE ─► here ─► at the others ─► one reply (`client-questions.ts`)
+ *     HOTKEYS                                    ─► here ─► at the others ─► one reply (`hot-keys/machines.ts`)
  *     INFO and logs, TRACKING … REDIRECT, EXEC   ─► fetch the needed state from the others ─► here
  *
  * The client's later commands wait meanwhile. `own-clients.ts` is the receiving side of these requests.
@@ -12,6 +13,7 @@ import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Machines, MeshReplies } from '../../mesh/machines.ts';
 import { PublishReceipt } from '../../mesh/receipt.ts';
+import { hotKeysSpreadOf } from '../hot-keys/machines.ts';
 import { reportNeededBy, resetQuestionOf } from '../info/reporting-commands.ts';
 import type { Client, DispatcherConnection, Finish } from '../session/role.ts';
 import { redirectIn } from '../tracking/tracking-options.ts';
@@ -29,20 +31,17 @@ import { type OwnClientsDeps, OwnClients, argsOf } from './own-clients.ts';
 import { suspend, suspendUntilReply } from '../../resp/suspension/suspended-command.ts';
 
 /**
- * The maximum number of cross-machine CLIENT commands in a transaction; more abort it. Each queries every machine, and
+ * The maximum number of cross-machine CLIENT and HOTKEYS commands in a transaction; more abort it. Each queries every machine, and
  * all replies are kept until the transaction has run.
  */
 const IN_TRANSACTION_MAX = 64;
 
 const NOBODY: MeshReplies = { replies: [], silent: [] };
 
-/** Decoding a queued command's arguments is costly, so that is done only for CLIENT. */
-const spreadIn = (command: Queued): Spread | undefined =>
-  command.spec.name === 'client' ? spreadOf(command.args) : undefined;
-
-const isSpread = (command: Queued): boolean => spreadIn(command) !== undefined;
-
 const isSubcommand = ({ args }: Queued, name: string): boolean => isKeyword(args[1] ?? EMPTY, name);
+
+/** Whether a broadcast command only reads: CLIENT LIST or HOTKEYS GET. */
+const isListing = (command: Queued): boolean => isSubcommand(command, 'list') || isSubcommand(command, 'get');
 
 const isTracking = (command: Queued): boolean =>
   command.spec.name === 'client' && isSubcommand(command, 'tracking');
@@ -84,7 +83,7 @@ export class OtherClients {
       });
       return true;
     }
-    const spread = spreadIn(command);
+    const spread = this.#spreadIn(command);
     if (spread === undefined) return false;
     const own = here();
     if (isFinal(spread, own)) connection.reply(own);
@@ -109,7 +108,8 @@ export class OtherClients {
    * server does not answer, the connection is closed, which tells the client that the outcome is unknown.
    */
   finishOf(connection: DispatcherConnection, all: readonly Queued[], finish: Finish): Finish {
-    if (!all.some((one) => isSpread(one) || resetQuestionOf(one) !== undefined)) return finish;
+    if (!all.some((one) => this.#spreadIn(one) !== undefined || resetQuestionOf(one) !== undefined))
+      return finish;
     const release = connection.withhold(0);
     return (theirs) => {
       const reply = finish(theirs);
@@ -125,17 +125,23 @@ export class OtherClients {
    * did not answer.
    */
   #complete(command: Queued, own: Reply, receipt: PublishReceipt): Reply {
-    const spread = spreadIn(command);
+    const spread = this.#spreadIn(command);
     if (spread === undefined) {
       receipt.expect();
       this.#spreadReset(command, () => receipt.settle(0));
     }
     if (spread === undefined || isFinal(spread, own)) return own;
     const foreseen = this.#foreseen.get(command) ?? NOBODY;
-    if (isSubcommand(command, 'list')) return spread.merged(own, foreseen);
+    if (isListing(command)) return spread.merged(own, foreseen);
     receipt.expect();
     this.#ask(command, spread, ({ silent }) => receipt.settle(silent.length));
     return isSubcommand(command, 'unblock') ? Number(foreseen.replies.includes(1)) : own;
+  }
+
+  /** Decoding a queued command's arguments is costly, so the name is checked first. */
+  #spreadIn(command: Queued): Spread | undefined {
+    if (command.spec.name === 'hotkeys') return hotKeysSpreadOf(command.args, this.#dispatcher.hotKeys);
+    return command.spec.name === 'client' ? spreadOf(command.args) : undefined;
   }
 
   #ask({ args }: Queued, spread: Spread, then: (outcome: MeshReplies) => void): void {
@@ -151,7 +157,7 @@ export class OtherClients {
 
   #foresee({ connection, transaction }: Client): boolean {
     const { queued } = transaction;
-    const spread = queued.filter((command) => isSpread(command) || isTracking(command));
+    const spread = queued.filter((command) => this.#spreadIn(command) !== undefined || isTracking(command));
     const needed = queued.map(reportNeededBy);
     const hasInfo = needed.some((one) => one !== undefined);
     if (spread.length > IN_TRANSACTION_MAX) transaction.spoil();
@@ -175,7 +181,7 @@ export class OtherClients {
    */
   #lookAhead(command: Queued, then: (outcome: MeshReplies) => void): void {
     const { args } = command;
-    if (isSubcommand(command, 'list'))
+    if (isListing(command))
       return this.#machines.ask({ args: this.own.questionOf(args), waitMs: LIST_WAIT_MS }, then);
     if (!isSubcommand(command, 'unblock')) return this.#askForTarget(command, then);
     this.#machines.ask({ args: [...argsOf('is-blocked'), args[2] ?? EMPTY], waitMs: LIST_WAIT_MS }, then);

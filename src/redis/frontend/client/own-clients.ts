@@ -7,6 +7,7 @@
  * | --- | --- |
  * | `client version subcommand …` | the reply of CLIENT. `version` is the sender's pause version (see below) |
  * | `counts sections`, `counts details` | statistics (`info/other-reports.ts`), sent after any new log entries |
+ * | `hotkeys subcommand …` | the reply of HOTKEYS; for GET, this machine's result (`hot-keys/machines.ts`) |
  * | `reset-counts`, `reset-spikes event …` | OK, after CONFIG RESETSTAT or LATENCY RESET here |
  * | `rewritten` | OK or an error, once this machine has written its `redis.conf` |
  * | `trace name` | the lines for MONITOR of a script that has run here (`script-traces.ts`), or 0 |
@@ -25,6 +26,7 @@ import { type Item, itemOf, numberIn } from '../../mesh/frames.ts';
 import { type Participant, slaveIn } from '../../mesh/machines.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import { replyOfRewrite } from '../../settings/rewrites.ts';
+import { answerToMachine } from '../hot-keys/machines.ts';
 import { answerWith, OtherReports } from '../info/other-reports.ts';
 import { SharedLogs } from '../info/shared-logs.ts';
 import { ownReport, resetCounts } from '../info/whole-info.ts';
@@ -61,8 +63,9 @@ export class OwnClients implements Participant {
     dispatcher.pubsub.machines.join(this);
   }
 
-  /** Builds the request that forwards a CLIENT command to the other servers, after it has run here. */
-  questionOf([, ...args]: readonly Buffer[]): readonly Buffer[] {
+  /** Builds the request that forwards a CLIENT or HOTKEYS command to the other servers, after it has run here. */
+  questionOf([name = EMPTY, ...args]: readonly Buffer[]): readonly Buffer[] {
+    if (isKeyword(name, 'hotkeys')) return [...argsOf('hotkeys'), ...args];
     if (isAboutPause(args[0])) this.#pauseVersion += 1;
     return [...argsOf('client', `${this.#pauseVersion}`), ...args];
   }
@@ -83,6 +86,7 @@ export class OwnClients implements Participant {
 
   #replyTo([kind = EMPTY, ...args]: readonly Buffer[], machine: string): Reply {
     if (isKeyword(kind, 'client')) return this.#run(args);
+    if (isKeyword(kind, 'hotkeys')) return answerToMachine([kind, ...args], this.#dispatcher.hotKeys);
     const told = this.#aboutMachine(kind, args);
     if (told !== undefined) return told;
     const session = this.#dispatcher.sessionOf(Number(args[0]?.toString('latin1')));

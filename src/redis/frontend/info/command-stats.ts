@@ -16,6 +16,7 @@ import { NAMES_MAX } from '../../../common/message/usage.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { type Logged, SlowLog } from './slow-log.ts';
 import type { ClientLimits } from '../../resp/client-limits.ts';
+import type { KeyCosts } from '../hot-keys/key-costs.ts';
 import type { InfoField, InfoSection } from './info.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import { ResetCounts } from './reset-counts.ts';
@@ -93,6 +94,8 @@ export class CommandStats {
 
   /** If set, called for every reply. `raw` is the reply's RESP form, if already encoded. */
   onReply: ((args: readonly Buffer[], reply: Reply, raw: Buffer | undefined) => void) | undefined;
+  /** Set while HOTKEYS tracks. */
+  keyCosts: KeyCosts | undefined;
   /** How many commands scripts have called since the start. */
   callsOfScripts = 0;
 
@@ -272,6 +275,9 @@ function errorIn(reply: Reply, raw: Buffer | undefined): string | undefined {
   if (raw !== undefined) return raw[0] === MINUS ? raw.toString('latin1', 1, ERROR_BYTES_READ) : undefined;
   return reply instanceof Failure ? reply.text : undefined;
 }
+
+/** Whether an error's code says that its command was rejected without running. */
+export const isRejection = (error: string): boolean => NOT_RUN.has(codeOf(error));
 
 /** The first word of an error. */
 const codeOf = (error: string): string => /^[A-Z][A-Z0-9_]*(?= )/.exec(error)?.[0] ?? 'ERR';

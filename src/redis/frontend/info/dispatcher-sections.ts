@@ -31,6 +31,7 @@ export const dispatcherSections = (dispatcher: Described): readonly InfoSection[
   ...dispatcher.subscribers.info(),
   ...(dispatcher.otherReports === undefined ? [] : [subscriptionsAtAll(dispatcher.pubsub)]),
   ...dispatcher.stats.info(),
+  ...dispatcher.hotKeys.sections,
   ...furtherSections(dispatcher, [...dispatcher.sessions()]),
 ];
 

@@ -55,7 +55,8 @@ const isOwnInfo = (args: readonly Buffer[]): boolean =>
  */
 export function awaitsEarlierCommands({ connection, transaction }: Client, command: Queued): boolean {
   if (command.spec.kind !== 'server' || transaction.isOpen) return false;
-  const seesThem = asksForDump(command.spec.name) || reportNeededBy(command) !== undefined;
+  const { name } = command.spec;
+  const seesThem = asksForDump(name) || name === 'hotkeys' || reportNeededBy(command) !== undefined;
   return (seesThem || isLibrariesChange(command.spec, command.args)) && awaitsReplies(connection);
 }
 

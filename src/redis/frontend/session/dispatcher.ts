@@ -35,6 +35,7 @@ import { ClientPause } from '../client/client-pause.ts';
 import { OtherClients } from '../client/other-clients.ts';
 import { MonitorFeed } from '../client/monitor-feed.ts';
 import { isUsersChange } from './acl-command.ts';
+import { HotKeys } from '../hot-keys/hot-keys.ts';
 import { CommandStats } from '../info/command-stats.ts';
 import { dispatcherSections } from '../info/dispatcher-sections.ts';
 import type { OtherReports } from '../info/other-reports.ts';
@@ -78,6 +79,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly slowLog = new SlowLog();
   readonly latencyMonitor = new LatencyMonitor();
   readonly stats = new CommandStats();
+  readonly hotKeys: HotKeys;
   readonly pause: ClientPause;
   /** The searches and transactions that wait for an index at the owner. */
   readonly indexWaiters: RetryQueue;
@@ -114,6 +116,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.scripts = scripts.scriptCache;
     this.#role = role;
     this.#options = options;
+    const sharding = () => role.sharding?.();
+    this.hotKeys = options.hotKeys ?? new HotKeys({ clock, random, sharding, info: () => this.info() });
+    this.hotKeys.addSource(this.stats);
     this.cursorTable = new CursorTable(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
     const stepwise = {

@@ -17,6 +17,8 @@ import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Accounts } from '../../acl/accounts.ts';
 import type { Spectator } from '../pubsub/subscribers.ts';
 import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
+import type { Sharding } from '../../../common/slot.ts';
+import type { HotKeys } from '../hot-keys/hot-keys.ts';
 import type { CommandStats } from '../info/command-stats.ts';
 import type { InfoSection } from '../info/info.ts';
 import type { Settings } from '../../settings/settings.ts';
@@ -87,6 +89,8 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   databases(): number | undefined;
   /** How many partitions the cluster has; undefined if that is not known yet. */
   partitions?(): number | undefined;
+  /** How the cluster divides its keys; undefined if that is not known yet. */
+  sharding?(): Sharding | undefined;
   /** Whether clients can search here although there are several partitions. */
   searchesRing?(): boolean;
   /** The master and replicas, if this server acts as a standalone Redis. Undefined or absent at a cluster node. */
@@ -142,6 +146,8 @@ export interface DispatcherOptions extends Pick<Stoppable, 'shutDown' | 'saving'
   readonly scripts: Interpreter;
   /** Shared by all dispatchers of the process. Absent if there are no other servers. */
   readonly pubsub?: PubSub | undefined;
+  /** That of the process' first dispatcher, if this is a further one. */
+  readonly hotKeys?: HotKeys | undefined;
   /** Whether this server is one of several that act as a single Redis (`client/other-clients.ts`). */
   readonly isOneOfSeveral?: boolean | undefined;
   /** Answers SENTINEL commands. Absent on servers that do not support them. */

@@ -1,4 +1,4 @@
-/** The small commands about a server: TIME, ROLE, LATENCY, MODULE, LOLWUT, COMMANDLOG, and most of MEMORY. */
+/** The small commands about a server: TIME, ROLE, LATENCY, MODULE, LOLWUT, COMMANDLOG, HOTKEYS, and most of MEMORY. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Double, Failure, OK, Pairs, type Reply } from '../../../common/reply.ts';
 import { helpOf as helpOfKeyed } from '../../commands/help.ts';
@@ -70,6 +70,22 @@ const commandlogHelp = helpOf('COMMANDLOG', [
   '    Return the length of that log.',
   'RESET <type>',
   '    Empty that log.',
+]);
+
+export const hotkeys: SessionCommand = (args, _, { hotKeys, standalone }) =>
+  isKeyword(args[1] ?? EMPTY, 'help') ? hotkeysHelp : hotKeys.answer(args, standalone === undefined);
+
+const hotkeysHelp = helpOf('HOTKEYS', [
+  'START METRICS <count> [CPU] [NET] [COUNT <k>] [DURATION <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]',
+  '    Begin to rank keys by the time (CPU) or the bytes (NET) of their commands.',
+  '    COUNT is the length of each ranking (default: 10). DURATION ends the tracking by itself.',
+  '    SAMPLE counts one command in <ratio>. SLOTS counts only the keys of these slots of a ring.',
+  'STOP',
+  '    End the tracking, and keep its result.',
+  'GET',
+  '    Return the result so far.',
+  'RESET',
+  '    Forget the result of a tracking that has ended.',
 ]);
 
 /** The reply to a keyless subcommand (`isKeyless`), such as MEMORY STATS or OBJECT HELP; otherwise undefined. */

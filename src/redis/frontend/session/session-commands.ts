@@ -26,7 +26,7 @@ import { functions } from './functions.ts';
 import { moduleListOf } from './modules.ts';
 import { bgrewriteaof, bgsave, lastsave } from './saving.ts';
 import { script } from './scripting.ts';
-import { commandlog, latency, lolwut, modules, role, time } from './server-commands.ts';
+import { commandlog, hotkeys, latency, lolwut, modules, role, time } from './server-commands.ts';
 import type { Entrance, Session, SessionCommand, SessionDeps } from './session.ts';
 import { standaloneInfo } from './standalone.ts';
 import { replconf } from './sync.ts';
@@ -226,6 +226,7 @@ export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(
     role,
     sentinel,
     commandlog,
+    hotkeys,
     lastsave,
     bgsave,
     bgrewriteaof,

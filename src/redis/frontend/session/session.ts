@@ -13,6 +13,7 @@ import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Client as InvalidationClient } from '../tracking/invalidation-queue.ts';
 import type { ClientPause } from '../client/client-pause.ts';
 import type { CommandStats } from '../info/command-stats.ts';
+import type { HotKeys } from '../hot-keys/hot-keys.ts';
 import type { InfoSection, Traffic } from '../info/info.ts';
 import type { Settings } from '../../settings/settings.ts';
 import type { LatencyMonitor } from '../info/latency-monitor.ts';
@@ -122,6 +123,7 @@ export interface SessionDeps {
   readonly settings: Settings;
   readonly stats: CommandStats;
   readonly slowLog: SlowLog;
+  readonly hotKeys: HotKeys;
   readonly latencyMonitor: LatencyMonitor;
   readonly pause: ClientPause;
   readonly tracking: Tracking;

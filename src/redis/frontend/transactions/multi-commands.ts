@@ -90,6 +90,7 @@ export class MultiCommands<C extends Client> {
       connection.reply(step.reply);
       return true;
     }
+    if (step.kind === 'execute') connection.stats?.keyCosts?.noteTransaction(args, commandsOf(step));
     if (step.kind === 'watches') {
       this.#watches += step.parts.length;
       this.#role.onWatches?.(client, step.parts);

@@ -32,12 +32,20 @@ describe('the commands of the dashboard', () => {
   it('only read if the operator wants that', () => {
     for (const line of ['hscan a 0', 'scan 0', 'memory usage a', 'slowlog get', 'info', 'piazza status'])
       expect(refusal(line, false), line).to.equal(undefined);
-    for (const line of ['acl log', 'acl log 5', 'client info', 'function list', 'pubsub channels'])
+    for (const line of [
+      'acl log',
+      'acl log 5',
+      'client info',
+      'function list',
+      'pubsub channels',
+      'hotkeys get',
+    ])
       expect(refusal(line, false), line).to.equal(undefined);
     const writes = commands.filter(({ flags }) => flags.includes('write')).map(({ name }) => name);
     const others = [
       'eval a 0',
       'slowlog reset',
+      'hotkeys stop',
       'acl log RESET',
       'config set a b',
       'piazza drain a',

@@ -104,6 +104,28 @@ describe('the clients of three machines', () => {
     expect(ask(admin, 'CLIENT LIST TYPE x')).to.equal("-ERR Unknown client type 'x'");
   });
 
+  it('are tracked by one HOTKEYS, whose figures add up', () => {
+    const get = ({ dispatcher }: Machine, key: string, requestBytes: number): void => {
+      const args = ['GET', key].map((arg) => Buffer.from(arg));
+      const sent = { reply: OK, raw: undefined, protocol: 2 } as const;
+      dispatcher.stats.keyCosts?.note({ args, requestBytes, database: 0, tookMs: 1, ...sent });
+    };
+    expect(ask(admin, 'HOTKEYS START METRICS 1 NET COUNT 1')).to.equal('+OK');
+    expect(ask(at(b, 30), 'HOTKEYS START METRICS 1 NET')).to.include('already in progress');
+    for (const [index, machine] of [a, b, c].entries()) {
+      get(machine, `own${index}`, 95);
+      get(machine, 'shared', 45);
+    }
+    expect(ask(admin, 'HOTKEYS GET')).to.match(/total-net-bytes :450 .* \*2 \$6 shared :150$/);
+    expect(ask(admin, ['MULTI', 'HOTKEYS GET', 'HOTKEYS STOP', 'EXEC'])).to.match(/shared :150 \+OK$/);
+    expect(ask(at(c, 31), ['HOTKEYS STOP', 'HOTKEYS RESET'])).to.equal('$-1 | +OK');
+    expect(ask(admin, 'HOTKEYS GET')).to.equal('$-1');
+  });
+
+  it('may not all be tracked by HOTKEYS if a machine is silent', () => {
+    expect(askWithoutThird('HOTKEYS START METRICS 1 NET')).to.match(SILENT);
+  });
+
   it('are listed also if that takes several items', () => {
     const name = 'n'.repeat(3 << 20);
     ask(at(b, 30), `CLIENT SETNAME ${name}`);

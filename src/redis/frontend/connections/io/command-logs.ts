@@ -1,4 +1,4 @@
-/** Reports the times and sizes of one connection's commands, for INFO, SLOWLOG and COMMANDLOG. */
+/** Reports the times and sizes of one connection's commands, for INFO, SLOWLOG, COMMANDLOG and HOTKEYS. */
 import { type Reply, replyIn } from '../../../../common/reply.ts';
 import { firstRequestIn, type WireRequest } from '../../../resp/request.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
@@ -6,7 +6,8 @@ import type { Input } from '../../../../common/wire/in-place.ts';
 import { MICROS, micros } from './shared.ts';
 import type { Limited } from '../../../resp/client-limits.ts';
 import type { Holder } from '../client-memory.ts';
-import type { CommandStats } from '../../info/command-stats.ts';
+import { type CommandStats, isRejection } from '../../info/command-stats.ts';
+import { SERVER } from '../../../acl/user.ts';
 import type { User } from '../../../keyspace/rights.ts';
 
 type Logged = Holder &
@@ -14,6 +15,7 @@ type Logged = Holder &
   Parameters<NonNullable<CommandStats['onError']>>[0] &
   Parameters<CommandStats['noteSizes']>[0]['client'] & {
     readonly protocol: 2 | 3;
+    readonly database: number;
     readonly user: User | undefined;
     readonly stats: CommandStats | undefined;
   };
@@ -30,6 +32,10 @@ const IN_PLACE_BYTES_MAX = 8_192;
 /** The arguments of a placeholder request, which only holds back later replies. */
 export const NO_ARGS: readonly Buffer[] = [];
 
+/** HOTKEYS counts the commands that have run. A forwarded command counts at the server of its client. */
+const isCharged = (user: User | undefined, error: string | undefined): boolean =>
+  user !== undefined && user !== SERVER && (error === undefined || !isRejection(error));
+
 export class CommandLogs<Client extends Logged> {
   readonly #client: Client;
   readonly #deps: ConnectionDeps<Client>;
@@ -39,8 +45,9 @@ export class CommandLogs<Client extends Logged> {
     this.#deps = deps;
   }
 
-  /** Whether a log threshold is so low that the fast path must be skipped, so that each command is measured. */
+  /** Whether reads must skip the fast path, since HOTKEYS or a low threshold of a log needs each command measured. */
   get needsEachCommand(): boolean {
+    if (this.#client.stats?.keyCosts !== undefined && this.#client.user !== SERVER) return true;
     const { slowMs, largeRequests, largeReplies } = this.#deps.guard.limits;
     return slowMs < TOGETHER_MS || Math.min(largeRequests.bytes, largeReplies.bytes) < IN_PLACE_BYTES_MAX;
   }
@@ -52,8 +59,16 @@ export class CommandLogs<Client extends Logged> {
     // Unknown commands are not counted before login, or anybody could fill the statistics with made-up names.
     if (user === undefined && stats?.knows(args) === false) return;
     const error = stats?.note(args, tookMs, replyIn(client.protocol, reply), raw);
+    if (stats?.keyCosts !== undefined && isCharged(user, error)) {
+      const { protocol, database } = client;
+      stats.keyCosts.note({ args, database, requestBytes: command.size, tookMs, reply, raw, protocol });
+    }
     if (error !== undefined) stats?.onError?.(client, args, error);
-    if (tookMs >= this.#deps.guard.limits.slowMs) this.#deps.handler.slow?.(client, args, tookMs);
+    this.#noteIfSlow(args, tookMs);
+  }
+
+  #noteIfSlow(args: readonly Buffer[], tookMs: number): void {
+    if (tookMs >= this.#deps.guard.limits.slowMs) this.#deps.handler.slow?.(this.#client, args, tookMs);
   }
 
   /** Records a command whose reply was deferred. Returns how many milliseconds it took. */
