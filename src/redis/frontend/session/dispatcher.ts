@@ -14,13 +14,11 @@
 import type { Message } from '../../../common/pubsub.ts';
 import { refusalOfKept } from '../client/kept-arguments.ts';
 import type { Accounts } from '../../acl/accounts.ts';
-import { maySee } from '../../keyspace/rights.ts';
 import { SERVER } from '../../acl/user.ts';
 import { checkCommandAt } from '../../commands/check.ts';
-import { type Listed, scatterGatherOf } from '../../commands/key-listing.ts';
-import { labelQueryOfRing } from '../../commands/label-queries.ts';
+import type { Listed } from '../../commands/key-listing.ts';
 import type { ScatterGather } from '../../commands/scatter-gather.ts';
-import { type CommandSpec, isKeyless, nameOf, isLabelQuery } from '../../commands/registry.ts';
+import { type CommandSpec, isKeyless, nameOf } from '../../commands/registry.ts';
 import { CursorTable } from '../../keyspace/cursor-table.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -37,6 +35,7 @@ import { ClientPause } from '../client/client-pause.ts';
 import { OtherClients } from '../client/other-clients.ts';
 import { MonitorFeed } from '../client/monitor-feed.ts';
 import { isUsersChange } from './acl-command.ts';
+import { HotKeys } from '../hot-keys/hot-keys.ts';
 import { CommandStats } from '../info/command-stats.ts';
 import { dispatcherSections } from '../info/dispatcher-sections.ts';
 import type { OtherReports } from '../info/other-reports.ts';
@@ -50,6 +49,7 @@ import { isLibrariesChange } from './functions.ts';
 import { serveScripts } from './in-scripts.ts';
 import type { InfoSection } from '../info/info.ts';
 import { realRequestOf } from './renamed-commands.ts';
+import { listingFor } from './client-listings.ts';
 import { CooldownQueue } from './cooldown-queue.ts';
 import type { Client, DispatcherOptions, RoleCommands } from './role.ts';
 import { keylessReply } from './server-commands.ts';
@@ -79,6 +79,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly slowLog = new SlowLog();
   readonly latencyMonitor = new LatencyMonitor();
   readonly stats = new CommandStats();
+  readonly hotKeys: HotKeys;
   readonly pause: ClientPause;
   /** The searches and transactions that wait for an index at the owner. */
   readonly indexWaiters: RetryQueue;
@@ -115,6 +116,9 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.scripts = scripts.scriptCache;
     this.#role = role;
     this.#options = options;
+    const sharding = () => role.sharding?.();
+    this.hotKeys = options.hotKeys ?? new HotKeys({ clock, random, sharding, info: () => this.info() });
+    this.hotKeys.addSource(this.stats);
     this.cursorTable = new CursorTable(1 + Math.floor(random() * 2 ** 31));
     this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
     const stepwise = {
@@ -236,21 +240,13 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   /** The scatter-gather command for SCAN, KEYS, RANDOMKEY or a label query; undefined for other commands. */
   scatterGatherOf(
-    { connection: { user, database } }: C,
+    { connection }: C,
     spec: CommandSpec,
     args: readonly Buffer[],
     ring: Listed,
   ): ScatterGather | Failure | undefined {
-    const isVisible =
-      user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key, database);
-    if (isLabelQuery(spec)) return labelQueryOfRing(args, { database, isVisible, ...ring });
-    return scatterGatherOf(spec.name, args, {
-      database,
-      isVisible,
-      cursorTable: this.cursorTable,
-      random: this.#options.random(),
-      ...ring,
-    });
+    const { random } = this.#options;
+    return listingFor(connection, { spec, args }, { ring, random, cursorTable: this.cursorTable });
   }
 
   /**
