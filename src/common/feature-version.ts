@@ -132,6 +132,10 @@ const FEATURE_VERSIONS = {
   'vector-sets': 15,
   /** The schema of a search index may have SVS-VAMANA, INT8 and UINT8. */
   'redis-8-vectors': 15,
+  /** The schema of a search index may have synonyms, PHONETIC, Chinese and SKIPINITIALSCAN. */
+  'search-text-options': 15,
+  /** The catalog of search has the dictionaries of FT.DICTADD. */
+  'search-dictionaries': 15,
   /** A ring has search. Its catalog is in partition 0. */
   'ring-search': 15,
   /** Owners report overwritten keys, changed types and the fields of hashes. Earlier servers would pass on nonsense. */

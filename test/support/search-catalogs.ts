@@ -36,7 +36,7 @@ export const NOTES =
 
 /**
  * A dump that RediSearch 2.10.20 has written. It has `JOBS` with the alias `work`, `NOTES`, the hash `job:1` with the owner Ada, and three
- * indexes that Piazza refuses: `old-sounds` with the alias `sounds`, `old-words` and `old-brief`.
+ * more indexes: `old-sounds` with the alias `sounds`, `old-words` with synonyms, and `old-brief`, which Piazza refuses.
  */
 export const REDISEARCH_DUMP = Buffer.from(
   [

@@ -34,7 +34,7 @@ export function* gather(
   return { schema, settings: catalog.settings, memory, shares: yield* cover(index, question) };
 }
 
-function* corporaOf(index: Index, question: Question): Procedure<readonly Corpus[]> {
+export function* corporaOf(index: Index, question: Question): Procedure<readonly Corpus[]> {
   return (yield* cover(index, question)).flatMap(({ summary }) => summary.corpus ?? []);
 }
 
@@ -54,7 +54,11 @@ function* gatherResults(index: Index, request: Counted, isScored: boolean): Proc
 }
 
 /** The gateway's part of a query has the same time limit as each slave's. */
-function* timed<Result>({ search, catalog }: Index, request: Counted, work: Work<Result>): Work<Result> {
+export function* timed<Result>(
+  { search, catalog }: Index,
+  request: Pick<Counted, 'timeoutMs'>,
+  work: Work<Result>,
+): Work<Result> {
   const { clock } = search.state;
   const deadline =
     clock() + Math.min((request.timeoutMs ?? catalog.settings.timeoutMs) || Infinity, QUERY_MS_MAX);

@@ -21,6 +21,7 @@ import { CHANGED_INDEX } from './covering.ts';
 import { ftDel, ftDropWithDocuments } from './deleting.ts';
 import { type Procedure, runProcedure } from './procedure.ts';
 import { ftAggregate, ftGet, ftHybrid, ftInfo, ftSearch, ftTagvals } from './queries.ts';
+import { ftSpellcheck } from './spelling.ts';
 
 type RingCommand = (search: Search) => Procedure<Reply>;
 
@@ -30,6 +31,7 @@ const QUERIES = new Map<string, RingCommand>([
   ['ft.hybrid', ftHybrid],
   ['ft.info', ftInfo],
   ['ft.tagvals', ftTagvals],
+  ['ft.spellcheck', ftSpellcheck],
   ['ft.get', ftGet],
   ['ft.mget', ftGet],
   ['ft.del', ftDel],

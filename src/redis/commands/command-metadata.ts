@@ -78,6 +78,9 @@ ft.config -3 search 2.0.0 write module @admin @search @dangerous
 ft.create -5 search 2.0.0 write denyoom module @write @search
 ft.cursor -4 search 2.0.0 readonly module @read @search
 ft.del -3 search 1.0.0 write module @write @search 2=RM,delete
+ft.dictadd -3 search 1.4.0 write denyoom module @write @search
+ft.dictdel -3 search 1.4.0 write module @write @search
+ft.dictdump 2 search 1.4.0 readonly module @read @search
 ft.drop -2 search 2.0.0 write module @write @search @slow @dangerous
 ft.dropindex -2 search 2.0.0 write module @write @search @slow @dangerous
 ft.get -3 search 1.0.0 readonly module @read @search
@@ -85,6 +88,9 @@ ft.hybrid -7 search 8.4.0 readonly module @read @search
 ft.info -2 search 2.0.0 readonly module @read @search
 ft.mget -3 search 1.0.0 readonly module @read @search
 ft.search -3 search 2.0.0 readonly module @read @search
+ft.spellcheck -3 search 1.4.0 readonly module @read @search
+ft.syndump 2 search 1.2.0 readonly module @read @search
+ft.synupdate -4 search 1.2.0 write denyoom module @write @search
 ft.tagvals -3 search 2.0.0 readonly module @read @search @slow
 keyrange 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 keyrange_read 1 cluster 0.1.0 stale @slow ~nondeterministic_output

@@ -1,14 +1,15 @@
 /**
- * The catalog of index schemas, aliases and settings: the only search data that is persisted (protocol, Q1). Its
+ * The catalog of index schemas, aliases, dictionaries and settings: the only search data that is persisted (protocol, Q1). Its
  * records are in the hidden database `INDEXES`, so they are logged, copied and checked like keys. A record's value is
  * the command that would recreate it, in RESP. The last three are decimal numbers instead.
  *
  *     i NAME    FT.CREATE NAME …
  *     a ALIAS   FT.ALIASUPDATE ALIAS NAME
+ *     d P NAME  FT.DICTADD NAME WORD …, for the part P of a dictionary (`spelling/dictionaries.ts`)
  *     c         FT.CONFIG SET OPTION VALUE …
  *     n NAME    the serial number of an index, which is higher for a newer one; 0 if the record is missing
  *     l         the last serial number
- *     w         the weight of all indexes and aliases, an estimate of their memory use
+ *     w         the weight of all but the settings, an estimate of their memory use
  */
 import { shareOfMemory } from '../../common/memory/limits.ts';
 import { fault } from '../../common/fault.ts';
@@ -19,6 +20,7 @@ import { CommandError, tooEarly } from '../keyspace/command-error.ts';
 import type { WriteSet } from '../keyspace/write-set.ts';
 import { decodeReply } from '../resp/decoder.ts';
 import { encodeCommand } from '../resp/writer.ts';
+import { SYNONYMS, withInitialScan, withoutSynonyms } from './schema/create-command.ts';
 
 export type CatalogRecord = readonly [key: Key, entry: Pick<Entry, 'value'>];
 
@@ -26,6 +28,8 @@ const keyOf = (text: string): Key => keyElsewhere(INDEXES, text as Key); // Any 
 
 export const schemaKeyOf = (name: string): Key => keyOf(`i${name}`);
 export const aliasKeyOf = (alias: string): Key => keyOf(`a${alias}`);
+export const dictionaryKeyOf = (name: string, part: number): Key =>
+  keyOf(`d${String.fromCharCode(part)}${name}`);
 export const SETTINGS_KEY = keyOf('c');
 export const serialKeyOf = (name: string): Key => keyOf(`n${name}`);
 const LAST_SERIAL_KEY = keyOf('l');
@@ -33,6 +37,7 @@ const WEIGHT_KEY = keyOf('w');
 
 export const isSchemaKey = (key: Key): boolean => key.startsWith(schemaKeyOf(''));
 export const isAliasKey = (key: Key): boolean => key.startsWith(aliasKeyOf(''));
+const isDictionaryKey = (key: Key): boolean => key.startsWith(keyOf('d'));
 export const isSerialKey = (key: Key): boolean => key.startsWith(serialKeyOf(''));
 
 /** The name of the index or alias that has this key. */
@@ -51,14 +56,22 @@ const RECORD_WEIGHT = 1_024;
 const FIELD_WEIGHT = 256;
 /** A compiled FILTER is much larger than its text. */
 const FILTER_FACTOR = 32;
+/** So are parsed synonyms. */
+const SYNONYMS_FACTOR = 4;
 const FIELD_TYPE = /\n(?:TAG|TEXT|NUMERIC|GEO|VECTOR)\r/gi;
 
-const FULL = new CommandError(fault('LIMIT', 'there are too many indexes and aliases: drop some'));
+const FULL = new CommandError(
+  fault('LIMIT', 'there are too many indexes, aliases and dictionaries: drop some'),
+);
 const LONG_NAME = new CommandError(
   fault('LIMIT', `the name of an index or alias has at most ${NAME_BYTES_MAX} bytes`),
 );
 
 export const commandIn = (value: Buffer): readonly Buffer[] => decodeReply(value) as readonly Buffer[]; // See `store`.
+
+/** The *layout* of an index is its stored schema without the synonyms. Schemas of one layout index the same values. */
+export const layoutOf = (record: Buffer): Buffer =>
+  record.includes(SYNONYMS) ? encodeCommand(withoutSynonyms(commandIn(record))) : record;
 
 export const numberIn = (value: Buffer | undefined): number => Number(value?.toString() ?? 0);
 
@@ -91,7 +104,9 @@ export function commandsIn(records: Iterable<CatalogRecord>): (readonly Buffer[]
     ]),
   );
   const indexes = oldestFirst(byName(isSchemaKey, commandIn), byName(isSerialKey, numberIn));
-  return [...settings, ...indexes, ...byName(isAliasKey, commandIn).values()];
+  const aliases = byName(isAliasKey, commandIn);
+  const dictionaries = byName(isDictionaryKey, commandIn);
+  return [...settings, ...indexes.map(withInitialScan), ...aliases.values(), ...dictionaries.values()];
 }
 
 /** All catalog records, including uncommitted changes. */
@@ -107,22 +122,26 @@ export function catalogOf({
   return records;
 }
 
-function weightOf(value: Buffer | undefined): number {
+function weightOf(key: Key, value: Buffer | undefined): number {
   if (value === undefined) return 0;
+  if (isDictionaryKey(key)) return RECORD_WEIGHT + value.length;
   const text = value.toString('latin1');
   const fields = text.match(FIELD_TYPE)?.length ?? 0;
+  const factor = text.includes(`\n${SYNONYMS}\r`) ? SYNONYMS_FACTOR : 1;
   return (
-    RECORD_WEIGHT + FIELD_WEIGHT * fields + value.length * (text.includes('\nFILTER\r') ? FILTER_FACTOR : 1)
+    RECORD_WEIGHT +
+    FIELD_WEIGHT * fields +
+    value.length * (text.includes('\nFILTER\r') ? FILTER_FACTOR : factor)
   );
 }
 
 /** Writes a record, or deletes it if there is no command. */
 export function store(writeSet: WriteSet, key: Key, command: readonly (Buffer | string)[] | undefined): void {
   if (!writeSet.supports('search')) throw tooEarly('search index');
-  if (nameIn(key).length > NAME_BYTES_MAX) throw LONG_NAME;
+  if (!isDictionaryKey(key) && nameIn(key).length > NAME_BYTES_MAX) throw LONG_NAME;
   const value = command && encodeCommand(command);
-  const oldWeight = weightOf(writeSet.find(key)?.value);
-  if (key !== SETTINGS_KEY) addWeight(writeSet, weightOf(value) - oldWeight);
+  const oldWeight = weightOf(key, writeSet.find(key)?.value);
+  if (key !== SETTINGS_KEY) addWeight(writeSet, weightOf(key, value) - oldWeight);
   if (isSchemaKey(key)) {
     if (value === undefined) writeSet.delete(serialKeyOf(nameIn(key)));
     else if (oldWeight === 0 && writeSet.supports('index-serials')) assignSerial(writeSet, nameIn(key));
@@ -148,7 +167,7 @@ function discard(writeSet: WriteSet, key: Key): void {
   if (key !== LAST_SERIAL_KEY || writeSet.holdsAll === true) writeSet.delete(key);
 }
 
-/** A flush that includes database 0 drops indexes and aliases (Q2). `database` is undefined for FLUSHALL. */
+/** A flush that includes database 0 drops all but the settings (Q2). `database` is undefined for FLUSHALL. */
 export const outlastsFlush = (key: Key, database = 0): boolean => database !== 0 || key === SETTINGS_KEY;
 
 /** Deletes the catalog records that a flush drops. Used when a flush deletes records one by one. */

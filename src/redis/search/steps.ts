@@ -50,6 +50,7 @@ const STEPPED: ReadonlySet<string> = new Set([
   'ft.cursor',
   'ft.info',
   'ft.tagvals',
+  'ft.spellcheck',
   'ft.get',
   'ft.mget',
   'ft.dropindex',

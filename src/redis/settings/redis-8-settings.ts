@@ -58,7 +58,7 @@ export const FIXED_SEARCH_SETTINGS: ReadonlyMap<string, ModuleDefault> = new Map
   ['search-monitor-expiration', only('yes')],
   ['search-on-oom', only('fail')],
   ['search-ext-load', { value: '', instead: 'Piazza loads no extensions' }],
-  ['search-friso-ini', { value: '', instead: 'Piazza has no dictionary for Chinese' }],
+  ['search-friso-ini', { value: '', instead: 'Piazza divides Chinese by the dictionary of Node.js' }],
 ]);
 
 function only(value: string): ModuleDefault {

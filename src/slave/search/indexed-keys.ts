@@ -49,7 +49,7 @@ function namesOf(
   const [start = ''] = pattern.split(/[*?[\\]/, 1);
   const segment = search.indexManager
     .covering(start)
-    .map((index) => index.segment)
+    .flatMap(({ isPartial, segment }) => (isPartial ? [] : [segment]))
     .find(({ listsKeys, isFilled, broken }) => listsKeys && isFilled && broken === undefined);
   if (segment === undefined) return undefined;
   const names: Key[] = [];

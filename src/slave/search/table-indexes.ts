@@ -26,8 +26,11 @@ export interface TableIndexes {
 export function noteWritten(search: TableIndexes, written: Written): void {
   const { database, nameBuffer, keyFrom, keyTo, isCollection, isDeleted, buffer, from, to } = written;
   if (database === search.database) search.indexManager.mark(nameBuffer, keyFrom, keyTo, isCollection);
-  else if (database === INDEXES)
+  else if (database === INDEXES) {
+    const isCreation = isSchemaKey(written.key) && !search.catalog.has(written.key);
     noteRecord(search, written.key, isDeleted ? undefined : buffer.subarray(from, to));
+    if (isCreation) search.indexManager.skipScanIfAsked(nameIn(written.key));
+  }
 }
 
 /** Applies a committed catalog record, or its deletion if `bytes` is undefined. */

@@ -12,15 +12,7 @@ import { featureVersionOf, versionHas } from '../../common/feature-version.ts';
 const PREFIX = 'cmdstat_';
 
 /** Commands that replicas and moves send, rather than applications. */
-const NOT_OF_APPLICATIONS = new Set([
-  'psync',
-  'sync',
-  'replconf',
-  'piazza',
-  'ft.syndump',
-  'ft.explain',
-  'ft.aliaslist',
-]);
+const NOT_OF_APPLICATIONS = new Set(['psync', 'sync', 'replconf', 'piazza', 'ft.explain', 'ft.aliaslist']);
 
 export type Calls = readonly (readonly [name: string, calls: number])[];
 

@@ -6,7 +6,7 @@
  *     {"key":"colour","value":"umber","encoding":"utf8","db":1}
  *     {"key":"user:7","type":"hash","value":["name","Ada","born","1815"],"encoding":"utf8"}
  *     {"library":"#!lua name=shop\n…","encoding":"utf8"}                  functions
- *     {"search":["FT.CREATE","jobs","ON","HASH",…],"encoding":"utf8"}     an index, an alias or a setting of search
+ *     {"search":["FT.CREATE","jobs","ON","HASH",…],"encoding":"utf8"}     an item of the search catalog
  *
  * `encoding` applies to the value. A key that is not valid UTF-8 also has `"keyEncoding":"base64"`. `expiresAt` is in
  * Unix milliseconds. `db` is the key's database, omitted for 0. Any bytes survive an export and import unchanged. The
@@ -187,7 +187,7 @@ function searchOf(fields: ReadonlyMap<string, unknown>): ParsedRecord {
   const item = args.every((arg) => typeof arg !== 'string') ? itemOf(args) : undefined;
   return item === undefined
     ? complaint(
-        'has no valid "search", which must list the words of FT.CREATE, FT.ALIASUPDATE or FT.CONFIG SET',
+        'has no valid "search", which must list the words of FT.CREATE, FT.ALIASUPDATE, FT.DICTADD or FT.CONFIG SET',
       )
     : { kind: 'search', item };
 }

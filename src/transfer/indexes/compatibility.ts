@@ -4,11 +4,12 @@
  */
 import { withoutPromise } from '../../common/fault.ts';
 import { CommandError } from '../../redis/keyspace/command-error.ts';
-import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
+import { type CatalogItem, isDictionary } from '../../redis/dumps/indexes/catalog-item.ts';
 import type { IndexSchema } from '../../redis/search/schema/index-schema.ts';
 import { parseSchema } from '../../redis/search/schema/parser.ts';
 import { BAD_INDEX, UnsupportedData } from '../unsupported-data.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
+import { oversizedDictionariesIn } from './dictionaries.ts';
 
 export const SKIP_ADVICE = '--skip-index leaves indexes out';
 
@@ -17,20 +18,24 @@ export const RING_LACKS_SEARCH = 'search in a ring needs a finished upgrade';
 export const onlyInDatabase0 = (database: number): string =>
   `it is in database ${database}, and Piazza has indexes only in database 0`;
 
+const causeOf = ({ failure }: CommandError): string =>
+  (withoutPromise(failure) ?? failure.text).replace(/^(ERR|LIMIT) /, '');
+
 /** The parsed definition of an index, or the reason why Piazza does not support it. */
 export function schemaOf({ command, lack }: Pick<CatalogItem, 'command' | 'lack'>): IndexSchema | string {
   try {
     return lack ?? parseSchema(command);
   } catch (error) {
-    if (error instanceof CommandError)
-      return (withoutPromise(error.failure) ?? error.failure.text).replace(/^(ERR|LIMIT) /, '');
+    if (error instanceof CommandError) return causeOf(error);
     throw error;
   }
 }
 
-/** Removes the skipped indexes, along with their aliases. */
+/** Removes the skipped indexes, along with their aliases, and the dictionaries whose names are skipped. */
 export const withoutSkipped = (items: readonly CatalogItem[], isSkipped: IsSkipped): readonly CatalogItem[] =>
-  items.filter(({ index }) => index === undefined || !isSkipped(index));
+  items.filter((item) =>
+    isDictionary(item) ? !isSkipped(item.name) : item.index === undefined || !isSkipped(item.index),
+  );
 
 /** Returns the items that a cluster can hold, and adds the other indexes to `unsupported`. */
 export function fitting(
@@ -45,7 +50,20 @@ export function fitting(
     unsupported.add(BAD_INDEX, Buffer.from(item.name, 'latin1'), why);
     unfit.add(item.name);
   }
-  return lacksSearch ? [] : withoutSkipped(items, (index) => unfit.has(index));
+  const refused = refusedDictionariesIn(items, lacksSearch);
+  for (const [name, why] of refused) unsupported.add(BAD_INDEX, Buffer.from(name, 'latin1'), why);
+  const fits = (item: CatalogItem): boolean =>
+    isDictionary(item) ? !refused.has(item.name) : item.index === undefined || !unfit.has(item.index);
+  return lacksSearch ? [] : items.filter(fits);
+}
+
+/** The reason for each dictionary that the cluster cannot hold. */
+function refusedDictionariesIn(
+  items: readonly CatalogItem[],
+  lacksSearch: boolean,
+): ReadonlyMap<string, string> {
+  if (lacksSearch) return new Map(items.filter(isDictionary).map(({ name }) => [name, RING_LACKS_SEARCH]));
+  return new Map(Array.from(oversizedDictionariesIn(items), ([name, error]) => [name, causeOf(error)]));
 }
 
 /** An error message that lists the unsupported indexes, or undefined if there are none. */

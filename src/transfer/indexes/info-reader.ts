@@ -7,6 +7,7 @@ import {
   flagArgsOf,
   listed,
   optional,
+  PHONETIC,
   schemaOf,
   type Arg,
 } from '../../redis/search/schema/create-command.ts';
@@ -23,10 +24,24 @@ export function textIn(reply: Reply): string {
   return Buffer.isBuffer(reply) ? reply.toString('latin1') : '';
 }
 
-export function itemOfInfo(name: string, reply: Reply): CatalogItem {
+/** The names of an index's TEXT fields that queries can search, and whether each has NOSTEM. */
+export function textFieldsIn(
+  reply: Reply,
+): readonly { readonly name: string; readonly isStemmed: boolean }[] {
+  return listIn(entriesIn(reply).get('ATTRIBUTES'))
+    .map(entriesIn)
+    .filter((field) => textIn(field.get('TYPE')) === 'TEXT' && textIn(field.get('NOINDEX')) !== '1')
+    .map((field) => ({
+      name: textIn(field.get('ATTRIBUTE')),
+      isStemmed: textIn(field.get('NOSTEM')) !== '1',
+    }));
+}
+
+/** `phonetic` has the names of the fields with PHONETIC, which FT.INFO does not show. */
+export function itemOfInfo(name: string, reply: Reply, phonetic: readonly string[] = []): CatalogItem {
   const info = entriesIn(reply);
   const rule = entriesIn(info.get('INDEXDEFINITION'));
-  const fields = listIn(info.get('ATTRIBUTES')).map((field) => argsOfField(entriesIn(field)));
+  const fields = listIn(info.get('ATTRIBUTES')).map((field) => argsOfField(entriesIn(field), phonetic));
   if (fields.length === 0 || !fields.every((args) => args !== undefined))
     return unreadIndex(name, 'FT.INFO does not show all of its fields, so it needs --by psync');
   const command = commandOf([
@@ -73,7 +88,7 @@ function stopwordsOf(info: Entries): Arg[] {
   return list === undefined || isPreset ? [] : listed('STOPWORDS', args);
 }
 
-function argsOfField(field: Entries): Arg[] | undefined {
+function argsOfField(field: Entries, phonetic: readonly string[]): Arg[] | undefined {
   const type = textIn(field.get('TYPE'));
   const settings =
     type === 'VECTOR' ? argsOfVector(field) : optionsOf(field, { WEIGHT: 'WEIGHT', SEPARATOR: 'SEPARATOR' });
@@ -85,6 +100,7 @@ function argsOfField(field: Entries): Arg[] | undefined {
       textIn(field.get('ATTRIBUTE')),
       type,
       ...settings,
+      ...(phonetic.includes(textIn(field.get('ATTRIBUTE'))) ? PHONETIC : []),
       ...flags,
     ]
   );

@@ -9,7 +9,7 @@ import { nameText } from '../apply/apply-error.ts';
 import type { Context } from '../context.ts';
 import { areEqual, byTitle, changesBetween, titleOf, isIndex } from './differences.ts';
 import { UnsupportedData } from '../unsupported-data.ts';
-import { fitting, withoutSkipped } from './compatibility.ts';
+import { fitting } from './compatibility.ts';
 import { lacksSearch } from './remote-catalog.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 
@@ -36,7 +36,7 @@ export async function catalogOf({ cluster, call }: Context): Promise<Items | und
 
 /**
  * Loads the items, and returns those that the cluster then has, or why that failed. `merge` says what to do if the
- * cluster has an item with a different definition.
+ * cluster has an item with a different definition. The words of a dictionary are added to those that the cluster has.
  */
 export async function loadCatalog(
   context: Context,
@@ -54,7 +54,7 @@ export async function loadCatalog(
   if (merge === undefined && rivals[0] !== undefined)
     return `the cluster has another ${titleOf(rivals[0])}: --merge keep leaves it as it is, --merge replace loads the file's`;
   const load = (after: Items): Promise<string | undefined> =>
-    runAll(context, changesBetween(before, [...byTitle(after).values()]));
+    runAll(context, changesBetween(before, after, true));
   if (merge !== 'keep') {
     for (const [item, rival] of conflicts) context.world.complain(replacementText(item, rival));
     // An index that is replaced keeps its aliases.
@@ -79,7 +79,7 @@ const replacementText = (item: CatalogItem, rival: CatalogItem): string =>
 function conflictsBetween(file: Items, cluster: Items): ReadonlyMap<CatalogItem, CatalogItem> {
   const inCluster = byTitle(cluster);
   const conflicts = new Map<CatalogItem, CatalogItem>();
-  for (const item of file.filter(({ kind }) => kind !== 'setting')) {
+  for (const item of file.filter(({ kind }) => kind === 'index' || kind === 'alias')) {
     const namesake = titleOf({ ...item, kind: isIndex(item) ? 'alias' : 'index' });
     const rival = inCluster.get(titleOf(item)) ?? inCluster.get(namesake);
     if (rival !== undefined && !areEqual(item, rival)) conflicts.set(item, rival);
@@ -90,8 +90,8 @@ function conflictsBetween(file: Items, cluster: Items): ReadonlyMap<CatalogItem,
 /** Leaves out the unwanted items, and the aliases of the indexes among them. */
 function without(items: Items, unwanted: Items): Items {
   const titles = byTitle(unwanted);
-  const indexes = new Set(unwanted.filter(isIndex).map(({ name }) => name));
-  return withoutSkipped(items, (index) => indexes.has(index)).filter((item) => !titles.has(titleOf(item)));
+  const indexes = new Set<string | undefined>(unwanted.filter(isIndex).map(({ name }) => name));
+  return items.filter((item) => !indexes.has(item.index) && !titles.has(titleOf(item)));
 }
 
 async function runAll(

@@ -14,7 +14,7 @@ type Logged = Required<Pick<Part, 'args' | 'database'>>;
 
 /** RediSearch logs forms such as FT._CREATEIFNX, and from version 8 puts `_` before them. */
 const NAME =
-  /^_?ft\._?(create|alter|drop|dropindex|aliasadd|aliasupdate|aliasdel|synupdate|internal_update)(?:ifn?x)?$/;
+  /^_?ft\._?(create|alter|drop|dropindex|aliasadd|aliasupdate|aliasdel|synupdate|dictadd|dictdel|internal_update)(?:ifn?x)?$/;
 
 /** Whether the command changes a search index. `name` must be in lower case. */
 export const isOnIndex = (name: string): boolean => NAME.test(name);
@@ -61,7 +61,7 @@ function argsFor(
   return [Buffer.from(name.replace(/^_/, '').toUpperCase()), ...args.slice(1)];
 }
 
-/** The index that the command creates, changes or points an alias at. Undefined for removals. */
+/** The index or dictionary that the command creates, changes or points an alias at. Undefined for removals. */
 function indexIn(action: string, [, first = EMPTY, second = EMPTY]: Args): Buffer | undefined {
   if (action === 'aliasdel' || action.startsWith('drop')) return undefined;
   return action.startsWith('alias') ? second : first;
@@ -78,9 +78,8 @@ function removalOf(action: string, [, name = EMPTY, option = EMPTY]: Args): Args
 }
 
 function refusalOf(action: string, args: Args): string | undefined {
-  if (action === 'synupdate') return 'synonyms are not supported';
   if (action === 'internal_update') return 'valkey-search indexes need move-in --by scan';
-  if (action.startsWith('alias')) return undefined;
+  if (action !== 'create' && action !== 'alter') return undefined;
   // With ADD removed, the arguments of FT.ALTER can be validated as an FT.CREATE of the new fields.
   const addAt = action === 'alter' ? args.findIndex((arg, at) => at > 2 && isKeyword(arg, 'add')) : -1;
   const found = schemaOf({ command: args.filter((_, at) => at !== addAt) });

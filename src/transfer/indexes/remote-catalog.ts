@@ -3,6 +3,7 @@
  * no settings.
  *
  * RediSearch before 8.10 cannot list aliases, so each alias of the other side is looked up by name instead.
+ * No version can list dictionaries, so the same goes for them.
  */
 import { AnswerError, RefusedError } from '../../client/errors.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -11,13 +12,17 @@ import {
   aliasItem,
   ALL_INDEXES,
   type CatalogItem,
+  dictionaryItems,
+  isDictionary,
+  isUnread,
   itemsIn,
   unreadIndex,
 } from '../../redis/dumps/indexes/catalog-item.ts';
-import { commandOf } from '../../redis/search/schema/create-command.ts';
+import { commandOf, withSynonyms } from '../../redis/search/schema/create-command.ts';
+import { Synonyms } from '../../redis/search/schema/synonyms.ts';
 import { codeOf, detailOf } from '../../client/retry.ts';
 import type { RemoteServer } from '../remote/server.ts';
-import { itemOfInfo, listIn, textIn } from './info-reader.ts';
+import { itemOfInfo, listIn, textFieldsIn, textIn } from './info-reader.ts';
 import { indexesOfOtherDatabases } from './other-databases.ts';
 
 type Asked = Pick<RemoteServer, 'name' | 'ask'>;
@@ -25,6 +30,9 @@ type Items = readonly CatalogItem[];
 
 /** An error about permissions may quote the index's name, and so is never taken for a missing index. */
 const NO_INDEX = /^(?!NOPERM .*permission).*(?:unknown index|no such index|not found)/i;
+
+/** A word whose query plans show which fields have PHONETIC. */
+const PROBE = 'piazza';
 
 /** Whether the error means that the server has no search, like a ring of an earlier version. */
 export const lacksSearch = (error: string): boolean =>
@@ -47,6 +55,8 @@ export async function catalogOfRedis(server: Asked, others: Items = []): Promise
   const known = new Set(items.map(({ name }) => name));
   const aliases = others.filter(({ kind, name }) => kind === 'alias' && !known.has(name));
   addAll(items, (await Promise.all(aliases.map(({ name }) => aliasAt(server, name)))).flat());
+  const dictionaries = new Set(others.filter(isDictionary).map(({ name }) => name));
+  addAll(items, (await Promise.all([...dictionaries].map((name) => dictionaryAt(server, name)))).flat());
   addAll(items, await indexesOfOtherDatabases(server, listIn(names).length));
   return items;
 }
@@ -59,24 +69,50 @@ async function indexAt(server: Asked, name: string): Promise<Items> {
   const [info, synonyms, plan, aliases] = await Promise.all([
     ask('FT.INFO'),
     ask('FT.SYNDUMP'),
-    ask('FT.EXPLAIN', 'piazza'),
+    ask('FT.EXPLAIN', PROBE),
     ask('FT.ALIASLIST'),
   ]);
   // An index may be dropped after it was listed.
   if (info instanceof Failure) return NO_INDEX.test(info.text) ? [] : refused(server, 'FT.INFO', name, info);
-  const item = itemOfInfo(name, info);
+  const phonetic = hasSound(plan) ? await phoneticFieldsAt(server, name, info) : [];
+  const item =
+    phonetic === undefined
+      ? unreadIndex(name, 'no command shows which of its fields have PHONETIC, so it needs --by psync')
+      : itemOfInfo(name, info, phonetic);
   return [
-    { ...item, lack: item.lack ?? lackIn(synonyms, plan) },
+    isUnread(item) ? item : { ...item, command: withSynonyms(item.command, synonymsIn(synonyms)) },
     ...listIn(aliases).map((alias) => aliasItem(textIn(alias), name)),
   ];
 }
 
-/**
- * Detects synonyms and PHONETIC, which FT.INFO does not show. A query plan marks the phonetic form of a word with `<`.
- */
-function lackIn(synonyms: Reply, plan: Reply): string | undefined {
-  if (listIn(synonyms).length > 0) return 'synonyms are not supported';
-  return /<\w+\(expanded\)/.test(textIn(plan)) ? 'PHONETIC is not supported' : undefined;
+/** A query plan marks the sound of a word with `<`. */
+const hasSound = (plan: Reply): boolean => /<\w+\(expanded\)/.test(textIn(plan));
+
+/** The names of the fields with PHONETIC. Undefined if a field has NOSTEM, for which no plan shows a sound. */
+async function phoneticFieldsAt(server: Asked, index: string, info: Reply): Promise<string[] | undefined> {
+  const fields = textFieldsIn(info);
+  if (fields.length === 1) return fields.map(({ name }) => name);
+  if (!fields.every(({ isStemmed }) => isStemmed)) return undefined;
+  const queries = fields.map(({ name }) => `@${name.replace(/[^\w\x80-\xff]/g, '\\$&')}:${PROBE}`);
+  const plans = await Promise.all(
+    queries.map((query) => server.ask(commandOf(['FT.EXPLAIN', index, query]))),
+  );
+  if (plans.some((plan) => plan instanceof Failure)) return undefined;
+  return fields.filter((_, at) => hasSound(plans[at])).map(({ name }) => name);
+}
+
+/** Reads the reply to FT.SYNDUMP, which has each word before the list of its groups. */
+function synonymsIn(reply: Reply): Synonyms | undefined {
+  const list = listIn(reply);
+  return Synonyms.of(
+    list.flatMap((word, at) =>
+      at % 2 === 0 ? [[textIn(word), listIn(list[at + 1]).map(textIn)] as const] : [],
+    ),
+  );
+}
+
+async function dictionaryAt(server: Asked, name: string): Promise<Items> {
+  return dictionaryItems(name, listIn(await server.ask(commandOf(['FT.DICTDUMP', name]))).map(textIn));
 }
 
 async function aliasAt(server: Asked, name: string): Promise<Items> {

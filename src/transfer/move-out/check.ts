@@ -10,7 +10,7 @@ import { inScope } from '../tasks.ts';
 import { keysInAll } from '../remote/keyspace.ts';
 import { ownEndpoints, RemoteStore } from '../remote/store.ts';
 import { outFindings } from './findings.ts';
-import { ALL_INDEXES } from '../../redis/dumps/indexes/catalog-item.ts';
+import { ALL_INDEXES, isDictionary } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped } from '../indexes/compatibility.ts';
 import { isIndex } from '../indexes/differences.ts';
 import { skippingIndexes, skipsKeys } from '../skipped-keys.ts';
@@ -55,9 +55,10 @@ async function unfitIndexes(
   other: RemoteStore,
   skip: readonly string[],
 ): Promise<readonly string[]> {
-  const indexes = withoutSkipped(await own.catalog(), skippingIndexes(skip)).filter(isIndex);
-  if (indexes.length === 0 || isList(await other.main.first.ask(['FT._LIST']))) return [];
-  return indexes.map(({ name }) => nameText(Buffer.from(name, 'latin1')));
+  const items = withoutSkipped(await own.catalog(), skippingIndexes(skip));
+  const names = new Set(items.filter((item) => isIndex(item) || isDictionary(item)).map(({ name }) => name));
+  if (names.size === 0 || isList(await other.main.first.ask(['FT._LIST']))) return [];
+  return Array.from(names, (name) => nameText(Buffer.from(name, 'latin1')));
 }
 
 async function missingDatabases(own: RemoteStore, other: RemoteStore): Promise<readonly number[]> {

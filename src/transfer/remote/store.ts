@@ -17,7 +17,7 @@ import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, Remo
 import { type Abilities, RemoteDatabase, NO_KEY } from './database.ts';
 import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
-import { byTitle } from '../indexes/differences.ts';
+import { distinct } from '../indexes/differences.ts';
 import { catalogOfPiazza, catalogOfRedis } from '../indexes/remote-catalog.ts';
 
 /** The minimum timeout, since a gateway answers late during a failover. */
@@ -153,7 +153,7 @@ export class RemoteStore {
   async catalog(others: readonly CatalogItem[] = []): Promise<readonly CatalogItem[]> {
     if (this.isPiazza) return catalogOfPiazza(this.main.first);
     const all = await Promise.all(this.main.servers.map((server) => catalogOfRedis(server, others)));
-    return [...byTitle(all.flat()).values()];
+    return distinct(all.flat());
   }
 
   /**

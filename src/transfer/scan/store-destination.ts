@@ -88,7 +88,7 @@ export class StoreDestination implements Destination {
     // If the target does not list its indexes, assume that it has what was last copied.
     const isHidden = before.some((item) => isUnread(item) && item.name === ALL_INDEXES);
     const present = isHidden ? this.#copied : withoutSkipped(before, this.#isIndexSkipped);
-    for (const command of changesBetween(present, items)) {
+    for (const command of changesBetween(present, items, this.#store.isPiazza)) {
       const error = await this.#writer.changeIndex(command);
       if (error !== undefined)
         throw new RefusedError(

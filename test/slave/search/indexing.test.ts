@@ -195,10 +195,10 @@ describe('the indexes of a table', () => {
 
   it('keep a document whose language is not supported, and report it', () => {
     const create = 'FT.CREATE i LANGUAGE_FIELD l SCHEMA t TEXT';
-    const writes = ['HSET d:1 t a l german', 'HSET d:2 t b l chinese'];
+    const writes = ['HSET d:1 t a l german', 'HSET d:2 t b l greek'];
     const info = new SearchingSlave().say(create, ...writes, COUNT, 'FT.INFO i').at(-1);
     expect([figureIn(info, 'num_docs'), figureIn(info, 'hash_indexing_failures')]).to.deep.equal(['2', '1']);
-    expect(info).to.include('LANGUAGE chinese is not supported');
+    expect(info).to.include('LANGUAGE greek is not supported');
   });
 
   for (const schema of ['FILTER !exists(@lock) SCHEMA n NUMERIC', 'SCHEMA lock NUMERIC'])

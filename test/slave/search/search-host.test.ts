@@ -345,6 +345,14 @@ describe('the right to an index', () => {
     return !slave.sayAs(client, line)[0].includes('NOPERM');
   }
 
+  it('covers its synonyms, and a dictionary needs the right to the keys that begin with its name', () => {
+    const reads = ['FT.SYNDUMP i', 'FT.SPELLCHECK i x', 'FT.DICTDUMP d:words'];
+    const writes = ['FT.SYNUPDATE i 1 a b', 'FT.DICTADD d:words a', 'FT.DICTDEL d:words a'];
+    const lines = [...reads, ...writes, 'FT.DICTDUMP words', 'FT.SPELLCHECK i x TERMS INCLUDE words'];
+    const allowedBy = (keys: string): string[] => lines.filter((line) => isAllowed(`+@all ${keys}`, line));
+    expect(['~e:*', '%R~d:*', '~d:*'].map(allowedBy)).to.deep.equal([[], reads, [...reads, ...writes]]);
+  });
+
   it('needs a pattern for all keys under its prefixes', () => {
     const patterns = [
       '~*',

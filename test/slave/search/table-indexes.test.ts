@@ -84,3 +84,43 @@ describe('an index whose stored schema does not parse', () => {
     expect(settledStates()).to.deep.equal({ bad: 'failed', newer: 'ready' });
   });
 });
+
+describe('SKIPINITIALSCAN', () => {
+  const CREATE = 'FT.CREATE i PREFIX 1 d: SKIPINITIALSCAN SCHEMA n NUMERIC';
+
+  const keysFoundAt = (slave: SearchingSlave): string[] =>
+    slave.say('FT.SEARCH i * NOCONTENT')[0].match(/d:\w+/g)?.sort() ?? [];
+
+  let slave: SearchingSlave;
+
+  beforeEach(() => {
+    slave = new SearchingSlave();
+    slave.write('HSET d:old n 1');
+  });
+
+  it('leaves out the older documents until the next build', () => {
+    slave.write(CREATE, 'HSET d:new n 1');
+    slave.write('FT.SYNUPDATE i 1 a b');
+    expect(keysFoundAt(slave)).to.deep.equal(['d:new']);
+    slave.write('FT.ALTER i SKIPINITIALSCAN SCHEMA ADD t TAG');
+    slave.say('FT.TAGVALS i t');
+    expect(keysFoundAt(slave)).to.deep.equal(['d:new', 'd:old']);
+  });
+
+  it('misses no write behind it, although the same entry has written that key before', () => {
+    slave.write('HSET d:new n 1', CREATE, 'HSET d:new n 2');
+    expect(keysFoundAt(slave)).to.include('d:new');
+  });
+
+  it('misses no write behind it in a transaction', () => {
+    slave.write('MULTI', 'HSET d:new n 1', CREATE, 'HSET d:new n 2', 'EXEC');
+    expect(keysFoundAt(slave)).to.include('d:new');
+  });
+
+  it('hides no key from KEYS, and is in no backup', () => {
+    slave.write(CREATE);
+    expect(keysFoundAt(slave)).to.deep.equal([]);
+    expect(slave.say('KEYS d:*')[0]).to.include('d:old');
+    expect(slave.say('FT._CATALOG')[0]).not.to.include('SKIPINITIALSCAN');
+  });
+});

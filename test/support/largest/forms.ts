@@ -155,6 +155,14 @@ ft.mget index [@]
 ft.mget index [indexed]
 ft.dropindex index DD
 ft.tagvals index _tag
+ft.synupdate index @ [@]
+ft.syndump index
+ft.dictadd dictionary [@]
+ft.dictdel dictionary [@]
+ft.dictdump @
+ft.spellcheck index @ [DISTANCE 4]
+ft.dictadd dictionary 1 ; ft.spellcheck index @ [TERMS INCLUDE dictionary]
+ft.search index @ LANGUAGE chinese
 ft.search index @ [VERBATIM] SORTBY _n LIMIT 0 1
 ft.search index * INKEYS N [@]
 ft.search index 1 INFIELDS N [_text]

@@ -129,6 +129,35 @@ describe('search in a ring', function () {
     await expectEqualAnswers(QUERIES / 5);
   });
 
+  it('has the synonyms, sounds and corrections of one Redis', async () => {
+    const texts = ['john car', 'jon auto', 'joan cart', '我们喜欢北京', 'card car', 'care'];
+    const filling = [
+      'FT.CREATE w PREFIX 1 w: LANGUAGE_FIELD l SCHEMA t TEXT PHONETIC dm:en'.split(' '),
+      ...texts.map((text, at) => ['HSET', `w:${at}`, 't', text, 'l', at === 3 ? 'chinese' : 'english']),
+      'FT.SEARCH w auto'.split(' '),
+      'FT.SYNUPDATE w 1 car auto'.split(' '),
+      'FT.DICTADD slang carp carz'.split(' '),
+    ];
+    await Promise.all([ring, connect(single)].map((redis) => fill(redis, filling)));
+    for (const protocol of [2, 3] as const) {
+      const pair = [connect(single, { protocol }), connect(cluster.ports, { protocol })];
+      for (const line of [
+        'FT.SEARCH w auto|jon WITHSCORES SCORER BM25STD HIGHLIGHT',
+        'FT.SEARCH w 北京喜欢 LANGUAGE chinese WITHSCORES',
+        'FT.SPELLCHECK w carx|auto|carz|jonn TERMS INCLUDE slang',
+        'FT.SPELLCHECK w carx|carz TERMS EXCLUDE slang',
+        'FT.SYNDUMP w',
+        'FT.DICTDUMP slang',
+      ]) {
+        const [wanted, found] = (await Promise.all(pair.map((redis) => say(line, redis)))).map(textOf);
+        expect(found, line)
+          .to.equal(wanted)
+          .and.match(/car|w:3/)
+          .and.not.include('error');
+      }
+    }
+  });
+
   it('takes its commands from piazza-client', async () => {
     await client('FT.CREATE', 'c', 'PREFIX', '1', 'c:', 'SCHEMA', 'n', 'NUMERIC');
     await client('HSET', 'c:1', 'n', '1');

@@ -19,6 +19,12 @@ import { itemsOf, JOBS, NOTES, REDISEARCH_DUMP } from '../../support/search-cata
 
 const FILLING = [JOBS, NOTES, 'FT.ALIASADD work jobs', 'HSET job:1 owner Ada pay 7'];
 
+const WORDS = [
+  'FT.CREATE words SCHEMA t TEXT PHONETIC dm:en',
+  'FT.SYNUPDATE words 1 car auto',
+  'FT.DICTADD slang toque toonie',
+];
+
 const addressOf = ({ host, port }: PiazzaServer): string => `${host}:${port}`;
 
 /** Resolves with the last reply. */
@@ -91,6 +97,19 @@ describe('search indexes', function () {
     await expectAllAt(server);
   });
 
+  it('come back with their synonyms and dictionaries', async () => {
+    catalog = await call(server, ...WORDS, 'FT._CATALOG');
+    for (const [save, load] of [
+      ['backup', 'restore'],
+      ['export', 'import'],
+    ]) {
+      await client(save, `${file}-${save}`);
+      await call(server, 'FLUSHALL', 'FT.DICTADD slang toque');
+      await client(load, `${file}-${save}`);
+      await expectAllAt(server);
+    }
+  });
+
   it('come back from an export', async () => {
     await client('export', file);
     await call(server, 'FLUSHALL');
@@ -112,7 +131,7 @@ describe('search indexes', function () {
     writeFileSync(file, REDISEARCH_DUMP);
     await call(server, 'FLUSHALL');
     expect((await server.client('restore', file)).err).to.match(
-      /3 search indexes .*PHONETIC.*nothing was restored/,
+      /1 search index .*TEMPORARY.*nothing was restored/,
     );
     await client('restore', '--skip-index', 'old-*', file);
     await expectAllAt(server);

@@ -30,6 +30,10 @@ describe('search indexes in a move by psync', () => {
       'SET old-i 1',
       'SELECT 3',
       'FT._ALTERIFNX i SCHEMA ADD n NUMERIC',
+      'FT.SYNUPDATE i 1 car auto',
+      '_FT.DICTADD d a b',
+      'FT.DICTADD old-d a',
+      'FT.DICTDEL d a',
       'FT._ALIASADDIFNX a i',
       'FT.ALIASUPDATE a old-i',
       'FT._DROPINDEXIFX i _FORCEKEEPDOCS',
@@ -40,6 +44,9 @@ describe('search indexes in a move by psync', () => {
       '0 FT._CREATEIFNX i SCHEMA t TAG',
       '0 SET old-i 1',
       '0 FT._ALTERIFNX i SCHEMA ADD n NUMERIC',
+      '0 FT.SYNUPDATE i 1 car auto',
+      '0 FT.DICTADD d a b',
+      '0 FT.DICTDEL d a',
       '0 FT._ALIASADDIFNX a i',
       '0 FT._ALIASDELIFX a',
       '0 FT._DROPINDEXIFX i',
@@ -67,14 +74,13 @@ describe('search indexes in a move by psync', () => {
   });
 
   for (const [why, setting] of Object.entries<Setting>({
-    '"old-sounds" (PHONETIC is not supported)': { dump: REDISEARCH_DUMP },
+    '"old-brief" (TEMPORARY is not supported)': { dump: REDISEARCH_DUMP },
     '"jobs" (search in a ring needs a finished upgrade)': { dump: REDISEARCH_DUMP, ...EARLIER_RING },
     '"i": search in a ring needs a finished upgrade': {
       stream: streamOf('FT.CREATE i SCHEMA t TAG'),
       ...EARLIER_RING,
     },
     '"i": GEOSHAPE is not supported': { stream: streamOf('FT._ALTERIFNX i SCHEMA ADD g GEOSHAPE') },
-    '"i": synonyms are not supported': { stream: streamOf('FT.SYNUPDATE i 1 car auto') },
   }))
     it(`stop it with ${why}`, async () => {
       const scene = new Scene(setting);

@@ -12,11 +12,20 @@ import { infoAfter, itemsOf, JOBS, NOTES } from '../../support/search-catalogs.t
 
 const list = (line: string): Reply[] => line.split(' ').map((arg) => Buffer.from(arg));
 
+const SOUND = Buffer.from('UNION {\n  piazza\n  <PS(expanded)\n}');
+
 const serverWith = (replies: Record<string, Reply>) => ({
   name: 'old',
   ask: (args: Args) =>
     Promise.resolve(
-      decodeReply(encodeReply(replies[args.slice(0, 2).join(' ')] ?? new Failure('ERR unknown command'), 2)),
+      decodeReply(
+        encodeReply(
+          replies[args.join(' ')] ??
+            replies[args.slice(0, 2).join(' ')] ??
+            new Failure('ERR unknown command'),
+          2,
+        ),
+      ),
     ),
 });
 
@@ -41,6 +50,27 @@ describe('the search indexes of a Redis', () => {
     const theirs = await catalogOfRedis(server, ours);
     expect(obstacleIn(theirs)).to.equal(undefined);
     expect(catalogDifferences(ours, theirs)).to.deep.equal(['search alias "gone": only here']);
+  });
+
+  it('are read with synonyms, PHONETIC, and the dictionaries that the other side knows', async () => {
+    const server = serverWith({
+      ...jobs,
+      'FT.INFO jobs': infoAfter('FT.CREATE jobs SCHEMA a TEXT b-c TEXT'),
+      'FT.SYNDUMP jobs': [...list('car'), list('2 1'), ...list('auto'), list('1')],
+      'FT.EXPLAIN jobs': SOUND,
+      'FT.EXPLAIN jobs @a:piazza': Buffer.from('@a:piazza'),
+      'FT.DICTDUMP same': list('x y'),
+      'FT.DICTDUMP other': list('x'),
+    });
+    const ours = itemsOf(
+      'FT.CREATE jobs __SYNONYMS__ [["auto","1"],["car","1","2"]] SCHEMA a TEXT b-c TEXT PHONETIC dm:fr',
+      'FT.DICTADD same y',
+      'FT.DICTADD same x',
+      'FT.DICTADD other y',
+    );
+    expect(catalogDifferences(ours, await catalogOfRedis(server, ours))).to.deep.equal([
+      'search dictionary "other": other words',
+    ]);
   });
 
   it('are read in the form of valkey-search', async () => {
@@ -98,8 +128,10 @@ describe('the search indexes of a Redis', () => {
   });
 
   for (const [why, replies] of Object.entries({
-    synonyms: { 'FT.SYNDUMP jobs': list('car 1') },
-    PHONETIC: { 'FT.EXPLAIN jobs': Buffer.from('UNION {\n  piazza\n  <PS(expanded)\n}') },
+    PHONETIC: {
+      'FT.INFO jobs': infoAfter('FT.CREATE jobs SCHEMA a TEXT NOSTEM b TEXT'),
+      'FT.EXPLAIN jobs': SOUND,
+    },
     'forbids FT._LIST': { 'FT._LIST': new Failure('NOPERM no') },
     '--by psync': { 'FT.INFO jobs': infoWith(list('identifier v attribute v type VECTOR')) },
   }))

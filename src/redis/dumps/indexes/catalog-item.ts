@@ -1,15 +1,15 @@
 /**
- * An item of the search catalog (an index definition, an alias or a setting) as it is copied between servers, and its
+ * An item of the search catalog (an index definition, an alias, a setting, or words of a dictionary) as it is copied between servers, and its
  * encoding in Piazza's RDB dumps.
  */
 import { isList, type Reply } from '../../../common/reply.ts';
 
 export interface CatalogItem {
-  readonly kind: 'index' | 'alias' | 'setting';
+  readonly kind: 'index' | 'alias' | 'setting' | 'dictionary';
   readonly name: string;
   /** The index that the item defines or points to. */
   readonly index: string | undefined;
-  /** The command that recreates the item: FT.CREATE, FT.ALIASUPDATE or FT.CONFIG SET. */
+  /** The command that recreates the item: FT.CREATE, FT.ALIASUPDATE, FT.CONFIG SET or FT.DICTADD. */
   readonly command: readonly Buffer[];
   /** If set, why the command cannot recreate the index. */
   readonly lack?: string | undefined;
@@ -32,7 +32,7 @@ export const unreadIndex = (name: string, lack: string): CatalogItem => ({
 export const isUnread = ({ command }: CatalogItem): boolean => command.length === 0;
 
 /**
- * The item that a command creates. Returns undefined for any command but the three catalog commands, so that a crafted
+ * The item that a command creates. Returns undefined for any command but the four catalog commands, so that a crafted
  * file cannot run arbitrary commands.
  */
 export function itemOf(command: readonly Buffer[]): CatalogItem | undefined {
@@ -43,6 +43,8 @@ export function itemOf(command: readonly Buffer[]): CatalogItem | undefined {
       return { kind: 'index', name: first, index: first, command };
     case 'FT.ALIASUPDATE':
       return { kind: 'alias', name: first, index: second, command };
+    case 'FT.DICTADD':
+      return { kind: 'dictionary', name: first, index: undefined, command };
     case 'FT.CONFIG':
       return first.toUpperCase() === 'SET'
         ? { kind: 'setting', name: second, index: undefined, command }
@@ -56,6 +58,24 @@ export function aliasItem(name: string, index: string): CatalogItem {
   const command = ['FT.ALIASUPDATE', name, index].map((arg) => Buffer.from(arg, 'latin1'));
   return { kind: 'alias', name, index, command };
 }
+
+/** A command of this many words fits in a field of a dump, and in a batch of a move. */
+const WORDS_PER_ITEM = 500;
+
+/** A dictionary may consist of any number of items. */
+export function dictionaryItems(name: string, words: readonly string[]): CatalogItem[] {
+  return Array.from({ length: Math.ceil(words.length / WORDS_PER_ITEM) }, (_, at) => {
+    const args = ['FT.DICTADD', name, ...words.slice(at * WORDS_PER_ITEM, (at + 1) * WORDS_PER_ITEM)];
+    return {
+      kind: 'dictionary',
+      name,
+      index: undefined,
+      command: args.map((arg) => Buffer.from(arg, 'latin1')),
+    };
+  });
+}
+
+export const isDictionary = ({ kind }: CatalogItem): boolean => kind === 'dictionary';
 
 /** Reads a list of commands, as FT._CATALOG gives it. */
 export function itemsIn(reply: Reply): readonly CatalogItem[] | undefined {

@@ -4,10 +4,11 @@ import { damaged } from '../../rdb/dump-error.ts';
 import { readExactLength, readString } from '../../rdb/strings.ts';
 import { moduleIdOf, readParts, skipParts } from '../../rdb/values/module.ts';
 import { ALL_INDEXES, type CatalogItem, itemInField, unreadIndex } from './catalog-item.ts';
-import { itemsOfRediSearch } from './redisearch.ts';
+import { dictionariesOfRediSearch, itemsOfRediSearch } from './redisearch.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 
 const REDISEARCH = moduleIdOf('ft_index0', 0);
+const DICTIONARIES = moduleIdOf('scdtype00', 0);
 const VALKEY_SEARCH = moduleIdOf('Vk-Search', 0);
 const ENCODING_MASK = 0x3ffn;
 
@@ -40,6 +41,7 @@ export class DumpedCatalog {
     const id = yield* readExactLength(bytes);
     const type = id & ~ENCODING_MASK;
     if (type === VALKEY_SEARCH) this.#addUnread('valkey-search indexes need move-in --by scan');
+    if (type === DICTIONARIES) return yield* this.#readDictionaries(bytes);
     if (type !== REDISEARCH) return yield* skipParts(bytes);
     const encoding = Number(id & ENCODING_MASK);
     const { parts, weight } = yield* readParts(bytes, BYTES_MAX - this.#bytes);
@@ -49,6 +51,15 @@ export class DumpedCatalog {
       this.#addUnread(
         `RediSearch indexes in encoding ${encoding} cannot be read, and need move-in --by scan`,
       );
+    else addAll(this.items, items);
+  }
+
+  *#readDictionaries(bytes: DumpInput): Reading<void> {
+    const { parts, weight } = yield* readParts(bytes, BYTES_MAX - this.#bytes);
+    this.#bytes += weight;
+    const items = parts && dictionariesOfRediSearch(parts);
+    if (items === undefined)
+      this.#addUnread('the dictionaries of RediSearch are too large, or cannot be read');
     else addAll(this.items, items);
   }
 

@@ -10,23 +10,15 @@ import {
   flagArgsOf,
   listed,
   optional,
+  PHONETIC,
   schemaOf,
   type Arg,
+  withSynonyms,
 } from '../../search/schema/create-command.ts';
+import { Synonyms } from '../../search/schema/synonyms.ts';
 import type { ModulePart } from '../../rdb/values/module.ts';
-import { aliasItem, type CatalogItem } from './catalog-item.ts';
-
-/** The encoding version that introduced each feature. RediSearch 2.0 writes version 17, and 8.10 writes 27. */
-const SINCE = {
-  first: 17,
-  paths: 18,
-  vectorBytes: 20,
-  multiValues: 21,
-  coordinates: 23,
-  indexAll: 24,
-  vamana: 25,
-  rerank: 27,
-};
+import { aliasItem, type CatalogItem, dictionaryItems } from './catalog-item.ts';
+import { LayoutError, listInParts, type PartReader, SINCE } from './part-reader.ts';
 
 const INDEX_BIT = { stopwords: 0x8, wide: 0x80, synonyms: 0x100, temporary: 0x200 };
 /** Inverted flags: an index has the option if the bit is not set. */
@@ -48,10 +40,6 @@ const ALGORITHMS = ['FLAT', 'HNSW', 'TIERED', 'SVS-VAMANA'];
 const NUMBER_TYPES = ['FLOAT32', 'FLOAT64', 'BFLOAT16', 'FLOAT16', 'INT8', 'UINT8'];
 const METRICS = ['L2', 'IP', 'COSINE'];
 
-class LayoutError extends Error {
-  override readonly name = 'LayoutError';
-}
-
 /**
  * Decodes the indexes and aliases in the module's data (`parts`). Returns undefined if the layout is unknown. A later
  * encoding is read as the last known one. If it adds or removes a part, then a part's kind or the end does not fit.
@@ -63,14 +51,27 @@ export function itemsOfRediSearch(
   // The first value says at which stage Redis loads this data, and the second is the number of indexes.
   if (parts.length === 2 && parts[1] === 0) return [];
   if (encoding < SINCE.first) return undefined;
-  try {
-    const reader = new PartReader(parts.slice(1), encoding);
-    const items = reader.list(() => readIndex(reader)).flat();
-    return reader.isAtEnd ? items : undefined;
-  } catch (error) {
-    if (error instanceof LayoutError) return undefined;
-    throw error;
-  }
+  return listInParts(parts, encoding, readIndex)?.flat();
+}
+
+/** Decodes the dictionaries of FT.DICTADD (`scdtype00`). Returns undefined if the layout is unknown. */
+export function dictionariesOfRediSearch(parts: readonly ModulePart[]): readonly CatalogItem[] | undefined {
+  // Before the keys, RediSearch saves only the stage of loading.
+  return parts.length === 1 ? [] : listInParts(parts, 0, readDictionary)?.flat();
+}
+
+function readDictionary(reader: PartReader): CatalogItem[] {
+  const name = reader.text();
+  const words = reader.list(() => {
+    const word = reader.text();
+    reader.number(); // The word's score, which has no effect.
+    return word;
+  });
+  return dictionaryItems(name, words);
+}
+
+function readSynonym(reader: PartReader): readonly [word: string, groups: readonly string[]] {
+  return [reader.text(), reader.list(() => reader.text())];
 }
 
 function readIndex(reader: PartReader): CatalogItem[] {
@@ -86,7 +87,7 @@ function readIndex(reader: PartReader): CatalogItem[] {
         )
       : [];
   const synonyms =
-    bits & INDEX_BIT.synonyms ? reader.list(() => [reader.text(), reader.list(() => reader.text())]) : [];
+    bits & INDEX_BIT.synonyms ? Synonyms.of(reader.list(() => readSynonym(reader))) : undefined;
   const lifeMs = reader.number();
   const command = commandOf([
     'FT.CREATE',
@@ -98,9 +99,8 @@ function readIndex(reader: PartReader): CatalogItem[] {
     ...(bits & INDEX_BIT.temporary ? ['TEMPORARY', lifeMs / 1_000] : []),
     ...schemaOf(fields),
   ]);
-  const lack = synonyms.length > 0 ? 'synonyms are not supported' : undefined;
   return [
-    { kind: 'index', name, index: name, command, lack },
+    { kind: 'index', name, index: name, command: withSynonyms(command, synonyms) },
     ...reader.list(() => aliasItem(reader.text(), name)),
   ];
 }
@@ -134,7 +134,7 @@ function readField(reader: PartReader): Arg[] {
     'AS',
     name,
     ...readType(reader, type),
-    ...(bits & PHONETIC_BIT ? ['PHONETIC'] : []),
+    ...(type === TYPE_BIT.text && bits & PHONETIC_BIT ? PHONETIC : []),
     ...flagArgsOf((flag) => (bits & (FLAG_BITS[flag] ?? 0)) !== 0),
   ];
 }
@@ -198,56 +198,4 @@ function readVamana(reader: PartReader): Arg[] {
   const graph = [...read('GRAPH_MAX_DEGREE'), ...read('CONSTRUCTION_WINDOW_SIZE')];
   reader.skip(1);
   return [...graph, ...read('SEARCH_WINDOW_SIZE'), ...read('EPSILON')];
-}
-
-class PartReader {
-  readonly #parts: readonly ModulePart[];
-  readonly #encoding: number;
-  #at = 0;
-
-  constructor(parts: readonly ModulePart[], encoding: number) {
-    this.#parts = parts;
-    this.#encoding = encoding;
-  }
-
-  get isAtEnd(): boolean {
-    return this.#at === this.#parts.length;
-  }
-
-  has(feature: keyof typeof SINCE): boolean {
-    return this.#encoding >= SINCE[feature];
-  }
-
-  skip(count: number): void {
-    this.#at += count;
-  }
-
-  number(): number {
-    const part = this.#parts[this.#at++];
-    if (typeof part !== 'number') throw new LayoutError();
-    return part;
-  }
-
-  /** Reads a string, and strips the terminating zero byte that most strings have. */
-  text(): string {
-    const part = this.#parts[this.#at++];
-    if (typeof part !== 'string') throw new LayoutError();
-    return part.endsWith('\0') ? part.slice(0, -1) : part;
-  }
-
-  optionalText(): string | undefined {
-    return this.number() === 0 ? undefined : this.text();
-  }
-
-  /** Reads an enum. An unknown value from a later version is returned as a number, which the parser refuses. */
-  oneOf(names: readonly string[]): string {
-    const number = this.number();
-    return names[number] ?? `${number}`;
-  }
-
-  list<Element>(read: () => Element): Element[] {
-    const elements: Element[] = [];
-    for (let left = this.number(); left > 0; left -= 1) elements.push(read());
-    return elements;
-  }
 }

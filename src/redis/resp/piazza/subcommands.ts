@@ -171,6 +171,7 @@ const rows = {
   cursorpart: internal('partition cursor count pattern [TYPE type]', 'A page of SCAN, and the next cursor'),
   seriespart: internal('partition command ...', 'The time series that match a query by labels'),
   indexes: internal('[name]', 'The definition of a search index, or of all, from partition 0 (Q21)'),
+  dictionary: internal('name', 'The records of a dictionary of search, from partition 0'),
   searchpart: internal('message [command ...]', "A step of a search in some of the slave's partitions (Q22)"),
   droppart: internal(
     'partition seq key ...',

@@ -20,6 +20,8 @@ import {
 import { type SearchCommand, type SearchHost, type Call, argAt } from './call.ts';
 import { ftConfig } from './config.ts';
 import * as schemas from './schemas.ts';
+import { ftDictadd, ftDictdel, ftDictdump, ftSpellcheck } from './spelling.ts';
+import { ftSyndump, ftSynupdate } from './synonyms.ts';
 import { ftDrop } from './dropping.ts';
 import { ftAggregate, ftCursor, ftHybrid, ftSearch, ftTagvals } from './queries.ts';
 import { runJob } from './running.ts';
@@ -45,6 +47,12 @@ const COMMANDS = new Map<string, SearchCommand>([
   ['ft.drop', ftDrop],
   ['ft._dropifx', ftDrop],
   ['ft.config', ftConfig],
+  ['ft.synupdate', ftSynupdate],
+  ['ft.syndump', ftSyndump],
+  ['ft.dictadd', ftDictadd],
+  ['ft.dictdel', ftDictdel],
+  ['ft.dictdump', ftDictdump],
+  ['ft.spellcheck', ftSpellcheck],
   ['ft.info', ftInfo],
   ['ft.tagvals', ftTagvals],
   ['ft.search', ftSearch],

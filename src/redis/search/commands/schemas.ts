@@ -2,15 +2,19 @@
  * The commands that change or list index schemas and aliases. RediSearch uses variants such as FT._CREATEIFNX to
  * replicate the ordinary commands.
  */
+import { isHidden, nameOf } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { Members, OK } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { tooEarly } from '../../keyspace/command-error.ts';
 import { aliasKeyOf, catalogOf, commandsIn, schemaKeyOf, isSchemaKey, nameIn, store } from '../catalog.ts';
-import { type IndexSchema, fieldNamed, isOfRedis8 } from '../schema/index-schema.ts';
+import { type IndexSchema, fieldNamed, isOfRedis8, isPhonetic } from '../schema/index-schema.ts';
 import { textOf } from '../schema/info.ts';
+import { CHINESE } from '../schema/languages.ts';
 import { alteredBy, parseSchema } from '../schema/parser.ts';
-import { argsOf } from '../schema/create-command.ts';
+import { argsOf, SKIP_SCAN } from '../schema/create-command.ts';
 import { searchError } from '../errors.ts';
+import { covers } from '../index/prefix-tree.ts';
 import { type Call, type SearchCommand, argAt } from './call.ts';
 import { checkAccess, checkParsed, indexNamed, indexOfAlias, mayAccess, targetOf } from './target.ts';
 
@@ -25,7 +29,12 @@ const EXISTS = searchError('Index already exists');
 
 const ALL_KEYS = { prefixes: [''] };
 
-function define({ writeSet, host }: Call, schema: IndexSchema): void {
+const hasTextOptions = ({ synonyms, language, fields }: IndexSchema): boolean =>
+  synonyms !== undefined || language === CHINESE || fields.some(isPhonetic);
+
+export function define({ writeSet, host }: Call, schema: IndexSchema): void {
+  if (hasTextOptions(schema) && !writeSet.supports('search-text-options'))
+    throw tooEarly('search index with synonyms, PHONETIC or Chinese');
   if (schema.fields.some(isOfRedis8) && !writeSet.supports('redis-8-vectors'))
     throw tooEarly('field of SVS-VAMANA, INT8 or UINT8');
   const args = argsOf(schema);
@@ -40,6 +49,20 @@ function define({ writeSet, host }: Call, schema: IndexSchema): void {
 
 const exists = (call: Call): boolean => call.writeSet.find(schemaKeyOf(argAt(call, 1))) !== undefined;
 
+/**
+ * Whether every write after this FT.CREATE is also committed after its schema (protocol, Q7). A ring's partitions have
+ * no common order. A log entry has each key once, so a key that it already has may stay ahead of the schema.
+ */
+function maySkipScan({ writeSet }: Call, schema: IndexSchema): boolean {
+  if (writeSet.holdsAll !== true || writeSet.isPart || !writeSet.supports('search-text-options'))
+    return false;
+  for (const [key] of writeSet.allKeys().changed) {
+    noteProgress();
+    if (!isHidden(key) && covers(schema, nameOf(key))) return false;
+  }
+  return true;
+}
+
 export const ftCreate: SearchCommand = (call) => {
   if (call.writeSet.database !== 0) throw searchError('Cannot create index on db != 0');
   if (exists(call)) throw EXISTS;
@@ -47,7 +70,7 @@ export const ftCreate: SearchCommand = (call) => {
   checkAccess(call, schema, 'write');
   // The new index would shadow an alias of the same name, so require write access to that alias's index.
   targetOf(call, argAt(call, 1), 'write');
-  define(call, schema);
+  define(call, { ...schema, skipsScan: schema.skipsScan === true && maySkipScan(call, schema) });
   const { created } = call.host.state;
   if (created.size >= CREATED_MAX) created.clear();
   // The creation may be rolled back, and an older index of this name must not pass for a new one then.
@@ -65,10 +88,11 @@ export const ftAlter: SearchCommand = (call) => {
   return OK;
 };
 
-/** `FT._ALTERIFNX index SCHEMA ADD identifier [AS name] …` */
+/** `FT._ALTERIFNX index [SKIPINITIALSCAN] SCHEMA ADD identifier [AS name] …` */
 export const ftAlterIfMissing: SearchCommand = (call) => {
   const schema = targetOf(call, argAt(call, 1), 'write')?.schema;
-  const name = argAt(call, argAt(call, 5).toUpperCase() === 'AS' ? 6 : 4);
+  const at = argAt(call, 2).toUpperCase() === SKIP_SCAN ? 5 : 4;
+  const name = argAt(call, argAt(call, at + 1).toUpperCase() === 'AS' ? at + 2 : at);
   return schema !== undefined && fieldNamed(schema, name) !== undefined ? OK : ftAlter(call);
 };
 

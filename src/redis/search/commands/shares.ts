@@ -14,6 +14,8 @@ import { type Question, type ShareRequest, type ShareStep, SUMMARY, type Summary
 import { aggregateShare, hybridShare } from '../ring/pipeline-share.ts';
 import { ROW } from '../ring/rows.ts';
 import { type Output, searchShare } from '../ring/search-share.ts';
+import { candidatesOf } from '../spelling/candidates.ts';
+import { parseSpellcheck, type SpellingRequest } from '../spelling/request.ts';
 import { interimIn, QUEUED } from '../steps.ts';
 import type { Work } from '../work.ts';
 import type { Call } from './call.ts';
@@ -108,6 +110,8 @@ function shareQueryOf(sharing: Sharing, question: Question): ShareQuery {
       );
     case 'ft.hybrid':
       return asked(parseHybrid(...parsed), (...query) => hybridShare(...query, writeSet.random, output));
+    case 'ft.spellcheck':
+      return spellingShareOf(parseSpellcheck(...parsed));
     case 'ft.info':
       return { timeoutMs: 0, run: (snapshot, builder) => infoShare(sharing, snapshot, builder) };
     case 'ft.tagvals':
@@ -123,6 +127,13 @@ function shareQueryOf(sharing: Sharing, question: Question): ShareQuery {
       throw searchError('ERR this command has no share');
   }
 }
+
+const spellingShareOf = (request: SpellingRequest): ShareQuery => ({
+  timeoutMs: request.timeoutMs,
+  *run(snapshot) {
+    return { total: 0, corpus: yield* candidatesOf(request, snapshot) };
+  },
+});
 
 function* infoShare(
   { call, target }: Sharing,

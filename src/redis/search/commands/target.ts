@@ -37,7 +37,8 @@ export function indexNamed({ writeSet, host }: Call, name: string): Target | und
   if (record === undefined) return undefined;
   const index = host.indexesFor(writeSet)?.byName.get(name);
   if (index?.record.equals(record) === true) return { schema: index.schema, record, index };
-  return { schema: parseStoredSchema(name, commandIn(record)), record, index: undefined };
+  const schema = parseStoredSchema(name, commandIn(record));
+  return { schema, record, index: index?.serves(record) === true ? index : undefined };
 }
 
 /** The name of the index to which an alias leads. */

@@ -129,25 +129,19 @@ export class IndexManager {
 
   /** Creates or replaces an index from its stored schema. Drops the index if `record` is undefined. */
   define(name: string, record: Buffer | undefined, isNew = false): void {
-    const old = this.byName.get(name);
-    const { pool } = this.#memory;
-    const index =
-      record &&
-      new SearchIndex(parseStoredSchema(name, commandIn(record)), record, pool, this.#source.partitionOf);
-    const former = index && old?.formerFor(index.schema);
-    for (const one of [old?.former, old]) if (one !== undefined && one !== former) this.#drop(one);
-    this.byName.delete(name);
-    this.#memory.noteSchema();
-    if (index === undefined) return;
-    if (former !== undefined) this.#replacements.set(former, index);
-    index.former = former;
-    index.isNew = isNew;
-    this.byName.set(name, index);
-    // An index whose schema does not parse stays unloaded, and no write or build concerns it.
-    index.unloaded = index.schema.parseError;
-    if (index.unloaded !== undefined) return;
-    this.#tree.add(index);
-    this.#unbuilt.add(index);
+    if (record !== undefined && this.byName.get(name)?.takesSynonymsOf(record) === true) return;
+    this.#replace(name, record, isNew);
+  }
+
+  /**
+   * Cancels the build of an index with SKIPINITIALSCAN. Must be called only at the commit that creates the index, so
+   * that all later writes are marked.
+   */
+  skipScanIfAsked(name: string): void {
+    const index = this.byName.get(name);
+    if (index?.schema.skipsScan !== true) return;
+    index.isPartial = true;
+    this.#endScan({ filling: new Set([index]) });
   }
 
   /** Sets or deletes the serial number of an index, before or after its schema. */
@@ -263,6 +257,28 @@ export class IndexManager {
     for (const index of [...this.#unloaded]) if (index.quarantinedKey === name) this.#reset(index, undefined);
   }
 
+  #replace(name: string, record: Buffer | undefined, isNew: boolean): void {
+    const old = this.byName.get(name);
+    const { pool } = this.#memory;
+    const index =
+      record &&
+      new SearchIndex(parseStoredSchema(name, commandIn(record)), record, pool, this.#source.partitionOf);
+    const former = index && old?.formerFor(index.schema);
+    for (const one of [old?.former, old]) if (one !== undefined && one !== former) this.#drop(one);
+    this.byName.delete(name);
+    this.#memory.noteSchema();
+    if (index === undefined) return;
+    if (former !== undefined) this.#replacements.set(former, index);
+    index.former = former;
+    index.isNew = isNew;
+    this.byName.set(name, index);
+    // An index whose schema does not parse stays unloaded, and no write or build concerns it.
+    index.unloaded = index.schema.parseError;
+    if (index.unloaded !== undefined) return;
+    this.#tree.add(index);
+    this.#unbuilt.add(index);
+  }
+
   #isKept(index: SearchIndex): boolean {
     return !index.isDropped && (index.unloaded === undefined || index === this.#memory.retried);
   }
@@ -332,7 +348,7 @@ export class IndexManager {
     for (const index of scan.covering) this.#check(index);
   }
 
-  #endScan({ filling }: BackfillScan): void {
+  #endScan({ filling }: Pick<BackfillScan, 'filling'>): void {
     this.#reviewAt = -Infinity;
     for (const index of filling) {
       index.segment.isFilled = true;

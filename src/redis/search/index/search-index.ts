@@ -6,6 +6,8 @@
  */
 import type { Key } from '../../../common/ids.ts';
 import type { CommandError } from '../../keyspace/command-error.ts';
+import { commandIn, layoutOf } from '../catalog.ts';
+import { parseStoredSchema } from '../schema/parser.ts';
 import type { IndexSchema } from '../schema/index-schema.ts';
 import type { MemoryPool } from '../../../common/memory/account.ts';
 import { FailureCounts } from './failure-counts.ts';
@@ -42,9 +44,11 @@ interface Retry {
 }
 
 export class SearchIndex {
-  readonly schema: IndexSchema;
+  /** Only the synonyms of the schema ever change. */
+  schema: IndexSchema;
   /** The schema in its stored form. */
-  readonly record: Buffer;
+  record: Buffer;
+  readonly layout: Buffer;
   segment: Segment;
   /** The index from before FT.ALTER. It is kept up to date until this one is established, if memory allows. */
   former: SearchIndex | undefined;
@@ -71,6 +75,8 @@ export class SearchIndex {
   /** Whether the last build has ended, with its backlog, and so has shown that the index fits. */
   isEstablished = false;
   isDropped = false;
+  /** Whether the index lacks the keys that are older than it, because of SKIPINITIALSCAN. The next build adds them. */
+  isPartial = false;
   /** Set from when the index is unloaded until it is complete again. */
   retry: Retry | undefined;
   uses = 0;
@@ -87,6 +93,7 @@ export class SearchIndex {
   constructor(schema: IndexSchema, record: Buffer, pool: MemoryPool, partitionOf?: PartitionOf) {
     this.schema = schema;
     this.record = record;
+    this.layout = layoutOf(record);
     this.#pool = pool;
     this.#partitionOf = partitionOf;
     this.segment = this.#counting(this.#newSegment());
@@ -135,6 +142,19 @@ export class SearchIndex {
   get #awaitsGraphs(): boolean {
     const next = this.#compaction?.next;
     return next?.isFilled === true && next.backlog === 0 && this.#lacksGraphs(next);
+  }
+
+  /** Whether this index can answer for a stored schema, whose synonyms may differ from its own. */
+  serves(record: Buffer): boolean {
+    return this.record.equals(record) || this.layout.equals(layoutOf(record));
+  }
+
+  /** Takes a stored schema if it differs from the index's own only in its synonyms, and returns whether it does. */
+  takesSynonymsOf(record: Buffer): boolean {
+    if (this.record.equals(record) || !this.serves(record)) return false;
+    this.schema = parseStoredSchema(this.schema.name, commandIn(record));
+    this.record = record;
+    return true;
   }
 
   /** The built index that can answer queries while this one is replaced by one of the given schema. */
@@ -212,6 +232,7 @@ export class SearchIndex {
     this.onChange = undefined;
     this.#compaction = undefined;
     this.isNew = false;
+    this.isPartial = false;
     this.isEstablished = false;
     this.quarantinedKey = undefined;
     this.failures.clear();

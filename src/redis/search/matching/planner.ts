@@ -9,6 +9,7 @@ import type { Work } from '../work.ts';
 import type { MatchOptions } from './options.ts';
 import { emptyNode, type Filter, NODE_BYTES, nodeOf, type Plan, unionNodeOf } from './plan.ts';
 import { isAmong, type Scope, TermPlanner } from './term-planner.ts';
+import { WordPlanner } from './word-planner.ts';
 import type { DocIdList } from '../index/visible-docs.ts';
 
 type Planning = Work<Plan | undefined>;
@@ -24,11 +25,13 @@ export class Planner {
    * values.
    */
   readonly distances = new Map<string, Distances>();
+  readonly #words: WordPlanner;
   readonly #options: MatchOptions;
   readonly #snapshot: Snapshot;
 
   constructor(options: MatchOptions, snapshot: Snapshot) {
     this.terms = new TermPlanner(options, snapshot);
+    this.#words = new WordPlanner(this.terms, options, snapshot);
     this.#options = options;
     this.#snapshot = snapshot;
   }
@@ -41,7 +44,7 @@ export class Planner {
   *plan(query: Query, outer: Scope): Planning {
     this.#snapshot.memory.take(NODE_BYTES);
     const scope = scopeOf(query, outer);
-    if (query.kind === 'term') return yield* this.terms.word(query, scope);
+    if (query.kind === 'term') return yield* this.#words.plan(query, scope);
     if ('text' in query) return yield* this.terms.pattern(query, scope);
     if ('children' in query) return yield* this.#compound(query, scope);
     if ('child' in query) return yield* this.#unary(query, scope);
@@ -76,17 +79,19 @@ export class Planner {
   /** A node with a single child is replaced by that child. The node's own weight is then ignored, as in RediSearch. */
   *#compound(query: Compound, scope: Scope): Planning {
     const children: Plan[] = [];
-    for (const child of query.children) {
+    const wanted =
+      query.kind === 'phrase' ? yield* this.#words.wordsOfPhrase(query.children) : query.children;
+    for (const child of wanted) {
       const plan = yield* this.plan(child, scope);
       if (plan !== undefined) children.push(plan);
       yield;
     }
     if (query.kind === 'union')
       return children.length === 1 ? children[0] : unionNodeOf('union', children, query.weight);
-    if (query.children.length <= 1) return children[0];
+    if (wanted.length <= 1) return children[0];
     // An intersection that cannot match becomes an empty node rather than undefined, so that an enclosing union still
     // counts it as a child. Scores depend on the shape of the plan.
-    return children.length < query.children.length ? emptyNode() : this.#intersection(query, children);
+    return children.length < wanted.length ? emptyNode() : this.#intersection(query, children);
   }
 
   #intersection(query: Compound, children: readonly Plan[]): Plan {
@@ -163,6 +168,7 @@ interface RangeIndex<Range> {
 const scopeOf = (query: Query, outer: Scope): Scope => ({
   textFields: query.textFields?.filter((field) => isAmong(field, outer.textFields)) ?? outer.textFields,
   isVerbatim: outer.isVerbatim || query.isVerbatim === true || query.kind === 'phrase',
+  isPhonetic: query.isPhonetic ?? outer.isPhonetic,
 });
 
 /** The weight of an optional node overrides the weight of its child. */

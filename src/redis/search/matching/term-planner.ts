@@ -1,5 +1,5 @@
 /**
- * Builds the query plan nodes for words (with their stems), patterns and tags. The methods return undefined if none of
+ * Builds the query plan nodes for single terms, patterns and tags. The methods return undefined if none of
  * the terms occurs in a document that the query can see.
  */
 import type { TextField } from '../schema/index-schema.ts';
@@ -12,7 +12,6 @@ import { lowerCaseOf } from '../text/case.ts';
 import { expandFuzzy } from '../text/fuzzy.ts';
 import type { ByField } from '../text/occurrences.ts';
 import type { TextIndex } from '../text/text-index.ts';
-import { STEM_PREFIX } from '../text/vocabulary.ts';
 import type { Work } from '../work.ts';
 import { type LocalLookup, plainTermsOf, type PlannedTerm } from './corpus.ts';
 import type { MatchOptions } from './options.ts';
@@ -22,6 +21,7 @@ import { NODE_BYTES, nodeOf, type Operator, type Plan, unionNodeOf } from './pla
 export interface Scope {
   readonly textFields: readonly TextField[] | undefined;
   readonly isVerbatim: boolean;
+  readonly isPhonetic?: boolean | undefined;
 }
 
 /** The longest tag whose document frequency is cached. Limited because the cache keys are on the heap. */
@@ -47,27 +47,29 @@ export class TermPlanner {
     this.#index = snapshot.fields.text;
   }
 
-  /**
-   * A word also matches other words with the same stem, and the stem itself. The weight applies only to the exact word.
-   */
-  *word({ text, weight }: Query & Pattern, { textFields, isVerbatim }: Scope): Work<Plan | undefined> {
-    const exact = yield* this.#lookUp(text, this.#maskOf(textFields), weight);
-    const stemmed = textFields?.filter(({ flags }) => !flags.has('NOSTEM'));
-    if (isVerbatim || text === '' || stemmed?.length === 0) return exact;
-    const stem = this.#index.vocabulary.stemOf(text, this.#options.language);
-    const fields = this.#maskOf(stemmed);
-    const children = [
-      exact,
-      yield* this.#lookUp(STEM_PREFIX + stem, fields),
-      stem === text ? undefined : yield* this.#lookUp(stem, fields),
-    ].filter((child) => child !== undefined);
-    return children.length === 1 ? children[0] : unionNodeOf('union', children);
+  maskOf(named: Scope['textFields']): ByField<boolean> {
+    const { fields } = this.#index;
+    this.#snapshot.memory.take(fields.length * Float64Array.BYTES_PER_ELEMENT);
+    const isAny = this.#snapshot.schema.options.has('NOFIELDS');
+    return fields.map(
+      (field) => isAny || (isAmong(field, named) && isAmong(field, this.#options.textFields)),
+    );
+  }
+
+  *lookUp(text: string, fields: ByField<boolean>, weight = 1): Work<Plan | undefined> {
+    const id = this.#index.vocabulary.dictionary.idOf(text);
+    const missed: number[] = [];
+    const ids = id !== undefined && this.#occurs(id, fields, missed) ? [id] : [];
+    const [term] = yield* this.#words({ ids, isCut: false }, missed);
+    return term && this.#wordNodeOf(term, fields, weight);
   }
 
   *pattern(query: Extract<Query, { text: string }>, { textFields }: Scope): Work<Plan | undefined> {
-    const fields = this.#maskOf(textFields);
+    const fields = this.maskOf(textFields);
     const missed: number[] = [];
-    const expansion = yield* this.#expand(query, textFields, (term) => this.#occurs(term, fields, missed));
+    const occurs = (term: number): boolean =>
+      !this.#index.isSound(term) && this.#occurs(term, fields, missed);
+    const expansion = yield* this.#expand(query, textFields, occurs);
     const children: Plan[] = [];
     for (const term of yield* this.#words(expansion, missed)) {
       children.push(this.#wordNodeOf(term, fields));
@@ -132,23 +134,6 @@ export class TermPlanner {
       settings,
       (term) => term !== empty && !(readsTrie && vocabulary.isStem(term)) && occurs(term),
     );
-  }
-
-  #maskOf(named: Scope['textFields']): ByField<boolean> {
-    const { fields } = this.#index;
-    this.#snapshot.memory.take(fields.length * Float64Array.BYTES_PER_ELEMENT);
-    const isAny = this.#snapshot.schema.options.has('NOFIELDS');
-    return fields.map(
-      (field) => isAny || (isAmong(field, named) && isAmong(field, this.#options.textFields)),
-    );
-  }
-
-  *#lookUp(text: string, fields: ByField<boolean>, weight = 1): Work<Plan | undefined> {
-    const id = this.#index.vocabulary.dictionary.idOf(text);
-    const missed: number[] = [];
-    const ids = id !== undefined && this.#occurs(id, fields, missed) ? [id] : [];
-    const [term] = yield* this.#words({ ids, isCut: false }, missed);
-    return term && this.#wordNodeOf(term, fields, weight);
   }
 
   /** In a ring, a term that does not occur in these fields is added to `missed`: it may at another slave. */

@@ -1,5 +1,5 @@
 /** Parses the attributes of a query node: `=>{$name: value; …}`. */
-import { searchError, unsupported } from '../errors.ts';
+import { searchError } from '../errors.ts';
 import { floatOf, integerOf } from './numbers.ts';
 import type { NodeOptions } from './query.ts';
 import type { QueryReader } from './reader.ts';
@@ -44,8 +44,7 @@ export function optionsOf(attribute: Attribute): NodeOptions {
     case 'inorder':
       return { isInOrder: isTrue(attribute) };
     case 'phonetic':
-      if (isTrue(attribute)) throw unsupported('PHONETIC');
-      return {};
+      return { isPhonetic: isTrue(attribute) };
     default:
       throw searchError(`Invalid attribute ${name}`);
   }

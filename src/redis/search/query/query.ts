@@ -20,6 +20,8 @@ export interface NodeOptions {
   readonly isInOrder?: boolean;
   /** If true, the words in this subtree are not stemmed. */
   readonly isVerbatim?: boolean;
+  /** `$phonetic`. If false, the words in this subtree do not match by their sounds. */
+  readonly isPhonetic?: boolean;
 }
 
 /** `text` is unescaped, except in a `wildcard`. Words are in lower case; tags keep their case. */

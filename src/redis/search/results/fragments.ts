@@ -110,9 +110,13 @@ function contextOf(text: string, fragment: Fragment, bounds: Range, contextWords
   const last = Math.max(fragment.to, Math.min(fragment.to + bytes, bounds.to));
   return {
     from: nextWord(text, Math.max(fragment.from - bytes, bounds.from), fragment.from),
-    to: nextWord(text, last, fragment.to) + 1,
+    to: characterEndAt(text, nextWord(text, last, fragment.to) + 1),
   };
 }
+
+/** Moves an offset within a character of UTF-8 to that character's end. Chinese words have no separators between them. */
+const characterEndAt = (text: string, at: number): number =>
+  at + (/^[\x80-\xbf]*/.exec(text.slice(at, at + 3))?.[0].length ?? 0);
 
 /** Moves towards `limit`, forward or backward, past one word and then past any separators. */
 const nextWord = (text: string, from: number, limit: number): number =>
@@ -129,7 +133,9 @@ function skipped(text: string, from: number, limit: number, what: 'word' | 'sepa
 
 /** Summarizes a text that has no match by its beginning, cut at a word separator if there is one. */
 function beginningOf(text: string, { contextWords, fragmentsMax }: Summary): string {
-  const head = singleSpaced(text.slice(0, (contextWords * fragmentsMax + 1) * WORD_BYTES));
+  const head = singleSpaced(
+    text.slice(0, characterEndAt(text, (contextWords * fragmentsMax + 1) * WORD_BYTES)),
+  );
   const last = skipped(head, head.length - 1, -1, 'word');
   return last < 0 ? head : head.slice(0, head[last] === ' ' ? last : last + 1);
 }

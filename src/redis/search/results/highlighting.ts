@@ -8,7 +8,8 @@ import { searchLimit } from '../errors.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import type { Matches } from '../matching/matches.ts';
 import { STEMMED_LENGTH_MIN } from '../text/stemmer.ts';
-import { Tokenizer } from '../text/tokenizer.ts';
+import { tokenizerOf } from '../text/chinese.ts';
+import { SOUNDED_LENGTH_MIN, soundOf } from '../text/sounds.ts';
 import type { Work } from '../work.ts';
 import { type Hit, styledText } from './fragments.ts';
 import type { FieldStyle } from './highlight-options.ts';
@@ -32,7 +33,11 @@ interface Source {
   readonly docId: number;
 }
 
-type TermOf = (word: string, field: TextField) => Hit['term'] | undefined;
+/** Finds the terms of the query in one document. */
+interface TermFinder {
+  readonly language: string;
+  termOf(word: string, field: TextField): Hit['term'] | undefined;
+}
 
 /** Applies the styles to a result's attributes. Both input and output are alternating names and values. */
 export function* highlighted(
@@ -44,12 +49,12 @@ export function* highlighted(
   let bytes = 2 * weightOf(attributes);
   source.snapshot.memory.take(bytes);
   const result = attributes.map((reply): Reply => (Buffer.isBuffer(reply) ? Buffer.from(reply) : reply));
-  const termOf = yield* termFinderOf(source);
+  const finder = yield* termFinderOf(source);
   for (let at = 0; at < result.length; at += 2) {
     const [name, text] = result.slice(at, at + 2);
     const style = Buffer.isBuffer(name) ? styles.get(name.toString('latin1')) : undefined;
     if (style !== undefined && Buffer.isBuffer(text)) {
-      const shown = yield* styled(text, style, termOf, source.snapshot);
+      const shown = yield* styled(text, style, finder, source.snapshot);
       result[at + 1] = shown;
       bytes += shown.length;
     }
@@ -59,9 +64,9 @@ export function* highlighted(
   return result;
 }
 
-function* styled(text: Buffer, style: FieldStyle, termOf: TermOf, snapshot: Snapshot): Work<Buffer> {
+function* styled(text: Buffer, style: FieldStyle, finder: TermFinder, snapshot: Snapshot): Work<Buffer> {
   const { field, tags: [open, close] = ['', ''], summary } = style;
-  const hits = field.flags.has('NOINDEX') ? [] : yield* hitsIn(text, field, termOf, snapshot);
+  const hits = field.flags.has('NOINDEX') ? [] : yield* hitsIn(text, field, finder, snapshot);
   const bytes = text.length + hits.length * (open.length + close.length + (summary?.separator.length ?? 0));
   if (bytes > STYLED_BYTES_MAX)
     throw searchLimit(`a highlighted text has at most ${STYLED_BYTES_MAX >> 20} MiB`);
@@ -75,17 +80,17 @@ function* styled(text: Buffer, style: FieldStyle, termOf: TermOf, snapshot: Snap
 function* hitsIn(
   text: Buffer,
   field: TextField,
-  termOf: TermOf,
+  finder: TermFinder,
   { schema, memory }: Snapshot,
 ): Work<readonly Hit[]> {
   const hits: Hit[] = [];
-  const tokenizer = new Tokenizer(text);
+  const tokenizer = tokenizerOf(text, finder.language);
   for (let count = 1, position = 0; tokenizer.next(); count += 1) {
     if (count % WORDS_PER_STEP === 0) yield;
     const { word, from, to } = tokenizer;
     if (schema.stopwords.has(word)) continue;
     position += 1;
-    const term = termOf(word, field);
+    const term = finder.termOf(word, field);
     if (term === undefined) continue;
     memory.take(HIT_BYTES);
     hits.push({ from, to, position, term });
@@ -93,16 +98,22 @@ function* hitsIn(
   return hits;
 }
 
-function* termFinderOf({ snapshot, matches, docId }: Source): Work<TermOf> {
+function* termFinderOf({ snapshot, matches, docId }: Source): Work<TermFinder> {
   const words = new KeyMap<Hit['term'], string>();
   const stems = new KeyMap<Hit['term'], string>();
   for (const term of yield* matches.termsOf(docId)) (term.isStem ? stems : words).set(term.text, term);
   const language = languageOf(docId, snapshot);
-  return (word, { flags }) => {
-    const term = words.get(word);
-    if (term !== undefined || stems.size === 0 || flags.has('NOSTEM') || word.length < STEMMED_LENGTH_MIN)
-      return term;
-    return stems.get(snapshot.fields.text.vocabulary.stemOf(word, language));
+  const byStem: TermFinder['termOf'] = (word, { flags }) =>
+    stems.size === 0 || flags.has('NOSTEM') || word.length < STEMMED_LENGTH_MIN
+      ? undefined
+      : stems.get(snapshot.fields.text.vocabulary.stemOf(word, language));
+  const bySound: TermFinder['termOf'] = (word, { isPhonetic }) => {
+    const sound = isPhonetic === true && word.length >= SOUNDED_LENGTH_MIN ? soundOf(word) : undefined;
+    return sound === undefined ? undefined : words.get(sound);
+  };
+  return {
+    language,
+    termOf: (word, field) => words.get(word) ?? byStem(word, field) ?? bySound(word, field),
   };
 }
 

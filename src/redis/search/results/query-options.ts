@@ -4,6 +4,8 @@ import { type IndexSchema, type TextField } from '../schema/index-schema.ts';
 import { languageNamed, refuseUnsupportedLanguage } from '../schema/languages.ts';
 import { searchError, searchLimit, unsupported } from '../errors.ts';
 import type { MatchOptions } from '../matching/matches.ts';
+import { type Expander, EXPANDERS } from '../matching/options.ts';
+import { accepted } from '../schema/keywords.ts';
 import { scorerNamed } from '../matching/scorers.ts';
 import { parseQuery } from '../query/parser.ts';
 import { type Query, childrenOf } from '../query/query.ts';
@@ -47,6 +49,7 @@ export interface QueryOptions {
   slop?: number;
   language?: string;
   scorer?: string;
+  expander?: Expander;
   payload?: Buffer;
 }
 
@@ -99,7 +102,8 @@ const QUERY_OPTIONS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ['PAYLOAD', (args, options) => (options.payload = args.bytes('PAYLOAD'))],
   ['WITHCOUNT', (_, options) => (options.isCounted = true)],
   ['WITHOUTCOUNT', (_, options) => (options.isCounted = false)],
-  ...['EXPLAINSCORE', 'EXPANDER'].map(refused),
+  ['EXPANDER', readExpander],
+  refused('EXPLAINSCORE'),
 ]);
 
 /** Consumes the query text, which is the first argument after the index name. */
@@ -168,6 +172,12 @@ function readTimeout(args: Arguments, options: QueryOptions): void {
   options.timeoutMs = timeoutMs;
 }
 
+function readExpander(args: Arguments, options: QueryOptions): void {
+  const expander = accepted(args, ...EXPANDERS);
+  if (expander === undefined) throw unsupported(`EXPANDER ${args.text('EXPANDER')}`);
+  options.expander = expander;
+}
+
 function readFormat(args: Arguments, options: QueryOptions): void {
   if (args.remaining === 0) throw searchError('Need an argument for FORMAT');
   options.isExpanded = args.accept('EXPAND');
@@ -220,6 +230,8 @@ function matchOptionsOf(options: QueryOptions, schema: IndexSchema, settings: Se
     language,
     scorer,
     payload,
+    expander: options.expander,
+    synonyms: schema.synonyms,
     isVerbatim: flags.has('VERBATIM'),
     isInOrder: flags.has('INORDER'),
     slop: slop < 0 ? undefined : slop,

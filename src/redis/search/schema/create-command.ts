@@ -9,16 +9,25 @@ import {
   type FieldFlag,
   HNSW_PRESET,
   INDEX_OPTIONS,
+  isPhonetic,
   STOPWORDS_PRESET,
   type VectorField,
 } from './index-schema.ts';
 import { LANGUAGE_PRESET } from './languages.ts';
+import type { Synonyms } from './synonyms.ts';
 
 /**
  * A Piazza-only keyword that precedes a field whose name is also an option. For example, FT.ALTER can add a field
  * called `weight` after a text field, where FT.CREATE would mistake the name for the WEIGHT option.
  */
 export const NEXT_FIELD = '__NEXT_FIELD__';
+
+/** A Piazza-only option of FT.CREATE. It is valid only directly after the name of the index. */
+export const SYNONYMS = '__SYNONYMS__';
+
+export const SKIP_SCAN = 'SKIPINITIALSCAN';
+
+export const PHONETIC: readonly string[] = ['PHONETIC', 'dm:en'];
 
 const KEYWORDS: readonly string[] = [...FIELD_FLAGS, 'WEIGHT', 'PHONETIC', 'SEPARATOR', NEXT_FIELD];
 const LAST_FLAGS: readonly FieldFlag[] = ['SORTABLE', 'UNF', 'NOINDEX'];
@@ -52,16 +61,38 @@ export const argsOf = (schema: IndexSchema): Buffer[] =>
 
 /**
  * Serializes a schema as commands that RediSearch also accepts: where `argsOf` would emit `NEXT_FIELD`, a new
- * FT.ALTER begins instead.
+ * FT.ALTER begins instead, and each group of synonyms gets an FT.SYNUPDATE.
  */
 export function portableCommandsOf(schema: IndexSchema): Buffer[][] {
-  const commands = [[[...headOf(schema), 'SCHEMA']]];
+  const commands = [[[...headOf({ ...schema, synonyms: undefined }), 'SCHEMA']]];
   for (const field of schema.fields) {
     if (field.place > 0 && isKeyword(field.identifier))
       commands.push([['FT.ALTER', schema.name, 'SCHEMA', 'ADD']]);
     commands.at(-1)?.push(argsOfField(field));
   }
+  for (const [group, words] of schema.synonyms?.wordsByGroup() ?? [])
+    commands.push([
+      ['FT.SYNUPDATE', schema.name, group],
+      words[0]?.toUpperCase() === SKIP_SCAN ? [SKIP_SCAN] : [],
+      [...words],
+    ]);
   return commands.map((parts) => commandOf(parts.flat()));
+}
+
+const hasSynonyms = (command: readonly Buffer[]): boolean => command[2]?.toString('latin1') === SYNONYMS;
+
+/** Puts synonyms into an FT.CREATE that has none. */
+export const withSynonyms = (command: readonly Buffer[], synonyms: Synonyms | undefined): readonly Buffer[] =>
+  command.toSpliced(2, 0, ...commandOf(optional(SYNONYMS, synonyms?.text)));
+
+/** `command` must come from `argsOf`. */
+export const withoutSynonyms = (command: readonly Buffer[]): readonly Buffer[] =>
+  hasSynonyms(command) ? command.toSpliced(2, 2) : command;
+
+/** `command` must come from `argsOf`. An index that is restored or moved indexes all documents. */
+export function withInitialScan(command: readonly Buffer[]): readonly Buffer[] {
+  const at = hasSynonyms(command) ? 4 : 2;
+  return command[at]?.toString('latin1') === SKIP_SCAN ? command.toSpliced(at, 1) : command;
 }
 
 function headOf(schema: IndexSchema): Arg[] {
@@ -69,6 +100,8 @@ function headOf(schema: IndexSchema): Arg[] {
   return [
     'FT.CREATE',
     name,
+    ...optional(SYNONYMS, schema.synonyms?.text),
+    ...(schema.skipsScan === true ? [SKIP_SCAN] : []),
     'ON',
     keyType,
     ...listed('PREFIX', prefixes),
@@ -90,7 +123,8 @@ function argsOfField(field: Field): Arg[] {
 }
 
 function settingsOf(field: Field): Arg[] {
-  if (field.kind === 'TEXT' && field.weight !== 1) return ['WEIGHT', field.weight];
+  if (field.kind === 'TEXT')
+    return [...(field.weight === 1 ? [] : ['WEIGHT', field.weight]), ...(isPhonetic(field) ? PHONETIC : [])];
   if (field.kind === 'TAG' && field.separator !== '') return ['SEPARATOR', field.separator];
   return field.kind === 'VECTOR' ? argsOfVector(field) : [];
 }

@@ -4,9 +4,16 @@ import { propertiesIn } from '../expressions/lexer.ts';
 import type { IndexSchema } from './index-schema.ts';
 import { argsOf } from './create-command.ts';
 
-/** MAXTEXTFIELDS has no effect, and FT.ALTER may set it. */
+/** MAXTEXTFIELDS has no effect, and FT.ALTER may set it. Synonyms concern only queries. */
 const formOf = (schema: IndexSchema): Buffer =>
-  encodeCommand(argsOf({ ...schema, options: new Set([...schema.options, 'MAXTEXTFIELDS']) }));
+  encodeCommand(
+    argsOf({
+      ...schema,
+      synonyms: undefined,
+      skipsScan: false,
+      options: new Set([...schema.options, 'MAXTEXTFIELDS']),
+    }),
+  );
 
 /** Whether an index of `before` has all documents of `after`, with the same values in the fields that it has. */
 export function isExtension(after: IndexSchema, before: IndexSchema): boolean {

@@ -4,7 +4,7 @@
  */
 import { searchError, unsupported } from '../errors.ts';
 import type { Arguments } from '../results/arguments.ts';
-import type { IndexSchema, Field, FieldFlag } from './index-schema.ts';
+import type { IndexSchema, Field, FieldFlag, TextField } from './index-schema.ts';
 import { accepted } from './keywords.ts';
 import { parseVector } from './vector-parser.ts';
 import { NEXT_FIELD } from './create-command.ts';
@@ -39,15 +39,23 @@ function parseType(args: Arguments, name: string, flags: Set<FieldFlag>, keyType
   return kind === 'VECTOR' ? { kind, ...parseVector(args) } : { kind };
 }
 
-function parseText(args: Arguments, flags: Set<FieldFlag>): { weight: number } {
-  let weight = 1;
+function parseText(args: Arguments, flags: Set<FieldFlag>): Pick<TextField, 'weight' | 'isPhonetic'> {
+  const settings: { weight: number; isPhonetic?: boolean } = { weight: 1 };
   while (true) {
     const option = accepted(args, 'WEIGHT', 'PHONETIC', 'NOSTEM', ...STRING_FLAGS);
-    if (option === undefined) return { weight };
-    if (option === 'PHONETIC') throw unsupported(option);
-    if (option === 'WEIGHT') weight = args.double('weight');
+    if (option === undefined) return settings;
+    if (option === 'PHONETIC') {
+      checkMatcher(argumentOf(option, args));
+      settings.isPhonetic = true;
+    } else if (option === 'WEIGHT') settings.weight = args.double('weight');
     else flags.add(option);
   }
+}
+
+/** As in RediSearch, all four languages get the same algorithm. */
+function checkMatcher(matcher: string): void {
+  if (!/^dm:(?:en|fr|pt|es)$/.test(matcher))
+    throw searchError('Matcher Format: PHONETIC takes dm:en, dm:fr, dm:pt or dm:es');
 }
 
 function parseTag(args: Arguments, flags: Set<FieldFlag>, keyType: KeyType): { separator: string } {

@@ -3,6 +3,7 @@
  * character per byte.
  */
 import type { CommandError } from '../../keyspace/command-error.ts';
+import type { Synonyms } from './synonyms.ts';
 
 export interface IndexSchema {
   readonly name: string;
@@ -21,6 +22,9 @@ export interface IndexSchema {
   /** The words that are not indexed, in lower case. Without STOPWORDS, this is the default list. */
   readonly stopwords: ReadonlySet<string>;
   readonly fields: readonly Field[];
+  readonly synonyms?: Synonyms | undefined;
+  /** SKIPINITIALSCAN: the commit that creates the index starts no build. */
+  readonly skipsScan?: boolean;
   /** The error that searches get if the stored schema does not parse. Only `name` and `prefixes` are valid then. */
   readonly parseError?: CommandError;
 }
@@ -57,6 +61,7 @@ interface FieldOf<Kind extends string> {
 
 export interface TextField extends FieldOf<'TEXT'> {
   readonly weight: number;
+  readonly isPhonetic?: boolean;
 }
 
 export interface TagField extends FieldOf<'TAG'> {
@@ -90,6 +95,8 @@ export const fieldNamed = ({ fields }: IndexSchema, name: string): Field | undef
 
 export const isIndexedText = (field: Field | undefined): field is TextField =>
   field?.kind === 'TEXT' && !field.flags.has('NOINDEX');
+
+export const isPhonetic = (field: Field): boolean => field.kind === 'TEXT' && field.isPhonetic === true;
 
 /** The default stopwords. A schema without STOPWORDS refers to this object, so it can be compared by identity. */
 export const STOPWORDS_PRESET: ReadonlySet<string> = new Set(

@@ -15,7 +15,8 @@ import {
 import { accepted } from './keywords.ts';
 import { parseField } from './field-parser.ts';
 import { LANGUAGE_PRESET, languageNamed, refuseUnsupportedLanguage } from './languages.ts';
-import { argsOf } from './create-command.ts';
+import { argsOf, SKIP_SCAN, SYNONYMS } from './create-command.ts';
+import { Synonyms } from './synonyms.ts';
 import { checkPathLength, pathOf } from '../paths.ts';
 
 /** RediSearch's limits on the number of fields. */
@@ -45,15 +46,22 @@ interface Head {
   readonly settings: Partial<Record<(typeof SETTINGS)[number], string>>;
   readonly lists: Partial<Record<'PREFIX' | 'STOPWORDS', readonly string[]>>;
   readonly options: Set<IndexOption>;
+  readonly extras?: Pick<IndexSchema, 'synonyms' | 'skipsScan'>;
 }
 
 /** Parses FT.CREATE. @throws CommandError if the command is invalid. */
 export function parseSchema(command: readonly Buffer[]): IndexSchema {
+  const schema = parseExceptSynonyms(command);
+  schema.synonyms?.groupsByWord();
+  return schema;
+}
+
+function parseExceptSynonyms(command: readonly Buffer[]): IndexSchema {
   checkSize(command);
   const args = new Arguments(command.slice(1));
   const name = args.text('FT.CREATE');
   const schema = schemaOf(name, parseHead(args));
-  const refused = accepted(args, 'TEMPORARY', 'SKIPINITIALSCAN', 'INDEXALL');
+  const refused = accepted(args, 'TEMPORARY', 'INDEXALL');
   if (refused !== undefined) throw unsupported(refused);
   if (args.remaining === 0) throw searchError('No schema found');
   if (!args.accept('SCHEMA')) throw searchError(`Unknown argument \`${args.text('FT.CREATE')}\``);
@@ -67,7 +75,7 @@ export function parseSchema(command: readonly Buffer[]): IndexSchema {
 /** Parses an FT.CREATE of the catalog. Another version may have stored an invalid one, which gets a `parseError`. */
 export function parseStoredSchema(name: string, command: readonly Buffer[]): IndexSchema {
   try {
-    return parseSchema(command);
+    return parseExceptSynonyms(command);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     const empty = schemaOf(name, { settings: {}, lists: {}, options: new Set() });
@@ -90,29 +98,32 @@ function prefixesIn(command: readonly Buffer[]): readonly string[] {
 export function alteredBy(schema: IndexSchema, command: readonly Buffer[]): IndexSchema {
   checkSize(command);
   const args = new Arguments(command.slice(2));
-  if (args.accept('SKIPINITIALSCAN')) throw unsupported('SKIPINITIALSCAN');
+  // The index is built anew, so older documents get the added fields all the same.
+  args.accept(SKIP_SCAN);
   if (!args.accept('SCHEMA')) throw searchError('ALTER must be followed by SCHEMA');
   if (!args.accept('ADD')) throw searchError('Unknown action passed to ALTER SCHEMA');
   if (args.remaining === 0) throw searchError('No fields provided');
-  return withFields(schema, args);
+  return withFields(schema.skipsScan === true ? { ...schema, skipsScan: false } : schema, args);
 }
 
 function parseHead(args: Arguments): Head {
   const { settings, lists, options }: Head = { settings: {}, lists: {}, options: new Set() };
+  let extras: Head['extras'] = args.accept(SYNONYMS) ? { synonyms: new Synonyms(args.text(SYNONYMS)) } : {};
   while (true) {
+    while (args.accept(SKIP_SCAN)) extras = { ...extras, skipsScan: true };
     const option = accepted(args, ...INDEX_OPTIONS);
     if (option !== undefined) options.add(option);
     if (option === 'NOOFFSETS') options.add('NOHL');
     // NOSCOREIDX and ASYNC are ignored, as in RediSearch.
     if (option !== undefined || accepted(args, 'NOSCOREIDX', 'ASYNC')) continue;
     const name = accepted(args, 'PREFIX', 'STOPWORDS', ...SETTINGS);
-    if (name === undefined) return { settings, lists, options };
+    if (name === undefined) return { settings, lists, options, extras };
     if (name === 'PREFIX' || name === 'STOPWORDS') lists[name] = args.list(name).texts();
     else settings[name] = args.text(name);
   }
 }
 
-function schemaOf(name: string, { settings, lists, options }: Head): IndexSchema {
+function schemaOf(name: string, { settings, lists, options, extras }: Head): IndexSchema {
   const { PREFIX: prefixes = [], STOPWORDS: stopwords } = lists;
   if (prefixes.length > PREFIXES_MAX) throw searchLimit(`an index has at most ${PREFIXES_MAX} prefixes`);
   return {
@@ -128,6 +139,7 @@ function schemaOf(name: string, { settings, lists, options }: Head): IndexSchema
     options,
     stopwords: stopwords === undefined ? STOPWORDS_PRESET : new Set(stopwords.map(lowerCaseOf).sort()),
     fields: [],
+    ...extras,
   };
 }
 
@@ -181,7 +193,8 @@ function checkPath(field: Field, index: string): void {
   }
 }
 
-function checkSize(command: readonly Buffer[]): void {
+export function checkSize(command: readonly Buffer[]): void {
   const bytes = command.reduce((sum, arg) => sum + arg.length + ARG_OVERHEAD_BYTES, 0);
-  if (bytes > BYTES_MAX) throw searchLimit(`the definition of an index has at most ${BYTES_MAX >> 10} KiB`);
+  if (bytes > BYTES_MAX)
+    throw searchLimit(`the definition of an index has at most ${BYTES_MAX >> 10} KiB, with its synonyms`);
 }

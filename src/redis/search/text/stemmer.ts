@@ -1,4 +1,5 @@
 /** The stems of words. */
+import { CHINESE } from '../schema/languages.ts';
 import { transformed } from './case.ts';
 import { type Snowball, snowballOf } from './snowball.ts';
 
@@ -30,6 +31,7 @@ const AS_IN_SNOWBALL_2: Readonly<Record<string, (snowball: Snowball, word: strin
 
 /** The Snowball library is loaded lazily, when the first word is stemmed. */
 export function stemmerOf(language: string): Stemmer {
+  if (language === CHINESE) return (word) => word;
   let snowball: Snowball | undefined;
   const stem = (characters: string): string => {
     snowball ??= snowballOf(language);

@@ -3,7 +3,7 @@
  * postings, which say where the term occurs in each document (`occurrences.ts`). Word positions continue from one field
  * to the next, and stop words take no position.
  */
-import { type IndexSchema, type TextField, isIndexedText } from '../schema/index-schema.ts';
+import { type IndexSchema, type TextField, isIndexedText, isPhonetic } from '../schema/index-schema.ts';
 import { isVisible, type DocIdList } from '../index/visible-docs.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { Column } from '../structures/column.ts';
@@ -20,7 +20,9 @@ import {
   Occurrences,
   singlePostingOf,
 } from './occurrences.ts';
-import { Tokenizer } from './tokenizer.ts';
+import { tokenizerOf } from './chinese.ts';
+import { isSound, SOUNDED_LENGTH_MIN, soundOf } from './sounds.ts';
+import type { Words } from './tokenizer.ts';
 import { type Stems, Vocabulary } from './vocabulary.ts';
 
 export interface FieldText {
@@ -45,6 +47,7 @@ export class TextIndex {
   readonly vocabulary: Vocabulary;
   readonly occurrences: Occurrences;
   readonly documentFrequencies: DocumentFrequencies;
+  readonly hasSounds: boolean;
   readonly #wordWeights: ByField<number>;
   readonly #stemWeights: ByField<number>;
   readonly #docIds: PostingLists;
@@ -66,6 +69,7 @@ export class TextIndex {
 
   constructor(schema: IndexSchema, memory: MemoryAccount) {
     this.fields = schema.fields.filter(isIndexedText);
+    this.hasSounds = this.fields.some(isPhonetic);
     this.vocabulary = new Vocabulary(schema.stopwords, memory);
     this.occurrences = new Occurrences(memory);
     this.documentFrequencies = new DocumentFrequencies(memory);
@@ -107,6 +111,10 @@ export class TextIndex {
 
   postingsOf(term: number): Uint32Array {
     return this.#postings.of(term);
+  }
+
+  isSound(term: number): boolean {
+    return this.hasSounds && isSound(this.vocabulary.dictionary.textOf(term));
   }
 
   weightsOf(term: number): ByField<number> {
@@ -162,15 +170,16 @@ export class TextIndex {
       if (index % VALUES_PER_STEP === VALUES_PER_STEP - 1) yield;
       if (value.length === 0) words += this.#readEmpty(field, number);
       const start = this.#position;
-      for (const tokenizer = new Tokenizer(value); this.#readWords(tokenizer, number, stems);) yield;
+      for (const tokenizer = tokenizerOf(value, language); this.#readWords(tokenizer, number, stems);) yield;
       words += this.#position - start;
     }
     return words * (this.#wordWeights[number] ?? 1);
   }
 
   /** Reads the words of one step. Returns false at the end of the text. */
-  #readWords(tokenizer: Tokenizer, field: number, stems: Stems | undefined): boolean {
+  #readWords(tokenizer: Words, field: number, stems: Stems | undefined): boolean {
     const { vocabulary } = this;
+    const hasSounds = this.fields[field]?.isPhonetic === true;
     for (let words = 0; words < VALUES_PER_STEP; words += 1) {
       if (!tokenizer.next()) return false;
       const { text, normalized, from, to } = tokenizer;
@@ -181,8 +190,14 @@ export class TextIndex {
       this.#addToken(word, occurrence);
       const stem = stems === undefined ? word : vocabulary.addStemOf(word, stems);
       if (stem !== word) this.#addToken(stem, occurrence);
+      if (hasSounds) this.#addSound(tokenizer.word, occurrence);
     }
     return true;
+  }
+
+  #addSound(word: string, occurrence: number): void {
+    const sound = word.length < SOUNDED_LENGTH_MIN ? undefined : soundOf(word);
+    if (sound !== undefined) this.#addToken(this.vocabulary.add(sound), occurrence);
   }
 
   /** An empty value takes a position even if it is not indexed. */

@@ -26,6 +26,8 @@ const CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
 
 export const isSeparator = (byte: number): boolean => CLASSES[byte] === SEPARATOR;
 
+export type Words = Pick<Tokenizer, 'text' | 'from' | 'to' | 'normalized' | 'word' | 'next'>;
+
 export class Tokenizer {
   /** The byte range of the current word in the text. */
   from = 0;

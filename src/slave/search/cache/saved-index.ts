@@ -57,13 +57,13 @@ export class SavedIndex {
 
   /** Takes an image at once, which `write` must then write. */
   static of(index: SearchIndex, file: string, all: Unlisted): { saved: SavedIndex; image: Image } {
-    const { segment, schema, record } = index;
+    const { segment, schema, layout } = index;
     const image = new ImageWriter();
     segment.save(image);
     const graphs = graphFilesOf(segment);
     const listed = {
       name: schema.name,
-      schema: sha1(record),
+      schema: sha1(layout),
       end: startOf(file),
       bytes: segment.memory.bytes,
       graphs,

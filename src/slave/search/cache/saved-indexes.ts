@@ -75,6 +75,8 @@ export class SavedIndexes {
 
   isSaveDue(index: SearchIndex): boolean {
     const { segment, isEstablished, broken } = index;
+    // The next start builds an index that has skipped its scan, and so gives it the older documents.
+    if (index.isPartial) return false;
     if (!isEstablished || broken !== undefined || segment.isAdding || segment.backlog > BACKLOG_MAX)
       return false;
     return this.#saved.get(index)?.isOutdated(this.#context.limits().savedChanges) !== false;
@@ -143,7 +145,7 @@ export class SavedIndexes {
     let room = manager.freeBytes;
     for (const index of manager.oldestFirst) {
       const listed = byName.get(index.schema.name);
-      if (listed?.schema !== sha1(index.record) || listed.bytes > room || index.unloaded !== undefined)
+      if (listed?.schema !== sha1(index.layout) || listed.bytes > room || index.unloaded !== undefined)
         continue;
       room -= listed.bytes;
       this.#saved.set(index, new SavedIndex(index, listed, this.#unlisted));

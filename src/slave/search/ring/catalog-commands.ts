@@ -19,6 +19,7 @@ import {
 import { settingsWith } from '../../../redis/search/commands/config.ts';
 import { aliasedIn } from '../../../redis/search/commands/target.ts';
 import { CATALOG } from '../../../redis/search/ring/messages.ts';
+import { partsOf } from '../../../redis/search/spelling/dictionaries.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { badNumber, numberIn as numberArgOf } from '../../serving/commands/greeting.ts';
@@ -38,9 +39,22 @@ const DROP = Buffer.from('DROPPART');
 /** `PIAZZA INDEXES [name]`, where the name may be an alias. */
 export function catalogRead(state: State, [wanted]: readonly Buffer[]): ClientCommand {
   const name = wanted?.toString('latin1', 0, NAME_BYTES_MAX + 1);
+  return lookAtCatalog(state, (replica) => catalogAt(state, replica, name));
+}
+
+/** `PIAZZA DICTIONARY name` */
+export function dictionaryRead(state: State, [wanted]: readonly Buffer[]): ClientCommand {
+  const name = wanted?.toString('latin1', 0, NAME_BYTES_MAX + 1) ?? '';
+  return lookAtCatalog(state, ({ table }) => {
+    checkComplete(table);
+    return partsOf(name, (part) => lookup(state.host.tables, table, part)?.value);
+  });
+}
+
+function lookAtCatalog(state: State, read: (replica: Replica) => Reply): ClientCommand {
   const look = (): Reply => {
     const replica = state.replicas[CATALOG_PARTITION];
-    return replica === undefined ? CLUSTERDOWN : catalogAt(state, replica, name);
+    return replica === undefined ? CLUSTERDOWN : read(replica);
   };
   return { ...partitionWrite(state, CATALOG_PARTITION, () => OK), run: { kind: 'look', look } };
 }

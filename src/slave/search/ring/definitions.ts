@@ -27,7 +27,7 @@ export class Definitions {
     return this.#whole.seq >= 0;
   }
 
-  /** Takes the definition that a query uses. Returns false if a later one differs from it. */
+  /** Takes the definition that a query uses. Returns false if a later one indexes other values. */
   takeOne(definition: Definition, { epoch, seq }: Position): boolean {
     const { name, record } = definition;
     const position = { epoch, seq };
@@ -35,7 +35,7 @@ export class Definitions {
       this.#define(definition);
       this.#later.set(name, position);
     }
-    return this.#manager.byName.get(name)?.record.equals(record) === true;
+    return this.#manager.byName.get(name)?.serves(record) === true;
   }
 
   takeAll({ epoch, seq, definitions }: Catalog): void {

@@ -37,9 +37,14 @@ function ofModule(
 
 describe('the search indexes of a dump', () => {
   it('are read as they were written', () => {
-    const items = itemsOf(JOBS, 'FT.ALIASUPDATE \xff\0 jobs', 'FT.CONFIG SET DEFAULT_DIALECT 2');
+    const items = itemsOf(
+      JOBS,
+      'FT.ALIASUPDATE \xff\0 jobs',
+      'FT.CONFIG SET DEFAULT_DIALECT 2',
+      'FT.DICTADD d a b',
+    );
     expect(catalogIn(written(items)))
-      .to.have.length(3)
+      .to.have.length(4)
       .and.deep.equal(items);
   });
 
@@ -53,14 +58,19 @@ describe('the search indexes of a dump', () => {
       item.name,
       item.kind === 'alias' ? item.index : schemaOf(item),
     ]);
-    const [jobs, notes] = itemsOf(JOBS, NOTES).map(schemaOf);
+    const [jobs, notes, sounds, words] = itemsOf(
+      JOBS,
+      NOTES,
+      'FT.CREATE old-sounds SCHEMA t TEXT PHONETIC dm:en',
+      'FT.CREATE old-words __SYNONYMS__ [["auto","1"],["car","1"]] SCHEMA t TEXT',
+    ).map(schemaOf);
     expect(Object.fromEntries(found)).to.deep.equal({
       jobs,
       notes,
       work: 'jobs',
       sounds: 'old-sounds',
-      'old-sounds': 'PHONETIC is not supported',
-      'old-words': 'synonyms are not supported',
+      'old-sounds': sounds,
+      'old-words': words,
       'old-brief': 'TEMPORARY is not supported',
     });
   });
@@ -79,6 +89,13 @@ describe('the search indexes of a dump', () => {
     expect(ofModule('ft_index0', 28, [1, 'i', 0x13, 1, ...field, 1, 0, ...rest])[0].lack).to.include(
       '--by scan',
     );
+  });
+
+  it('come with the dictionaries of RediSearch', () => {
+    expect(ofModule('scdtype00', 1, [1, 'slang\0', 2, 'toque\0', 1, 'toonie\0', 1])).to.deep.equal(
+      itemsOf('FT.DICTADD slang toque toonie'),
+    );
+    expect(ofModule('scdtype00', 1, [1, 'slang\0', 2, 'toque\0'])[0].lack).to.include('cannot be read');
   });
 
   it('are never passed over because their form is unknown', () => {

@@ -77,7 +77,7 @@ const REFUSED = [
   ['ismissing(@t)', "defined with 'INDEXMISSING'"],
   ['x=>{$weight: -1}', 'Invalid value (-1) for `weight`'],
   ['x=>{$epsilon: 1}', 'Invalid attribute epsilon'],
-  ['x=>{$phonetic: true}', 'PHONETIC is not supported'],
+  ['x=>{$phonetic: maybe}', 'Invalid value (maybe) for `phonetic`'],
   ['@l:[WITHIN $p]', 'GEOSHAPE is not supported'],
   ['*=>[KNN 1 @v $k]', 'blob size (1)'],
   ['*=>[KNN 1 @v $b BATCH_SIZE 2]', 'non-hybrid query'],

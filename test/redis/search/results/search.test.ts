@@ -154,7 +154,7 @@ describe('FT.SEARCH', () => {
       FT.SEARCH i * DIALECT 5 → DIALECT requires a non negative integer >=1 and <= 4
       FT.SEARCH i * TIMEOUT x → TIMEOUT requires a non negative integer
       FT.SEARCH i * SCORER x → No such scorer x
-      FT.SEARCH i * LANGUAGE chinese → ERR LANGUAGE chinese is not supported
+      FT.SEARCH i * LANGUAGE greek → ERR LANGUAGE greek is not supported
       FT.SEARCH i * WITHSCORES EXPLAINSCORE → ERR EXPLAINSCORE is not supported`,
     );
   });

@@ -38,7 +38,7 @@ function randomWrite(random: Prng): string {
     n: pick(['x', ...Array(9).fill(Array.from({ length: below(random, 20) }, () => below(random, 1_000)))]),
     p: `${below(random, 9)},0`,
     v: [below(random, 100_000) / 7_000],
-    l: pick(['german', 'english', 'chinese']),
+    l: pick(['german', 'english', 'greek']),
     s: pick([0.5, 1]),
   };
   const set = `JSON.SET ${key} $ ${JSON.stringify(document)}`;
