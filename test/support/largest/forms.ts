@@ -168,6 +168,14 @@ ft.explain index @ [VERBATIM]
 ft.explaincli index 1 [FILTER _n 0 #]
 ft.dropindex index DD
 ft.tagvals index _tag
+ft.synupdate index @ [@]
+ft.syndump index
+ft.dictadd dictionary [@]
+ft.dictdel dictionary [@]
+ft.dictdump @
+ft.spellcheck index @ [DISTANCE 4]
+ft.dictadd dictionary 1 ; ft.spellcheck index @ [TERMS INCLUDE dictionary]
+ft.search index @ LANGUAGE chinese
 ft.search index @ [VERBATIM] SORTBY _n LIMIT 0 1
 ft.search index * INKEYS N [@]
 ft.search index 1 INFIELDS N [_text]

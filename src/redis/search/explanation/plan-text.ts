@@ -2,10 +2,13 @@
 import { general } from '../../../common/libc/numbers.ts';
 import { draw } from '../../../common/memory/drawing.ts';
 import { searchLimit } from '../errors.ts';
+import { expandsBy, type MatchOptions } from '../matching/options.ts';
 import type { NodeOptions, Query, Tags } from '../query/query.ts';
 import type { QueryRequest } from '../results/query-options.ts';
-import type { TextField } from '../schema/index-schema.ts';
+import { type IndexSchema, isPhonetic, type TextField } from '../schema/index-schema.ts';
+import { CHINESE } from '../schema/languages.ts';
 import { lowerCaseOf } from '../text/case.ts';
+import { soundOf } from '../text/sounds.ts';
 import { type Stemmer, stemmerOf } from '../text/stemmer.ts';
 import { leafTextOf, vectorTextOf } from './leaf-text.ts';
 
@@ -22,23 +25,27 @@ interface Position {
   /** Undefined if the node is not restricted to some text fields. */
   readonly fields: readonly TextField[] | undefined;
   readonly isVerbatim: boolean;
+  readonly isPhonetic: boolean;
 }
 
 /** The lines are binary (latin1) strings, and may contain line breaks of the query. */
-export function planLinesOf({ query, matchOptions }: QueryRequest): readonly string[] {
-  const { language, isVerbatim } = matchOptions;
-  const writer = new PlanWriter(stemmerOf(language));
-  writer.write(query, { depth: 0, fields: undefined, isVerbatim });
+export function planLinesOf({ query, matchOptions }: QueryRequest, schema: IndexSchema): readonly string[] {
+  const writer = new PlanWriter(matchOptions, schema.fields.some(isPhonetic));
+  writer.write(query, { depth: 0, fields: undefined, isVerbatim: matchOptions.isVerbatim, isPhonetic: true });
   return writer.lines;
 }
 
 class PlanWriter {
   readonly lines: string[] = [];
   readonly #stem: Stemmer;
+  readonly #options: MatchOptions;
+  readonly #hasSounds: boolean;
   #bytes = 0;
 
-  constructor(stem: Stemmer) {
-    this.#stem = stem;
+  constructor(options: MatchOptions, hasSounds: boolean) {
+    this.#stem = stemmerOf(options.language);
+    this.#options = options;
+    this.#hasSounds = hasSounds;
   }
 
   write(node: Query, outer: Position): void {
@@ -60,17 +67,38 @@ class PlanWriter {
     this.#line(end, position, false);
   }
 
-  /** A word that is stemmed becomes a union of the word, its stem with the prefix `+`, and its stem as a word. */
+  /** A word that is expanded becomes a union of the word and its expansions. */
   #term(text: string, { weight = 1 }: NodeOptions, position: Position): void {
     const word = (text === '' ? '""' : text) + (weight === 1 ? '' : ` => {$weight: ${general(weight, 6)};}`);
     const stemmed = position.fields?.filter(({ flags }) => !flags.has('NOSTEM'));
     if (position.isVerbatim || text === '' || stemmed?.length === 0) return this.#line(word, position);
-    const stem = this.#stem(text);
+    const similar = [...this.#groupsOf(text), ...this.#soundsOf(text, position)];
+    const stems = this.#stemsOf(text);
+    if (similar.length + stems.length === 0) return this.#line(word, position);
     this.#line(HEADS.union, position);
     this.#line(word, below(position));
-    for (const expanded of stem === text ? [`+${stem}`] : [`+${stem}`, stem])
-      this.#line(`${expanded}(expanded)`, { ...below(position), fields: stemmed });
+    for (const term of similar) this.#line(`${term}(expanded)`, below(position));
+    for (const term of stems) this.#line(`${term}(expanded)`, { ...below(position), fields: stemmed });
     this.#line('}', position, false);
+  }
+
+  /** The word's groups of synonyms, each with the prefix `~`. */
+  #groupsOf(text: string): readonly string[] {
+    if (!expandsBy(this.#options, 'SYNONYM')) return [];
+    return (this.#options.synonyms?.groupsByWord().get(text) ?? []).map((group) => `~${group}`);
+  }
+
+  #soundsOf(text: string, position: Position): readonly string[] {
+    const isWanted = position.isPhonetic && (position.fields?.some(isPhonetic) ?? this.#hasSounds);
+    const sound = isWanted && expandsBy(this.#options, 'PHONETIC') ? soundOf(text) : undefined;
+    return sound === undefined ? [] : [sound];
+  }
+
+  /** The word's stem with the prefix `+`, and its stem as a word. */
+  #stemsOf(text: string): readonly string[] {
+    if (!expandsBy(this.#options, 'SBSTEM') || this.#options.language === CHINESE) return [];
+    const stem = this.#stem(text);
+    return stem === text ? [`+${stem}`] : [`+${stem}`, stem];
   }
 
   #tags({ field, patterns }: Tags, position: Position, end: string): void {
@@ -92,11 +120,11 @@ class PlanWriter {
   }
 }
 
-function positionOf({ textFields, isVerbatim = false }: NodeOptions, outer: Position): Position {
-  const fields = textFields
+function positionOf(node: NodeOptions, outer: Position): Position {
+  const fields = node.textFields
     ?.filter((field) => outer.fields?.includes(field) ?? true)
     .sort((one, other) => one.place - other.place);
-  return { depth: outer.depth, fields: fields ?? outer.fields, isVerbatim: isVerbatim || outer.isVerbatim };
+  return { depth: outer.depth, fields: fields ?? outer.fields, isVerbatim: node.isVerbatim === true || outer.isVerbatim, isPhonetic: node.isPhonetic ?? outer.isPhonetic };
 }
 
 const below = (position: Position): Position => ({ ...position, depth: position.depth + 1 });

@@ -49,6 +49,17 @@ describe('the explanation of a query', () => {
   it('has no stems with VERBATIM', () =>
     expect(String(ask('FT.EXPLAIN', 'shoes', 'VERBATIM'))).to.equal('shoes\n'));
 
+  it('has the groups of synonyms and the sound of a word', () => {
+    const model = searchModel();
+    model.answer(argsOf('FT.CREATE i SCHEMA t TEXT PHONETIC dm:en'));
+    model.answer(argsOf('FT.SYNUPDATE i names jon jack'));
+    const planOf = (rest: string): string => String(model.answer(argsOf(`FT.EXPLAIN i ${rest}`)));
+    expect(planOf('jon')).to.equal(
+      'UNION {\n  jon\n  ~names(expanded)\n  <JN(expanded)\n  +jon(expanded)\n}\n',
+    );
+    expect(planOf('jon=>{$phonetic:false} EXPANDER PHONETIC')).to.equal('jon\n');
+  });
+
   it('has no line break inside a simple string', () => {
     const lines = ask('FT.EXPLAINCLI', '@g:{"a\r\nb"}') as Simple[];
     expect(lines.map(({ text }) => text)).to.deep.equal(['TAG:@g {', String.raw`  a\r`, 'b', '}', '']);
