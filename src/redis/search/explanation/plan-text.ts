@@ -124,7 +124,12 @@ function positionOf(node: NodeOptions, outer: Position): Position {
   const fields = node.textFields
     ?.filter((field) => outer.fields?.includes(field) ?? true)
     .sort((one, other) => one.place - other.place);
-  return { depth: outer.depth, fields: fields ?? outer.fields, isVerbatim: node.isVerbatim === true || outer.isVerbatim, isPhonetic: node.isPhonetic ?? outer.isPhonetic };
+  return {
+    depth: outer.depth,
+    fields: fields ?? outer.fields,
+    isVerbatim: node.isVerbatim === true || outer.isVerbatim,
+    isPhonetic: node.isPhonetic ?? outer.isPhonetic,
+  };
 }
 
 const below = (position: Position): Position => ({ ...position, depth: position.depth + 1 });
