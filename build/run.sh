@@ -11,8 +11,8 @@
 # With npm's --ignore-scripts nothing is built first.
 set -eu
 
-BENCHMARKS='applications archive busy churn copying costs elastic everyday failover growth healing holding json judge
-  large large-values latency majority master-failover moves moving-in peers planning replication scaling scripts
+BENCHMARKS='adding applications archive busy churn copying costs elastic everyday failover growth healing holding json
+  judge large large-values latency majority master-failover moves moving-in peers planning replication scaling scripts
   scrub search secret simulation throughput transactions watching'
 DEMOS='counting damage machines move-by-scan move-in moving queue sentinel streams two-phase'
 TRIALS='archive archive-bases console damages memory scenarios sick'

@@ -36,7 +36,7 @@ export class RunningArchive {
   }
 
   /** Ends the archiver as soon as the archive has the last write. */
-  async finish(isComplete: (latest: Dump) => boolean): Promise<void> {
+  async finish(isComplete: (latest: Dump) => boolean | Promise<boolean>): Promise<void> {
     await until('archived', async () => isComplete(await this.dump()), {
       withinMs: CATCH_UP_MS,
       now: () => this.#archiver.tail,

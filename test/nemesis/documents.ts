@@ -1,18 +1,16 @@
 /**
- * A ledger of changes to JSON documents, for `--documents`. An archiver runs beside it.
- *
- * The text of each document follows from the number of its steps. A step is a script that changes five places, and does nothing
- * unless the document is at the step before. So an unknown outcome is simply tried again, and every read must be exact.
+ * A ledger of changes to JSON documents, a time series, a Bloom filter and a vector set, for `--documents`. An archiver runs
+ * beside it. Every read and every dump must be exact.
  */
-import { decodeCollection } from '../../src/redis/datatypes/collection.ts';
+import { payloadOf } from '../../src/redis/dumps/payload.ts';
+import { replyOf } from '../judge/answer.ts';
+import { ModuleModel } from '../redis/datatypes/module-model.ts';
 import { pause } from '../support/processes/program.ts';
 import { type Dump, RunningArchive } from './archive.ts';
 import type { Cluster } from './cluster.ts';
+import { type Ask, LEDGER_VALUES, type LedgerValue } from './ledger-values.ts';
 import { RespClient } from './resp-client.ts';
 import type { Story } from './story.ts';
-
-/** How many entries the log and the table of each document have: one record, one that is cut at its first change, and pages. */
-const WIDTHS = [5, 600, 12_000];
 
 const REPLY_MS = 5_000;
 const PAUSE_MS = 20;
@@ -20,35 +18,12 @@ const READ_EVERY = 50;
 const END_MS = 120_000;
 const DUMPS = 10;
 
-const STEP = `
-local steps = tonumber(redis.call('JSON.GET', KEYS[1], '.steps'))
-if steps ~= tonumber(ARGV[1]) then return steps end
-redis.call('JSON.ARRAPPEND', KEYS[1], '$.log', ARGV[2])
-redis.call('JSON.ARRPOP', KEYS[1], '$.log', 0)
-redis.call('JSON.SET', KEYS[1], '$.table.' .. ARGV[3], ARGV[2])
-redis.call('JSON.TOGGLE', KEYS[1], '$.isOdd')
-return tonumber(redis.call('JSON.NUMINCRBY', KEYS[1], '.steps', 1))`;
-
-const keyOf = (width: number): string => `document:${width}`;
-
-/** Its length varies, so that pieces grow and shrink. */
-const entryOf = (step: number): string => `${step}:${'x'.repeat(Math.abs(step * 7) % 41)}`;
-
-function textOf(width: number, steps: number): string {
-  const recent = Array.from({ length: width }, (_, at) => steps - width + at);
-  const lastAt = (place: number): number => place + width * Math.floor((steps - 1 - place) / width);
-  const table = Object.fromEntries(recent.map((_, place) => [`k${place}`, entryOf(lastAt(place))]));
-  return JSON.stringify({ steps, log: recent.map(entryOf), isOdd: steps % 2 === 1, table });
-}
-
-const stepsIn = (text: string): number => Number(/^\{"steps":(\d+)/.exec(text)?.[1]);
-
 export class Documents {
   readonly #cluster: Cluster;
   readonly #story: Story;
   readonly #archive: RunningArchive;
-  /** The acknowledged steps of each document. */
-  readonly #steps = new Map<number, number>();
+  /** The acknowledged steps of each key. */
+  readonly #steps = new Map<string, number>();
   readonly #writers: readonly Promise<void>[];
   #isOver = false;
 
@@ -56,67 +31,61 @@ export class Documents {
     this.#cluster = cluster;
     this.#story = story;
     this.#archive = new RunningArchive(cluster);
-    this.#writers = WIDTHS.map((width, index) => this.#write(width, index));
+    this.#writers = LEDGER_VALUES.map((value, index) => this.#write(value, index));
   }
 
   /** To be called when the cluster is healthy again. */
   async finish(): Promise<void> {
     this.#isOver = true;
     await Promise.all(this.#writers);
-    await this.#archive.finish((dump) => {
-      const found = this.#stepsIn(dump, 'the latest state');
-      return WIDTHS.every((width) => found.get(width) === this.#steps.get(width));
+    await this.#archive.finish(async (dump) => {
+      const found = await this.#stepsIn(dump, 'the latest state');
+      return LEDGER_VALUES.every(({ key }) => found.get(key) === this.#steps.get(key));
     });
-    for (const time of await this.#archive.times(DUMPS)) this.#stepsIn(await this.#archive.dump(time), time);
-    this.#story.tell(
-      `documents have made ${[...this.#steps.values()].join(', ')} steps; ${DUMPS + 1} dumps were read`,
-    );
+    for (const time of await this.#archive.times(DUMPS))
+      await this.#stepsIn(await this.#archive.dump(time), time);
+    const made = [...this.#steps].map(([key, steps]) => `${key} ${steps}`).join(', ');
+    this.#story.tell(`the ledger's steps: ${made}; ${DUMPS + 1} dumps were read`);
   }
 
-  async #write(width: number, index: number): Promise<void> {
+  async #write(value: LedgerValue, index: number): Promise<void> {
     const { gateways } = this.#cluster;
-    const client = new RespClient([...gateways.slice(index), ...gateways.slice(0, index)]);
-    const demand = async (...args: readonly string[]): Promise<unknown> => {
+    const first = index % gateways.length;
+    const client = new RespClient([...gateways.slice(first), ...gateways.slice(0, first)]);
+    const demand: Ask = async (...args) => {
       for (const end = performance.now() + 5 * END_MS; performance.now() < end; await pause(10 * PAUSE_MS)) {
         const heard = await client.ask(args, REPLY_MS);
         if (heard.kind === 'answer') return heard.answer;
       }
-      throw new Error(`${args[0]} of ${keyOf(width)} gets no answer`);
+      throw new Error(`${args[0]} of ${value.key} gets no answer`);
     };
-    const isExact = async (steps: number): Promise<boolean> =>
-      (await demand('JSON.GET', keyOf(width))) === textOf(width, steps);
-    await demand('JSON.SET', keyOf(width), '$', textOf(width, 0), 'NX');
+    const isExact = async (steps: number): Promise<boolean> => (await value.stepsIn(demand)) === steps;
+    await demand(...value.creation);
     let steps = 0;
     let isRight = true;
     for (; isRight && !this.#isOver; await pause(PAUSE_MS)) {
-      const made = await demand(
-        'EVAL',
-        STEP,
-        '1',
-        keyOf(width),
-        `${steps}`,
-        `"${entryOf(steps)}"`,
-        `k${steps % width}`,
-      );
+      const made = await demand(...value.stepAfter(steps));
       steps += 1;
       isRight = made === steps && (steps % READ_EVERY !== 0 || (await isExact(steps)));
     }
     if (!isRight || !(await isExact(steps)))
-      this.#story.finding(`${keyOf(width)} is wrong after ${steps} steps`);
-    this.#steps.set(width, steps);
+      this.#story.finding(`${value.key} is wrong after ${steps} steps`);
+    this.#steps.set(value.key, steps);
     client.end();
   }
 
-  /** The steps of each document in a dump of the archive. Each must be exact. */
-  #stepsIn(dump: Dump, time: string): ReadonlyMap<number, number> {
-    const found = new Map<number, number>();
-    for (const width of WIDTHS) {
-      const value = dump.get(keyOf(width));
+  /** The steps of each key in a dump of the archive. Each must be exact. */
+  async #stepsIn(dump: Dump, time: string): Promise<ReadonlyMap<string, number>> {
+    const found = new Map<string, number>();
+    const model = new ModuleModel();
+    const ask: Ask = (...args) => Promise.resolve(replyOf(model.ask(...args)));
+    for (const ledgerValue of LEDGER_VALUES) {
+      const { key } = ledgerValue;
+      const value = dump.get(key);
       if (value === undefined) continue;
-      const text = Buffer.concat(decodeCollection(value)?.texts.slice(1) ?? []).toString();
-      if (text !== textOf(width, stepsIn(text)))
-        this.#story.finding(`${keyOf(width)} is wrong in the dump of ${time}`);
-      found.set(width, stepsIn(text));
+      model.ask('RESTORE', key, 0, payloadOf({ value, isCollection: true }));
+      found.set(key, await ledgerValue.stepsIn(ask));
+      if (Number.isNaN(found.get(key))) this.#story.finding(`${key} is wrong in the dump of ${time}`);
     }
     return found;
   }

@@ -23,7 +23,7 @@ export interface RunPlan {
   readonly durability: Durability;
   /** With a bound, such as `4mb`, further clients use the cluster as a cache, and keys that expire may go early. */
   readonly maxmemory?: string;
-  /** Further clients keep a ledger in JSON documents, which is archived. */
+  /** Further clients keep a ledger in the types of Redis' modules, which is archived. */
   readonly hasDocuments?: true;
   /** Instead of the usual clients, tellers make transfers over partitions, while a slave joins and is drained. */
   readonly hasTransfers?: true;
