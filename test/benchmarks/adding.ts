@@ -23,7 +23,8 @@ const { values } = parseArgs({
 });
 
 const CLIENTS = 50;
-const FILLED_AT_ONCE = 2_000;
+/** So many items change every page of a large filter, and so would a fiftieth of them. */
+const FILLED_AT_ONCE = 100_000;
 const COUNT = Number(values.count);
 
 interface Work {

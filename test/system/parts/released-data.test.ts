@@ -35,6 +35,10 @@
  *
  *     format-16-0.4.0    one `piazza-server` with JSON, search indexes, and users that were changed at run time
  *     archive-1-0.4.0    the archive of that server
+ *
+ * Commit e62dd073 has format 19, too:
+ *
+ *     format-19-ring     a ring at `--redis-version 8.4` with search: synonyms, PHONETIC, dictionaries and suggestions
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -49,7 +53,13 @@ import { Program, until } from '../../support/processes/program.ts';
 import { describeWith, redis7, startServer } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 import { checkOpenTransactions, checkSlotRules } from './released-ring.ts';
-import { checkBloomFilters, checkTimeSeries, checkVectorSets } from './released-types.ts';
+import {
+  checkBloomFilters,
+  checkSuggestions,
+  checkTextOptions,
+  checkTimeSeries,
+  checkVectorSets,
+} from './released-types.ts';
 import { checkChangedUsers, checkSavedUsers } from './released-users.ts';
 
 const FIXTURES = 'test/fixtures';
@@ -386,6 +396,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-17.tar.gz': [checkDocuments, checkIndexes, checkChangedUsers, checkSavedUsers],
   'format-18.tar.gz': [checkOpenTransactions, checkSlotRules],
   'format-19.tar.gz': [checkBloomFilters, checkTimeSeries, checkVectorSets],
+  'format-19-ring.tar.gz': [checkTextOptions, checkSuggestions],
   'format-11-0.2.0.tar.gz': [
     checkPatched,
     checkLevel5,
@@ -464,7 +475,8 @@ describe('data of a released version', function () {
     await untilKeysAnswer(redis, names);
     expect(await redis.mget(...names)).to.deep.equal(Object.values(VALUES));
     if (!existsSync(join(dir, 'piazza-server'))) await untilBalanced(redis);
-    const indexed = CHECKS[archive]?.includes(checkIndexes) ? INDEXED : [];
+    const hasIndexes = [checkIndexes, checkTextOptions].some((check) => CHECKS[archive]?.includes(check));
+    const indexed = hasIndexes ? INDEXED : [];
     expect(await redis.dbsize()).to.equal(names.length + indexed.length);
     expect(await redis.pexpiretime('dated')).to.equal(4_102_444_800_000);
     expect(await redis.ttl('lasting')).to.be.within(1_900_000_000, 2_000_000_000);

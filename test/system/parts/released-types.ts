@@ -1,4 +1,4 @@
-/** The Bloom filters and time series in the directories of `released-data.test.ts`. */
+/** The types and the search of Redis 8 in the directories of `released-data.test.ts`. */
 import { expect } from 'chai';
 import type { Redis } from 'ioredis';
 
@@ -44,5 +44,29 @@ export async function checkVectorSets(redis: Redis): Promise<void> {
     expect(await ask(redis, 'VCARD', `${prefix}:paged`)).to.equal(600);
     const search = ['VALUES', 3, 0, 100, 1, 'FILTER', '.n in [0, 599]'];
     expect(await ask(redis, 'VSIM', `${prefix}:paged`, ...search)).to.deep.equal(['m0', 'm599']);
+  }
+}
+
+export async function checkSuggestions(redis: Redis): Promise<void> {
+  await redis.select(5);
+  for (const prefix of PREFIXES) {
+    const few = await redis.call('FT.SUGGET', `${prefix}:few`, 'GRÖ', 'WITHPAYLOADS');
+    expect(few).to.deep.equal(['Größe', 'size']);
+    expect(await redis.call('FT.SUGLEN', `${prefix}:many`)).to.equal(2_000);
+    const best = await redis.call('FT.SUGGET', `${prefix}:many`, 'name 1', 'MAX', 2);
+    expect(best).to.deep.equal(['Name 1999', 'Name 1998']);
+  }
+}
+
+/** Each index has an English document from FT.ADD, and a Chinese one. */
+export async function checkTextOptions(redis: Redis): Promise<void> {
+  expect(await redis.info('server')).to.contain('redis_version:8.4');
+  for (const prefix of PREFIXES) {
+    const search = async (...args: readonly string[]): Promise<string> =>
+      JSON.stringify(await redis.call('FT.SEARCH', `${prefix}-alias`, ...args, 'NOCONTENT'));
+    expect(await search('bill jon', 'WITHPAYLOADS')).to.match(new RegExp(`"${prefix}:1".*"first"`));
+    expect(await search('喜欢', 'LANGUAGE', 'chinese')).to.contain(`"${prefix}:2"`);
+    const words = Array.from({ length: 200 }, (_, index) => `word${index}`);
+    expect(await redis.call('FT.DICTDUMP', `${prefix}-words`)).to.have.members(words);
   }
 }
