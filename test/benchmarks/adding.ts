@@ -23,8 +23,8 @@ const { values } = parseArgs({
 });
 
 const CLIENTS = 50;
-/** So many items change every page of a large filter, and so would a fiftieth of them. */
-const FILLED_AT_ONCE = 100_000;
+/** So many items change every page of a large filter, but so would far fewer. */
+const FILLED_AT_ONCE = 50_000;
 const COUNT = Number(values.count);
 
 interface Work {

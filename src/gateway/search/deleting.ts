@@ -10,7 +10,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { bytesOfText } from '../../common/util/short-copy.ts';
 import { CommandError } from '../../redis/keyspace/command-error.ts';
 import { wrongArity } from '../../redis/resp/errors.ts';
-import { CHANGED, OTHER_DATABASE } from '../../redis/search/commands/dropping.ts';
+import { CHANGED, checkSparesOlderKeys, OTHER_DATABASE } from '../../redis/search/commands/dropping.ts';
 import { checkParsed, UNKNOWN_INDEX } from '../../redis/search/commands/target.ts';
 import { searchError } from '../../redis/search/errors.ts';
 import { eachRowOf, type Gathered } from '../../redis/search/ring/gathered.ts';
@@ -41,6 +41,7 @@ export function* ftDropWithDocuments(search: Search): Procedure<Reply> {
   if (index === undefined && search.name.endsWith('ifx')) return OK;
   if (index === undefined) throw searchError(UNKNOWN_INDEX);
   checkParsed(index);
+  checkSparesOlderKeys(index);
   if (search.database !== 0) throw OTHER_DATABASE;
   const name = index.args[1] ?? EMPTY;
   yield* deleteDocuments({ ...index, args: [DROP, name] });

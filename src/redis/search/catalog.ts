@@ -1,7 +1,7 @@
 /**
- * The catalog of index schemas, aliases, dictionaries and settings: the only search data that is persisted (protocol, Q1). Its
- * records are in the hidden database `INDEXES`, so they are logged, copied and checked like keys. A record's value is
- * the command that would recreate it, in RESP. The last three are decimal numbers instead.
+ * The catalog of index schemas, aliases, dictionaries and settings: the only search data that is persisted (protocol,
+ * Q1). Its records are in the hidden database `INDEXES`, so they are logged, copied and checked like keys. A record's
+ * value is the command that would recreate it, in RESP. The last three are decimal numbers instead.
  *
  *     i NAME    FT.CREATE NAME …
  *     a ALIAS   FT.ALIASUPDATE ALIAS NAME
@@ -54,6 +54,8 @@ const WEIGHT_MAX = 32 << 20;
 const BYTES_A_WEIGHT = 8;
 const RECORD_WEIGHT = 1_024;
 const FIELD_WEIGHT = 256;
+/** The part of a dictionary is kept only as bytes. */
+const PART_WEIGHT = 128;
 /** A compiled FILTER is much larger than its text. */
 const FILTER_FACTOR = 32;
 /** So are parsed synonyms. */
@@ -124,7 +126,7 @@ export function catalogOf({
 
 function weightOf(key: Key, value: Buffer | undefined): number {
   if (value === undefined) return 0;
-  if (isDictionaryKey(key)) return RECORD_WEIGHT + value.length;
+  if (isDictionaryKey(key)) return PART_WEIGHT + value.length;
   const text = value.toString('latin1');
   const fields = text.match(FIELD_TYPE)?.length ?? 0;
   const factor = text.includes(`\n${SYNONYMS}\r`) ? SYNONYMS_FACTOR : 1;

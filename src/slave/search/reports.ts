@@ -1,4 +1,5 @@
 /** Builds a slave's status reports on its search indexes. */
+import type { Partition } from '../../common/ids.ts';
 import type { IndexReport } from '../../common/index-report.ts';
 import { type IndexManager, OVER_LIMIT } from '../../redis/search/index/index-manager.ts';
 import type { SearchIndex } from '../../redis/search/index/search-index.ts';
@@ -11,23 +12,36 @@ export function indexReportsOf(state: State): readonly IndexReport[] {
   const indexManager =
     state.ringIndexes?.manager ??
     (replica && unlessBroken(state.host, replica.table, () => indexesOf(state, replica)));
-  return indexManager === undefined
-    ? []
-    : [...indexManager.byName.values()].map((index) =>
-        reportOf(index, indexManager, state.ringIndexes?.isSettled ?? true),
-      );
+  if (indexManager === undefined) return [];
+  const share = state.ringIndexes && {
+    isSettled: state.ringIndexes.isSettled,
+    owned: state.replicas.flatMap((one) => (one?.role.kind === 'owner' ? [one.partition] : [])),
+  };
+  return [...indexManager.byName.values()].map((index) => reportOf(index, indexManager, share));
 }
 
-/** `isSettled` is false while a ring's slave indexes a partition that it has just got. */
-function reportOf(index: SearchIndex, indexManager: IndexManager, isSettled: boolean): IndexReport {
-  const { schema, segment, bytes, unloaded } = index;
-  const { failures } = index.failures.in();
+/** A ring's slave reports the documents and failures of the partitions that it owns, so that those of all add up. */
+interface RingShare {
+  /** False while the slave indexes a partition that it has just got. */
+  readonly isSettled: boolean;
+  readonly owned: readonly Partition[];
+}
+
+function documentsOf({ segment, unloaded }: SearchIndex, share: RingShare | undefined): number {
+  if (unloaded !== undefined) return 0;
+  const owned = share && segment.isFilled ? segment.partitions?.liveIn(share.owned) : undefined;
+  return (owned ?? segment.live).count;
+}
+
+function reportOf(index: SearchIndex, indexManager: IndexManager, share: RingShare | undefined): IndexReport {
+  const { schema, bytes, unloaded } = index;
+  const { failures } = index.failures.in(share?.owned);
   const progress = indexManager.progressOf(index);
-  const loaded = progress === undefined && isSettled ? 'ready' : 'building';
+  const loaded = progress === undefined && share?.isSettled !== false ? 'ready' : 'building';
   const refused = unloaded === OVER_LIMIT ? 'over-limit' : 'failed';
   return {
     name: schema.name,
-    documents: unloaded === undefined ? segment.live.count : 0,
+    documents: documentsOf(index, share),
     bytes: bytes + (index.former?.bytes ?? 0),
     progress: progress ?? Number(unloaded === undefined),
     state: unloaded === undefined ? loaded : refused,

@@ -17,20 +17,29 @@ interface Copy extends IndexReport {
 }
 
 export interface IndexRow {
-  /** The master's copy of the index, or a replica's if the master has not reported. */
+  /** The master's copy of the index, or a replica's if the master has not reported. In a ring, the sum of all slaves. */
   readonly index: IndexReport;
   /** Names the members whose copies are not ready. */
   readonly stateText: string;
 }
 
-export function indexRowsOf({ slaves }: Status): readonly IndexRow[] {
+export function indexRowsOf({ slaves, partitions }: Status): readonly IndexRow[] {
   const byName = new Map<string, Copy[]>();
   for (const { address, indexes } of slaves.toSorted((a, b) => b.own.partitions - a.own.partitions))
     for (const index of indexes?.listed ?? []) addTo(byName, index.name, { address, ...index });
-  return [...byName.values()].flatMap((copies) =>
-    copies.slice(0, 1).map((index) => ({ index, stateText: listed(copies.flatMap(troubleOf)) || 'ready' })),
-  );
+  return [...byName.values()].map((copies) => ({
+    index: copies.reduce(partitions > 1 ? sumOf : (first) => first),
+    stateText: listed(copies.flatMap(troubleOf)) || 'ready',
+  }));
 }
+
+const sumOf = (a: Copy, b: Copy): Copy => ({
+  ...a,
+  documents: a.documents + b.documents,
+  bytes: a.bytes + b.bytes,
+  failures: a.failures + b.failures,
+  lastFailure: a.lastFailure ?? b.lastFailure,
+});
 
 export const indexCountOf = ({ slaves }: Status): number =>
   Math.max(

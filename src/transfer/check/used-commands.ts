@@ -14,6 +14,11 @@ const PREFIX = 'cmdstat_';
 /** Commands that replicas and moves send, rather than applications. */
 const NOT_OF_APPLICATIONS = new Set(['psync', 'sync', 'replconf', 'piazza', 'ft.aliaslist']);
 
+const HIDDEN_DICTIONARIES: CheckFinding = {
+  severity: 'warning',
+  text: 'Redis cannot list the dictionaries of FT.DICTADD: after a move by scan, add them again',
+};
+
 export type Calls = readonly (readonly [name: string, calls: number])[];
 
 export function commandFindings(
@@ -27,6 +32,7 @@ export function commandFindings(
   const takesAnyKeys = versionHas(featureVersionOf(status), 'cross-partition-transactions');
   return [
     ...lackingFindings(lacking),
+    ...(used.some(([name]) => name === 'ft.dictadd') ? [HIDDEN_DICTIONARIES] : []),
     ...(status.partitions > 1 ? ringFindings(callsAt(alone), takesAnyKeys) : []),
   ];
 }

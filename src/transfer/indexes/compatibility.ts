@@ -63,7 +63,12 @@ function refusedDictionariesIn(
   lacksSearch: boolean,
 ): ReadonlyMap<string, string> {
   if (lacksSearch) return new Map(items.filter(isDictionary).map(({ name }) => [name, RING_LACKS_SEARCH]));
-  return new Map(Array.from(oversizedDictionariesIn(items), ([name, error]) => [name, causeOf(error)]));
+  return new Map(
+    Array.from(oversizedDictionariesIn(items), ([name, error]) => [
+      name,
+      `${causeOf(error)}, so remove words with FT.DICTDEL`,
+    ]),
+  );
 }
 
 /** An error message that lists the unsupported indexes, or undefined if there are none. */

@@ -117,6 +117,23 @@ describe('SKIPINITIALSCAN', () => {
     expect(keysFoundAt(slave)).to.include('d:new');
   });
 
+  it('spares the older keys in a drop with documents', () => {
+    slave.write(CREATE, 'HSET d:new n 1');
+    slave.write('FT.DROPINDEX i DD');
+    expect(slave.say('KEYS d:*')[0].match(/d:\w+/g)).to.deep.equal(['d:old']);
+  });
+
+  for (const lines of [
+    [CREATE, 'FT.ALTER i SCHEMA ADD t TAG'],
+    ['MULTI', CREATE, 'EXEC'],
+  ])
+    it(`refuses that drop after ${lines.join('; ')}`, () => {
+      slave.write(...lines);
+      expect(slave.say('FT.DROPINDEX i DD')[0]).to.include('may also have older keys');
+      expect(slave.say('FT._CATALOG')[0]).not.to.include('SCAN');
+      expect(slave.say('EXISTS d:old')[0]).to.include('1');
+    });
+
   it('hides no key from KEYS, and is in no backup', () => {
     slave.write(CREATE);
     expect(keysFoundAt(slave)).to.deep.equal([]);

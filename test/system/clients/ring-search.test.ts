@@ -6,6 +6,7 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis-4';
 
 import { prng } from '../../../src/common/util/prng.ts';
+import { indexRowsOf } from '../../../src/status/text/indexes-text.ts';
 import { agentJob, ordersJob, retrievalJob } from '../../support/clients/search-jobs.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
@@ -84,7 +85,16 @@ describe('search in a ring', function () {
 
   it('answers seeded queries as one Redis does', () => expectEqualAnswers(QUERIES));
 
-  it('does so while a slave dies and another joins, and LangGraph, Redis OM and LangChain see no error', async () => {
+  it('counts each document once in the status', async () => {
+    const [{ definition }] = generators;
+    const [total] = (await say(`FT.SEARCH ${String(definition[1])} * LIMIT 0 0`)) as number[];
+    await until('the status has all documents', async () => {
+      const rows = indexRowsOf(JSON.parse(String(await say('PIAZZA STATUS'))));
+      return rows.find(({ index }) => index.name === definition[1])?.index.documents === total;
+    });
+  });
+
+  it('answers as one Redis does while a slave dies and another joins, and LangGraph, Redis OM and LangChain see no error', async () => {
     const library = await createClient({ url: `redis://${HOST}:${cluster.ports.port}` }).connect();
     const jobs = await Promise.all([agentJob, ordersJob, retrievalJob].map((jobOf) => jobOf(library)));
     const [victim] = cluster.ids;

@@ -98,6 +98,11 @@ for (const partitions of [1, 4])
       }
     });
 
+    it('has its own machine in a result that the same transaction resets', async () => {
+      await ask(client, 'HOTKEYS START METRICS 1 NET; GET here');
+      expect(await ask(client, 'MULTI; HOTKEYS STOP; HOTKEYS GET; HOTKEYS RESET; EXEC')).to.include('here');
+    });
+
     it('charges reads at the port for reads, and no command that is rejected', async () => {
       const other = await open({ host: servers[0].host, port: servers[0].readPort });
       await ask(other, 'ACL WHOAMI');

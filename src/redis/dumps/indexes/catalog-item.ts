@@ -1,8 +1,10 @@
 /**
- * An item of the search catalog (an index definition, an alias, a setting, or words of a dictionary) as it is copied between servers, and its
- * encoding in Piazza's RDB dumps.
+ * An item of the search catalog (an index definition, an alias, a setting, or words of a dictionary) as it is copied
+ * between servers, and its encoding in Piazza's RDB dumps.
  */
 import { isList, type Reply } from '../../../common/reply.ts';
+import { addTo, flat } from '../../../common/util/add-to.ts';
+import { partNumberOf } from '../../search/spelling/dictionaries.ts';
 
 export interface CatalogItem {
   readonly kind: 'index' | 'alias' | 'setting' | 'dictionary';
@@ -62,8 +64,11 @@ export function aliasItem(name: string, index: string): CatalogItem {
 /** A command of this many words fits in a field of a dump, and in a batch of a move. */
 const WORDS_PER_ITEM = 500;
 
-/** A dictionary may consist of any number of items. */
-export function dictionaryItems(name: string, words: readonly string[]): CatalogItem[] {
+/** A dictionary may consist of any number of items. The words of a record stay together, so an item rewrites few. */
+export function dictionaryItems(name: string, unordered: readonly string[]): CatalogItem[] {
+  const byPart = new Map<number, string[]>();
+  for (const word of unordered) addTo(byPart, partNumberOf(Buffer.from(word, 'latin1')), word);
+  const words = flat([...byPart.values()]);
   return Array.from({ length: Math.ceil(words.length / WORDS_PER_ITEM) }, (_, at) => {
     const args = ['FT.DICTADD', name, ...words.slice(at * WORDS_PER_ITEM, (at + 1) * WORDS_PER_ITEM)];
     return {

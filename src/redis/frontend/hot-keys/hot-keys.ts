@@ -10,7 +10,7 @@
  * Invariant: the statistics of each dispatcher have `keyCosts` exactly while tracking runs.
  */
 import { hasRoom, memoryFailure } from '../../../common/memory/drawing.ts';
-import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { Failure, isList, OK, type Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
@@ -48,6 +48,7 @@ export class HotKeys {
   readonly #sources: Pick<CommandStats, 'keyCosts'>[] = [];
   #running: Running | undefined;
   #ended: HotKeysResult | undefined;
+  readonly #answered = new WeakMap<object, HotKeysResult>();
 
   constructor(host: HotKeysHost) {
     this.#host = host;
@@ -76,7 +77,15 @@ export class HotKeys {
     if (isKeyword(arg, 'stop')) return this.#stop();
     if (isKeyword(arg, 'reset')) return this.#reset();
     const { result } = this;
-    return result && replyOfResult(result);
+    if (result === undefined) return undefined;
+    const reply = replyOfResult(result);
+    this.#answered.set(reply, result);
+    return reply;
+  }
+
+  /** The result behind a reply to GET. A later command of the same transaction may have replaced it. */
+  resultBehind(reply: Reply): HotKeysResult | undefined {
+    return isList(reply) ? (this.#answered.get(reply) ?? this.result) : undefined;
   }
 
   #start(args: readonly Buffer[], isCluster: boolean): Reply {

@@ -7,7 +7,11 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import { CHANGE_WAIT_MS, ifAllAnswered, LIST_WAIT_MS, type Spread } from '../client/client-questions.ts';
 import type { HotKeys } from './hot-keys.ts';
-import { replyOfResult, resultIn, sumOfResults } from './result.ts';
+import { type HotKeysResult, replyOfResult, resultIn, sumOfResults } from './result.ts';
+import type { WeightedKey } from './sketch.ts';
+
+/** The most bytes of keys in a list that is sent to another machine. JSON may take six times as many. */
+const SENT_BYTES_MAX = 128 << 10;
 
 /** STOP answers nil only if no machine was tracking. */
 const change: Spread = {
@@ -19,10 +23,13 @@ const change: Spread = {
 export function hotKeysSpreadOf([, arg = EMPTY]: readonly Buffer[], hotKeys: HotKeys): Spread | undefined {
   if (isKeyword(arg, 'help')) return undefined;
   if (!isKeyword(arg, 'get')) return change;
-  return { waitMs: LIST_WAIT_MS, merged: (_, { replies }) => replyOfAll(hotKeys, replies) };
+  return {
+    waitMs: LIST_WAIT_MS,
+    merged: (own, { replies }) => replyOfAll(hotKeys.resultBehind(own), replies),
+  };
 }
 
-function replyOfAll({ result }: HotKeys, replies: readonly Reply[]): Reply {
+function replyOfAll(result: HotKeysResult | undefined, replies: readonly Reply[]): Reply {
   const others = replies.map((reply) => (Buffer.isBuffer(reply) ? resultIn(reply.toString()) : undefined));
   const results = [result, ...others].filter((one) => one !== undefined);
   return results.length === 0 ? undefined : replyOfResult(results.reduce(sumOfResults));
@@ -32,5 +39,12 @@ function replyOfAll({ result }: HotKeys, replies: readonly Reply[]): Reply {
 export function answerToMachine(args: readonly Buffer[], hotKeys: HotKeys): Reply {
   if (!isKeyword(args[1] ?? EMPTY, 'get')) return hotKeys.answer(args, false);
   const { result } = hotKeys;
-  return result && Buffer.from(JSON.stringify(result));
+  if (result === undefined) return undefined;
+  const sent = { ...result, byTime: sentOf(result.byTime), byBytes: sentOf(result.byBytes) };
+  return Buffer.from(JSON.stringify(sent));
+}
+
+function sentOf(heaviestFirst: readonly WeightedKey[]): readonly WeightedKey[] {
+  let bytes = 0;
+  return heaviestFirst.filter(({ key }) => (bytes += key.length) <= SENT_BYTES_MAX);
 }

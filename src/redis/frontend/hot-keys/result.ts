@@ -99,7 +99,7 @@ const listOf = (found: readonly WeightedKey[], count: number): Reply =>
   ]);
 
 /** The reply to HOTKEYS GET. */
-export function replyOfResult(result: HotKeysResult): Reply {
+export function replyOfResult(result: HotKeysResult): readonly Reply[] {
   const { options, all, selected, sampled } = result;
   const { hasCpu, hasNet, count, sampleRatio, slots } = options;
   const hasSlots = slots !== undefined;

@@ -72,7 +72,9 @@ export const ftAddFields: SearchCommand = (call) => {
 };
 
 /** `FT._ADDHASH key count [name identifier kind] … score …`. The triples are the index's fields that IF names. */
-export const ftAddHash: SearchCommand = ({ args, writeSet }) => {
+export const ftAddHash: SearchCommand = (call) => {
+  const { args, writeSet } = call;
+  checkAccess({ ...call, name: 'ft.add' }, { prefixes: [] }, 'write');
   const count = Number(integerOf(argument(args, 2)) ?? -1);
   const end = 3 + 3 * count;
   if (count < 0 || count > BINDINGS_MAX || end >= args.length) return syntaxError;

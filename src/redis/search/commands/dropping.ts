@@ -32,6 +32,17 @@ export const OTHER_DATABASE = new CommandError(
   definiteError('the documents of an index are in database 0: SELECT 0 to delete them'),
 );
 
+const HAS_OLDER_KEYS = new CommandError(
+  definiteError(
+    'this index was created with SKIPINITIALSCAN, but may also have older keys: drop it without its documents',
+  ),
+);
+
+/** Only an index that has skipped its scan, and was not built since, can tell its documents from the older keys. */
+export function checkSparesOlderKeys({ schema, index }: Pick<Target, 'schema'> & Partial<Target>): void {
+  if (schema.initialScan !== undefined && index?.isPartial !== true) throw HAS_OLDER_KEYS;
+}
+
 export const ftDrop: SearchCommand = (call) => {
   if (call.args.length > 3) return wrongArity(call.name);
   const target = targetOf(call, argAt(call, 1), 'write');
@@ -62,6 +73,7 @@ function dropWithDocuments(call: Call, target: Target): Reply {
   const { step, host } = call;
   if (call.writeSet.holdsAll !== true) throw NEEDS_GATEWAY;
   checkParsed(target);
+  checkSparesOlderKeys(target);
   if (call.writeSet.database !== 0) throw OTHER_DATABASE;
   // Between two batches, the name may be reassigned to another index, or SWAPDB may swap in other data. The drop must
   // then stop, or it would delete the wrong documents.

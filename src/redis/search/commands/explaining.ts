@@ -8,9 +8,8 @@ import { settingsOf } from './config.ts';
 import { queried } from './target.ts';
 
 function planOf(call: Call): Buffer {
-  const { schema } = queried(call);
-  const request = parseSearch(call.args, schema, settingsOf(call));
-  return bytesOfText(`${planLinesOf(request, schema).join('\n')}\n`);
+  const request = parseSearch(call.args, queried(call).schema, settingsOf(call));
+  return bytesOfText(`${planLinesOf(request).join('\n')}\n`);
 }
 
 export const ftExplain: SearchCommand = planOf;

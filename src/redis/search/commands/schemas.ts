@@ -3,6 +3,7 @@
  * replicate the ordinary commands.
  */
 import { isHidden, nameOf } from '../../../common/ids.ts';
+import { draw } from '../../../common/memory/drawing.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Members, OK } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
@@ -27,14 +28,17 @@ const CREATED_MAX = 1_024;
 /** This error is preallocated because it is frequent: the LangGraph library sends FT.CREATE before each write. */
 const EXISTS = searchError('Index already exists');
 
+/** How much more memory a dictionary of short words takes when each is a Buffer. */
+const DECODED_FACTOR = 8;
+
 const ALL_KEYS = { prefixes: [''] };
 
-const hasTextOptions = ({ synonyms, language, fields }: IndexSchema): boolean =>
-  synonyms !== undefined || language === CHINESE || fields.some(isPhonetic);
+const hasTextOptions = ({ synonyms, initialScan, language, fields }: IndexSchema): boolean =>
+  synonyms !== undefined || initialScan !== undefined || language === CHINESE || fields.some(isPhonetic);
 
 export function define({ writeSet, host }: Call, schema: IndexSchema): void {
   if (hasTextOptions(schema) && !writeSet.supports('search-text-options'))
-    throw tooEarly('search index with synonyms, PHONETIC or Chinese');
+    throw tooEarly('search index with synonyms, PHONETIC, Chinese or SKIPINITIALSCAN');
   if (schema.fields.some(isOfRedis8) && !writeSet.supports('redis-8-vectors'))
     throw tooEarly('field of SVS-VAMANA, INT8 or UINT8');
   const args = argsOf(schema);
@@ -54,8 +58,7 @@ const exists = (call: Call): boolean => call.writeSet.find(schemaKeyOf(argAt(cal
  * no common order. A log entry has each key once, so a key that it already has may stay ahead of the schema.
  */
 function maySkipScan({ writeSet }: Call, schema: IndexSchema): boolean {
-  if (writeSet.holdsAll !== true || writeSet.isPart || !writeSet.supports('search-text-options'))
-    return false;
+  if (writeSet.holdsAll !== true || writeSet.isPart) return false;
   for (const [key] of writeSet.allKeys().changed) {
     noteProgress();
     if (!isHidden(key) && covers(schema, nameOf(key))) return false;
@@ -70,7 +73,8 @@ export const ftCreate: SearchCommand = (call) => {
   checkAccess(call, schema, 'write');
   // The new index would shadow an alias of the same name, so require write access to that alias's index.
   targetOf(call, argAt(call, 1), 'write');
-  define(call, { ...schema, skipsScan: schema.skipsScan === true && maySkipScan(call, schema) });
+  const needsScan = schema.initialScan === 'skipped' && !maySkipScan(call, schema);
+  define(call, needsScan ? { ...schema, initialScan: 'unwanted' } : schema);
   const { created } = call.host.state;
   if (created.size >= CREATED_MAX) created.clear();
   // The creation may be rolled back, and an older index of this name must not pass for a new one then.
@@ -144,5 +148,7 @@ export const ftList: SearchCommand = (call) => {
 
 export const ftCatalog: SearchCommand = (call) => {
   checkAccess(call, ALL_KEYS, 'read');
-  return commandsIn(catalogOf(call.writeSet.partitionKeys()));
+  const records = catalogOf(call.writeSet.partitionKeys());
+  for (const [, { value }] of records) draw(0, DECODED_FACTOR * value.length);
+  return commandsIn(records);
 };

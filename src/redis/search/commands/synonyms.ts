@@ -6,7 +6,7 @@ import { searchError } from '../errors.ts';
 import { Arguments } from '../results/arguments.ts';
 import { SKIP_SCAN } from '../schema/create-command.ts';
 import { checkSize } from '../schema/parser.ts';
-import { withGroup } from '../schema/synonyms.ts';
+import { Synonyms } from '../schema/synonyms.ts';
 import { argAt, type SearchCommand } from './call.ts';
 import { define } from './schemas.ts';
 import { checkParsed, queried, targetOf } from './target.ts';
@@ -26,7 +26,7 @@ export const ftSynupdate: SearchCommand = (call) => {
   // The stored form repeats the group for each word.
   checkSize(Array.from({ length: args.remaining }, () => argument(call.args, 2)));
   const { schema } = target;
-  const synonyms = withGroup(schema.synonyms, group, args.texts());
+  const synonyms = Synonyms.withGroup(schema.synonyms, group, args.texts());
   if (synonyms?.text !== schema.synonyms?.text) define(call, { ...schema, synonyms });
   return OK;
 };

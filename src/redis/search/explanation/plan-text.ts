@@ -5,7 +5,7 @@ import { searchLimit } from '../errors.ts';
 import { expandsBy, type MatchOptions } from '../matching/options.ts';
 import type { NodeOptions, Query, Tags } from '../query/query.ts';
 import type { QueryRequest } from '../results/query-options.ts';
-import { type IndexSchema, isPhonetic, type TextField } from '../schema/index-schema.ts';
+import { isPhonetic, type TextField } from '../schema/index-schema.ts';
 import { CHINESE } from '../schema/languages.ts';
 import { lowerCaseOf } from '../text/case.ts';
 import { soundOf } from '../text/sounds.ts';
@@ -29,8 +29,8 @@ interface Position {
 }
 
 /** The lines are binary (latin1) strings, and may contain line breaks of the query. */
-export function planLinesOf({ query, matchOptions }: QueryRequest, schema: IndexSchema): readonly string[] {
-  const writer = new PlanWriter(matchOptions, schema.fields.some(isPhonetic));
+export function planLinesOf({ query, matchOptions }: QueryRequest): readonly string[] {
+  const writer = new PlanWriter(matchOptions);
   writer.write(query, { depth: 0, fields: undefined, isVerbatim: matchOptions.isVerbatim, isPhonetic: true });
   return writer.lines;
 }
@@ -39,13 +39,11 @@ class PlanWriter {
   readonly lines: string[] = [];
   readonly #stem: Stemmer;
   readonly #options: MatchOptions;
-  readonly #hasSounds: boolean;
   #bytes = 0;
 
-  constructor(options: MatchOptions, hasSounds: boolean) {
+  constructor(options: MatchOptions) {
     this.#stem = stemmerOf(options.language);
     this.#options = options;
-    this.#hasSounds = hasSounds;
   }
 
   write(node: Query, outer: Position): void {
@@ -89,7 +87,8 @@ class PlanWriter {
   }
 
   #soundsOf(text: string, position: Position): readonly string[] {
-    const isWanted = position.isPhonetic && (position.fields?.some(isPhonetic) ?? this.#hasSounds);
+    const isWanted =
+      position.isPhonetic && (position.fields?.some(isPhonetic) ?? this.#options.hasSounds === true);
     const sound = isWanted && expandsBy(this.#options, 'PHONETIC') ? soundOf(text) : undefined;
     return sound === undefined ? [] : [sound];
   }

@@ -139,7 +139,7 @@ export class IndexManager {
    */
   skipScanIfAsked(name: string): void {
     const index = this.byName.get(name);
-    if (index?.schema.skipsScan !== true) return;
+    if (index?.schema.initialScan !== 'skipped') return;
     index.isPartial = true;
     this.#endScan({ filling: new Set([index]) });
   }

@@ -12,8 +12,9 @@ export interface MatchOptions {
   readonly language: string;
   readonly isVerbatim: boolean;
   readonly expander?: Expander | undefined;
-  /** Those of the schema that the command has read. A segment keeps the schema with which it was built. */
+  /** These two are from the schema that the command has read. A segment keeps the schema with which it was built. */
   readonly synonyms?: Synonyms | undefined;
+  readonly hasSounds?: boolean;
   readonly slop: number | undefined;
   readonly isInOrder: boolean;
   /** The text fields to which INFIELDS restricts the search, if given. */

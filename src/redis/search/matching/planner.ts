@@ -79,8 +79,7 @@ export class Planner {
   /** A node with a single child is replaced by that child. The node's own weight is then ignored, as in RediSearch. */
   *#compound(query: Compound, scope: Scope): Planning {
     const children: Plan[] = [];
-    const wanted =
-      query.kind === 'phrase' ? yield* this.#words.wordsOfPhrase(query.children) : query.children;
+    const wanted = yield* this.#words.childrenOf(query);
     for (const child of wanted) {
       const plan = yield* this.plan(child, scope);
       if (plan !== undefined) children.push(plan);

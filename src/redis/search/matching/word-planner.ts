@@ -43,7 +43,7 @@ export class WordPlanner {
   *plan(word: Query & Pattern, scope: Scope): Work<Found> {
     const { text, weight } = word;
     const fields = this.#terms.maskOf(scope.textFields);
-    const exact = yield* this.#literal(text, fields, { weight, isPhrase: scope.isVerbatim });
+    const exact = yield* this.#literal(text, fields, { weight, isPhrase: false });
     const stemmed = scope.textFields?.filter(({ flags }) => !flags.has('NOSTEM'));
     if (scope.isVerbatim || text === '' || stemmed?.length === 0) return exact;
     const sound = this.#soundOf(word, scope);
@@ -56,13 +56,16 @@ export class WordPlanner {
     return children.length === 1 ? children[0] : unionNodeOf('union', children);
   }
 
-  /** Divides the Chinese words of a phrase, so that it matches their parts side by side. */
-  *wordsOfPhrase(words: readonly Query[]): Work<readonly Query[]> {
+  /**
+   * The children of a node, without the Chinese words that consist of punctuation and stop words. Those of a phrase are
+   * divided, so that it matches their parts side by side.
+   */
+  *childrenOf({ kind, children: words }: Extract<Query, { children: unknown }>): Work<readonly Query[]> {
     if (this.#options.language !== CHINESE) return words;
     const divided: Query[] = [];
     for (const word of words) {
       const parts = word.kind === 'term' ? yield* this.#partsOf(word.text) : undefined;
-      if (parts === undefined) divided.push(word);
+      if (parts === undefined || (kind !== 'phrase' && parts.length > 0)) divided.push(word);
       else for (const text of parts) divided.push({ kind: 'term', text });
       yield;
     }
@@ -70,7 +73,7 @@ export class WordPlanner {
   }
 
   #soundOf(word: Query & Pattern, scope: Scope): string | undefined {
-    const hasSounds = scope.textFields?.some(isPhonetic) ?? this.#snapshot.fields.text.hasSounds;
+    const hasSounds = scope.textFields?.some(isPhonetic) ?? this.#options.hasSounds === true;
     if (!hasSounds && word.isPhonetic === true) throw NOT_PHONETIC;
     return hasSounds && scope.isPhonetic !== false && expandsBy(this.#options, 'PHONETIC')
       ? soundOf(word.text)
@@ -127,7 +130,7 @@ export class WordPlanner {
   ): Work<Found> {
     const whole = yield* this.#terms.lookUp(text, fields, weight);
     const parts = this.#options.language === CHINESE ? yield* this.#partsOf(text) : undefined;
-    if (parts === undefined) return whole;
+    if (parts === undefined || parts.length === 0) return whole;
     const found: Plan[] = [];
     for (const part of parts) {
       const node = yield* this.#terms.lookUp(part, fields);
@@ -141,7 +144,7 @@ export class WordPlanner {
     return whole === undefined ? all : unionNodeOf('expansion', [whole, all]);
   }
 
-  /** The words into which a Chinese document would divide the text. Undefined if that is the text itself, or nothing. */
+  /** The words into which a Chinese document would divide the text. Undefined if that is the text itself. */
   *#partsOf(text: string): Work<readonly string[] | undefined> {
     if (isAscii(text)) return undefined;
     const parts: string[] = [];
@@ -154,7 +157,7 @@ export class WordPlanner {
       if (!this.#snapshot.schema.stopwords.has(word)) parts.push(word);
       yield;
     }
-    return parts.length === 0 || parts[0] === text ? undefined : parts;
+    return parts[0] === text ? undefined : parts;
   }
 
   #countWord(): void {

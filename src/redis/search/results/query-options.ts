@@ -1,6 +1,6 @@
 /** Parses the options that FT.SEARCH and FT.AGGREGATE share, and builds the query request from them. */
 import type { SearchSettings } from '../../keyspace/configured.ts';
-import { type IndexSchema, type TextField } from '../schema/index-schema.ts';
+import { type IndexSchema, isPhonetic, type TextField } from '../schema/index-schema.ts';
 import { languageNamed, refuseUnsupportedLanguage } from '../schema/languages.ts';
 import { searchError, searchLimit, unsupported } from '../errors.ts';
 import type { MatchOptions } from '../matching/matches.ts';
@@ -232,6 +232,7 @@ function matchOptionsOf(options: QueryOptions, schema: IndexSchema, settings: Se
     payload,
     expander: options.expander,
     synonyms: schema.synonyms,
+    hasSounds: schema.fields.some(isPhonetic),
     isVerbatim: flags.has('VERBATIM'),
     isInOrder: flags.has('INORDER'),
     slop: slop < 0 ? undefined : slop,

@@ -27,6 +27,9 @@ export const SYNONYMS = '__SYNONYMS__';
 
 export const SKIP_SCAN = 'SKIPINITIALSCAN';
 
+/** The options for a schema's `initialScan`. Only Piazza has the second. */
+export const SCAN_OPTIONS = { skipped: SKIP_SCAN, unwanted: '__UNWANTED_SCAN__' } as const;
+
 export const PHONETIC: readonly string[] = ['PHONETIC', 'dm:en'];
 
 const KEYWORDS: readonly string[] = [...FIELD_FLAGS, 'WEIGHT', 'PHONETIC', 'SEPARATOR', NEXT_FIELD];
@@ -92,7 +95,8 @@ export const withoutSynonyms = (command: readonly Buffer[]): readonly Buffer[] =
 /** `command` must come from `argsOf`. An index that is restored or moved indexes all documents. */
 export function withInitialScan(command: readonly Buffer[]): readonly Buffer[] {
   const at = hasSynonyms(command) ? 4 : 2;
-  return command[at]?.toString('latin1') === SKIP_SCAN ? command.toSpliced(at, 1) : command;
+  const option = command[at]?.toString('latin1');
+  return Object.values(SCAN_OPTIONS).some((one) => one === option) ? command.toSpliced(at, 1) : command;
 }
 
 function headOf(schema: IndexSchema): Arg[] {
@@ -101,7 +105,7 @@ function headOf(schema: IndexSchema): Arg[] {
     'FT.CREATE',
     name,
     ...optional(SYNONYMS, schema.synonyms?.text),
-    ...(schema.skipsScan === true ? [SKIP_SCAN] : []),
+    ...(schema.initialScan === undefined ? [] : [SCAN_OPTIONS[schema.initialScan]]),
     'ON',
     keyType,
     ...listed('PREFIX', prefixes),

@@ -10,7 +10,7 @@ const formOf = (schema: IndexSchema): Buffer =>
     argsOf({
       ...schema,
       synonyms: undefined,
-      skipsScan: false,
+      initialScan: undefined,
       options: new Set([...schema.options, 'MAXTEXTFIELDS']),
     }),
   );

@@ -23,8 +23,11 @@ export interface IndexSchema {
   readonly stopwords: ReadonlySet<string>;
   readonly fields: readonly Field[];
   readonly synonyms?: Synonyms | undefined;
-  /** SKIPINITIALSCAN: the commit that creates the index starts no build. */
-  readonly skipsScan?: boolean;
+  /**
+   * Set if the index was created with SKIPINITIALSCAN. With `skipped`, the commit that creates it starts no build. With
+   * `unwanted`, it needs a build all the same.
+   */
+  readonly initialScan?: 'skipped' | 'unwanted' | undefined;
   /** The error that searches get if the stored schema does not parse. Only `name` and `prefixes` are valid then. */
   readonly parseError?: CommandError;
 }

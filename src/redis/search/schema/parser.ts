@@ -15,7 +15,7 @@ import {
 import { accepted } from './keywords.ts';
 import { parseField } from './field-parser.ts';
 import { LANGUAGE_PRESET, languageNamed, refuseUnsupportedLanguage } from './languages.ts';
-import { argsOf, SKIP_SCAN, SYNONYMS } from './create-command.ts';
+import { argsOf, SCAN_OPTIONS, SKIP_SCAN, SYNONYMS } from './create-command.ts';
 import { Synonyms } from './synonyms.ts';
 import { checkPathLength, pathOf } from '../paths.ts';
 
@@ -46,7 +46,7 @@ interface Head {
   readonly settings: Partial<Record<(typeof SETTINGS)[number], string>>;
   readonly lists: Partial<Record<'PREFIX' | 'STOPWORDS', readonly string[]>>;
   readonly options: Set<IndexOption>;
-  readonly extras?: Pick<IndexSchema, 'synonyms' | 'skipsScan'>;
+  readonly extras?: Pick<IndexSchema, 'synonyms' | 'initialScan'>;
 }
 
 /** Parses FT.CREATE. @throws CommandError if the command is invalid. */
@@ -103,14 +103,17 @@ export function alteredBy(schema: IndexSchema, command: readonly Buffer[]): Inde
   if (!args.accept('SCHEMA')) throw searchError('ALTER must be followed by SCHEMA');
   if (!args.accept('ADD')) throw searchError('Unknown action passed to ALTER SCHEMA');
   if (args.remaining === 0) throw searchError('No fields provided');
-  return withFields(schema.skipsScan === true ? { ...schema, skipsScan: false } : schema, args);
+  return withFields(schema.initialScan === 'skipped' ? { ...schema, initialScan: 'unwanted' } : schema, args);
 }
 
 function parseHead(args: Arguments): Head {
   const { settings, lists, options }: Head = { settings: {}, lists: {}, options: new Set() };
-  let extras: Head['extras'] = args.accept(SYNONYMS) ? { synonyms: new Synonyms(args.text(SYNONYMS)) } : {};
+  let extras: Head['extras'] = args.accept(SYNONYMS)
+    ? { synonyms: Synonyms.ofText(args.text(SYNONYMS)) }
+    : {};
+  if (args.accept(SCAN_OPTIONS.unwanted)) extras = { ...extras, initialScan: 'unwanted' };
   while (true) {
-    while (args.accept(SKIP_SCAN)) extras = { ...extras, skipsScan: true };
+    while (args.accept(SKIP_SCAN)) extras = { ...extras, initialScan: 'skipped' };
     const option = accepted(args, ...INDEX_OPTIONS);
     if (option !== undefined) options.add(option);
     if (option === 'NOOFFSETS') options.add('NOHL');

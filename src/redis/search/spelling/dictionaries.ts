@@ -30,6 +30,8 @@ interface Part {
   isChanged: boolean;
 }
 
+export const partNumberOf = (word: Buffer): number => checksum(word) % PARTS;
+
 /** Copies of the records of a dictionary. A dictionary without words has none, and does not exist. */
 export function partsOf(name: string, valueOf: ValueOf): readonly Buffer[] {
   if (name.length > NAME_BYTES_MAX) return [];
@@ -93,7 +95,7 @@ export class DictionaryEditor {
 
   #partOf(word: Buffer): Part {
     noteWork();
-    const key = dictionaryKeyOf(this.#name, checksum(word) % PARTS);
+    const key = dictionaryKeyOf(this.#name, partNumberOf(word));
     const known = this.#parts.get(key);
     if (known !== undefined) return known;
     const record = this.#valueOf(key);

@@ -61,11 +61,12 @@ describe('synonyms', () => {
 
   it('need a finished upgrade, as do PHONETIC, Chinese and dictionaries', () => {
     const model = Object.assign(searchModel(), { supports: (name: string) => !name.startsWith('search-') });
-    expectTalk('FT.CREATE i SKIPINITIALSCAN SCHEMA t TEXT → OK', model);
+    expectTalk('FT.CREATE i SCHEMA t TEXT → OK', model);
     for (const line of [
       'FT.SYNUPDATE i 1 a b',
       'FT.ALTER i SCHEMA ADD u TEXT PHONETIC dm:en',
       'FT.CREATE j LANGUAGE chinese SCHEMA t TEXT',
+      'FT.CREATE j SKIPINITIALSCAN SCHEMA t TEXT',
       'FT.DICTADD d a',
     ])
       expect(model.answer(commandOf(line.split(' '))), line)

@@ -63,6 +63,8 @@ describe('Chinese', () => {
     expect(ask('FT.SEARCH i 喜欢我们 LIMIT 0 0')).to.equal('2');
     expect(ask('FT.SEARCH i "喜欢我们" NOCONTENT')).to.equal('1,2');
     expect(ask('FT.SEARCH i "喜欢我们" NOCONTENT DIALECT 2')).to.equal('1,2');
+    expect(ask('FT.SEARCH i 喜欢我们 VERBATIM LIMIT 0 0')).to.equal('2');
+    expect(ask('FT.SEARCH i 我们\t，\t喜欢 LIMIT 0 0')).to.equal('2');
     expect(ask('FT.SEARCH i 热爱首都 NOCONTENT')).to.equal('1,1');
     expect(isUtf8(reply('FT.SEARCH i 喜欢 SUMMARIZE')[2][1])).to.equal(true);
   });
