@@ -25,13 +25,13 @@ describe('what clients of a process do', () => {
   beforeEach(() => (stats = new CommandStats()));
 
   it('names unknown commands, but nothing that may be a value', () => {
-    for (const name of ['FT.SUGGET', 'CF.ADD', 'cf.add', 'CF.add', 'p@ss word', 'x'.repeat(500)])
+    for (const name of ['FT.PROFILE', 'CF.ADD', 'cf.add', 'CF.add', 'p@ss word', 'x'.repeat(500)])
       refuse(name);
     refuse('nonesuch', new Failure('NOAUTH Authentication required.'));
     expect(usage().unknownCommands).to.deep.equal([
       { name: 'cf.add', count: 3 },
       { name: '(other)', count: 2 },
-      { name: 'ft.sugget', count: 1 },
+      { name: 'ft.profile', count: 1 },
     ]);
   });
 

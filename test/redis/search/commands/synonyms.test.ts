@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { CommandError } from '../../../../src/redis/keyspace/command-error.ts';
 import { argsOf, commandOf } from '../../../../src/redis/search/schema/create-command.ts';
 import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
-import { type Synonyms, withGroup } from '../../../../src/redis/search/schema/synonyms.ts';
+import { Synonyms } from '../../../../src/redis/search/schema/synonyms.ts';
 import { SearchingSlave } from '../../../slave/search/searching-slave.ts';
 import { expectTalk } from '../../datatypes/model.ts';
 import { searchModel } from '../model.ts';
@@ -81,7 +81,7 @@ describe('synonyms', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(text, fc.array(text))), (groups) => {
         let synonyms: Synonyms | undefined;
-        for (const [group, words] of groups) synonyms = withGroup(synonyms, group, words);
+        for (const [group, words] of groups) synonyms = Synonyms.withGroup(synonyms, group, words);
         expect(parseSchema(argsOf({ ...plain, synonyms })).synonyms?.text).to.equal(synonyms?.text);
       }),
     );
