@@ -313,11 +313,11 @@ function hold(table: Table, written: Written, { records }: Memory): void {
   // Only a key's first write must invalidate the cache, which never stores keys that are in a memtable.
   if (before === 'nothing' && !records.isEmpty) records.forget(written.key);
   if (written.isCollection || before !== 'other') table.paged.note(written);
-  if (written.database >= DATABASES_MAX) holdHidden(table, written);
+  const { database, isDeleted, expiresAt } = written;
+  if (database >= DATABASES_MAX) holdHidden(table, written);
   if (table.search !== undefined) noteWritten(table.search, written);
-  if (written.database === 0)
+  if (database === 0)
     table.ringIndexes?.mark(written.nameBuffer, written.keyFrom, written.keyTo, written.isCollection);
-  const { isDeleted, expiresAt } = written;
   if (!isDeleted && expiresAt > 0 && expiresAt < table.heldExpiry) table.heldExpiry = expiresAt;
 }
 
