@@ -43,7 +43,7 @@ export class WordPlanner {
   *plan(word: Query & Pattern, scope: Scope): Work<Found> {
     const { text, weight } = word;
     const fields = this.#terms.maskOf(scope.textFields);
-    const exact = yield* this.#literal(text, fields, { weight, isPhrase: false });
+    const exact = yield* this.#literal(text, fields, { weight, isPhrase: word.isVerbatim === true });
     const stemmed = scope.textFields?.filter(({ flags }) => !flags.has('NOSTEM'));
     if (scope.isVerbatim || text === '' || stemmed?.length === 0) return exact;
     const sound = this.#soundOf(word, scope);

@@ -13,6 +13,7 @@ import { talk } from '../results/talk.ts';
 describe('synonyms', () => {
   it('find the words of their groups, in older documents too', () => {
     talk(
+      '',
       `FT.SYNUPDATE i young boy → Unknown index name
        FT.CREATE i SCHEMA t TEXT u TEXT → OK
        FT.SYNDUMP i → {}

@@ -7,6 +7,7 @@ import { talk } from '../results/talk.ts';
 describe('PHONETIC', () => {
   it('finds words by their sounds, in the fields that have it', () => {
     talk(
+      '',
       `FT.CREATE i SCHEMA t TEXT PHONETIC dm:de → Matcher Format: PHONETIC takes dm:en, dm:fr, dm:pt or dm:es
        FT.CREATE i SCHEMA t TEXT PHONETIC dm:en SORTABLE u TEXT → OK
        HSET 1 t John\\x202015 → 1
