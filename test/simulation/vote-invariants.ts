@@ -5,7 +5,7 @@
  * It is held against what the members really sent, not against what the owner believes that they said. A member that
  * lacks space still agrees to writes that need none, such as EXPIRE, so only a veto counts as a no here.
  */
-import { isFieldNote, isOfTransaction, type SlaveId } from '../../src/common/ids.ts';
+import { ABANDONED, databaseOf, isFieldNote, isOfTransaction, type SlaveId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import type { Effect } from '../../src/redis/keyspace/entry.ts';
 import { isDecisionKey, isLockKey } from '../../src/redis/keyspace/locks/records.ts';
@@ -15,6 +15,9 @@ import { isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 
 const isSettling = ({ kind, key }: Effect): boolean =>
   isOfTransaction(key) && (kind === 'delete' || !(isLockKey(key) || isDecisionKey(key)));
+
+/** A paged value that is deleted, or has expired, leaves notes of its abandoned pages. */
+const putsValue = ({ kind, key }: Effect): boolean => kind === 'put' && databaseOf(key) !== ABANDONED;
 
 export class VoteInvariants {
   /** By partition, epoch and number: who has agreed. */
@@ -41,7 +44,7 @@ export class VoteInvariants {
       // Nobody votes on expiry. That of fields puts what is left of their hash, and moves or deletes its note.
       const mayBeExpiry = effects.some(({ key }) => isFieldNote(key));
       // No veto stops the steps that end a transaction (Y11). They delete a lock or a decision, or raise a bar.
-      if (effects.some(isSettling) || mayBeExpiry || !effects.some(({ kind }) => kind === 'put')) continue;
+      if (effects.some(isSettling) || mayBeExpiry || !effects.some(putsValue)) continue;
       const number = ballot?.number ?? 0;
       // The same step may have begun the next vote already.
       const isAgreed = [number, number - 1].some((one) => {

@@ -8,6 +8,8 @@ import { flag, list, number, oneOf, optional, record, text } from '../wire/shape
  * The most indexes that are listed; the rest are only counted. Each listed index costs four metric series per slave.
  */
 const LISTED_MAX = 100;
+/** Indexes of about the same size are listed by name, so that the slaves of a ring list the same ones. */
+const SIZE_STEP_BYTES = 1 << 20;
 const TEXT_BYTES_MAX = 80;
 /** The maximum length after escaping: up to four characters per byte, plus the hash that ends a truncated text. */
 const TEXT_LENGTH_MAX = 4 * TEXT_BYTES_MAX + 16;
@@ -56,7 +58,8 @@ export function indexSummaryOf(reports: readonly IndexReport[]): IndexSummary {
 const byUrgency = (a: IndexReport, b: IndexReport): number =>
   INDEX_STATES.indexOf(a.state) - INDEX_STATES.indexOf(b.state) ||
   Math.sign(b.failures) - Math.sign(a.failures) ||
-  b.bytes - a.bytes;
+  Math.floor(b.bytes / SIZE_STEP_BYTES) - Math.floor(a.bytes / SIZE_STEP_BYTES) ||
+  (a.name < b.name ? -1 : 1);
 
 /** Cuts the error at its colon: the rest may quote a document that a reader of the status has no right to see. */
 const published = ({ name, progress, lastFailure, ...figures }: IndexReport): IndexReport => ({

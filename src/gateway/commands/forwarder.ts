@@ -73,6 +73,9 @@ const NO_WATCHES: Job['watches'] = [];
 const hasNulls = ({ splits }: CommandSpec, { protocol }: Asker): boolean =>
   splits === 'mget' && protocol === 3;
 
+/** Whether the owner checks the user's rights to indexes for this command. */
+const isOfSearch = ({ name, group }: CommandSpec): boolean => group === 'search' || name === 'ft._addhash';
+
 export class Forwarder {
   /** Once this is set, commands are refused. */
   isStopping = false;
@@ -147,9 +150,9 @@ export class Forwarder {
    * Encodes a command for its slave. A search also names the user, since only the slave knows an index's keys for the
    * ACL check.
    */
-  encodedFor(connection: Asker, { shaped, group }: CommandSpec, request: Request): Request {
+  encodedFor(connection: Asker, spec: CommandSpec, request: Request): Request {
     const { args } = request;
-    if (group !== 'search') return shaped ? { args, raw: this.shaped(connection, args) } : request;
+    if (!isOfSearch(spec)) return spec.shaped ? { args, raw: this.shaped(connection, args) } : request;
     const as = inNameOf(connection.user, this.#deps.dispatcher.accounts.names);
     return { args, raw: this.shaped(connection, [...as, ...args]) };
   }
@@ -336,9 +339,7 @@ export class Forwarder {
     const job = step.kind === 'execute' ? this.#jobForExec(connection, step, named) : undefined;
     if (job !== undefined && 'spanned' in step)
       return this.#span(job, (wrap ?? AS_IT_IS.wrap)(connection.defer()));
-    const findsKeys = done.some(
-      ({ spec }) => isScript(spec) || spec.kind === 'ring' || spec.group === 'search',
-    );
+    const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring' || isOfSearch(spec));
     const as = findsKeys ? inNameOf(connection.user, this.#deps.dispatcher.accounts.names) : [];
     const encode =
       findsKeys || done.some(({ spec }) => spec.shaped)

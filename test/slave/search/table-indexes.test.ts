@@ -134,6 +134,25 @@ describe('SKIPINITIALSCAN', () => {
       expect(slave.say('EXISTS d:old')[0]).to.include('1');
     });
 
+  it('spares the older keys if the drop itself has the index built anew', () => {
+    for (let writes = 1; writes <= 5; writes += 1) {
+      const small = new SearchingSlave({
+        sliceSteps: Infinity,
+        indexMemoryBytes: 100_000,
+        recordBytes: 1 << 20,
+      });
+      small.state.host.limits.search.garbageBytes = 1 << 18;
+      small.write('HSET d:old t a');
+      small.write('FT.CREATE i PREFIX 1 d: SKIPINITIALSCAN SCHEMA t TEXT');
+      for (let round = 0; round < writes; round += 1) {
+        small.say('FT.SEARCH i * LIMIT 0 0');
+        small.write(`HSET d:new t ${Array.from({ length: 300 }, (_, at) => `w${round}x${at}`).join()}`);
+      }
+      small.say('FT.DROPINDEX i DD');
+      expect(small.say('KEYS d:*')[0], `${writes} writes`).to.include('d:old');
+    }
+  });
+
   it('hides no key from KEYS, and is in no backup', () => {
     slave.write(CREATE);
     expect(keysFoundAt(slave)).to.deep.equal([]);

@@ -219,6 +219,9 @@ describe('search in a ring', function () {
     const replies = await Promise.all(lines.map((line) => say(line, adder)));
     expect(replies.slice(7)).to.deep.equal(['OK', 'error: Document already exists', 'NOADD', 'OK']);
     expect(await say('FT.ADD a other 1 FIELDS count 1', adder)).to.include('NOPERM');
+    await say('ACL SETUSER other on >secret ~* +@all -ft.add');
+    const other = connect(cluster.ports, { username: 'other', password: 'secret' });
+    expect(await say('FT._ADDHASH a:1 0 1 REPLACE FIELDS count 0', other)).to.include('NOPERM');
     expect(await say('FT.SEARCH a @n:[9,10] WITHPAYLOADS')).to.deep.equal([1, 'a:2', 'p2', ['count', '10']]);
     expect(await say('FT.EXPLAIN a *')).to.equal('<WILDCARD>\n');
   });

@@ -81,6 +81,8 @@ function dropWithDocuments(call: Call, target: Target): Reply {
   if (step !== undefined && step.progress !== '' && step.progress !== version) throw CHANGED;
   const builder = builderOf(call, target);
   if (!(builder instanceof SnapshotBuilder)) return builder;
+  // Catching up may have built the index anew.
+  checkSparesOlderKeys(target);
   function* query(snapshot: Snapshot): Work<Reply> {
     return (yield* deleteBatch(call, snapshot)) ? dropSchema(call, target) : interimReply('work', version);
   }

@@ -7,6 +7,7 @@ import { draw } from '../../../common/memory/drawing.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Members, OK } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
+import { totalLength } from '../../../common/util/slices.ts';
 import { tooEarly } from '../../keyspace/command-error.ts';
 import { aliasKeyOf, catalogOf, commandsIn, schemaKeyOf, isSchemaKey, nameIn, store } from '../catalog.ts';
 import { type IndexSchema, fieldNamed, isOfRedis8, isPhonetic } from '../schema/index-schema.ts';
@@ -29,7 +30,7 @@ const CREATED_MAX = 1_024;
 const EXISTS = searchError('Index already exists');
 
 /** How much more memory a dictionary of short words takes when each is a Buffer. */
-const DECODED_FACTOR = 8;
+const DECODED_FACTOR = 12;
 
 const ALL_KEYS = { prefixes: [''] };
 
@@ -149,6 +150,6 @@ export const ftList: SearchCommand = (call) => {
 export const ftCatalog: SearchCommand = (call) => {
   checkAccess(call, ALL_KEYS, 'read');
   const records = catalogOf(call.writeSet.partitionKeys());
-  for (const [, { value }] of records) draw(0, DECODED_FACTOR * value.length);
+  draw(0, DECODED_FACTOR * totalLength(Array.from(records, ([, { value }]) => value)));
   return commandsIn(records);
 };
