@@ -109,36 +109,6 @@ describe('search in a ring', function () {
     }
   });
 
-  it('does so after a backup, a flush and a restore', async () => {
-    const file = join(cluster.dir, 'all.rdb');
-    await client('backup', file);
-    expect([await say('FLUSHALL'), await say('FT._LIST')]).to.deep.equal(['OK', []]);
-    await client('restore', file);
-    await expectEqualAnswers(QUERIES / 5);
-  });
-
-  it('does so after one Redis has moved into the ring, with a change on the way', async () => {
-    await say('FLUSHALL');
-    const moving = [
-      '--connect',
-      `${single.host}:${single.port}`,
-      'move-out',
-      '--dir',
-      join(cluster.dir, 'spool'),
-    ];
-    const mover = new Program('piazza-client', [...moving, '--to', `redis://${HOST}:${cluster.ports.port}`]);
-    try {
-      await mover.line('caught up');
-      await say('FT.ALIASADD moved h', connect(single));
-      const cutOver = new Program('piazza-client', [...moving, '--cut-over', '--pause', '30']);
-      expect((await cutOver.ended).status, cutOver.tail).to.equal(0);
-    } finally {
-      await mover.kill();
-    }
-    expect(await say('FT.SEARCH moved * LIMIT 0 0')).to.deep.equal([DOCUMENTS]);
-    await expectEqualAnswers(QUERIES / 5);
-  });
-
   it('has the synonyms, sounds and corrections of one Redis', async () => {
     const texts = ['john car', 'jon auto', 'joan cart', '我们喜欢北京', 'card car', 'care'];
     const filling = [
@@ -166,6 +136,38 @@ describe('search in a ring', function () {
           .and.not.include('error');
       }
     }
+  });
+
+  it('answers as one Redis does after a backup, a flush and a restore', async () => {
+    const file = join(cluster.dir, 'all.rdb');
+    await client('backup', file);
+    expect([await say('FLUSHALL'), await say('FT._LIST')]).to.deep.equal(['OK', []]);
+    await client('restore', file);
+    await expectEqualAnswers(QUERIES / 5);
+  });
+
+  it('does so after one Redis has moved into the ring, with a change on the way', async () => {
+    await say('FLUSHALL');
+    const moving = [
+      '--connect',
+      `${single.host}:${single.port}`,
+      'move-out',
+      '--dir',
+      join(cluster.dir, 'spool'),
+    ];
+    const mover = new Program('piazza-client', [...moving, '--to', `redis://${HOST}:${cluster.ports.port}`]);
+    try {
+      await mover.line('caught up');
+      await say('FT.ALIASADD moved h', connect(single));
+      const cutOver = new Program('piazza-client', [...moving, '--cut-over', '--pause', '30']);
+      expect((await cutOver.ended).status, cutOver.tail).to.equal(0);
+    } finally {
+      await mover.kill();
+    }
+    expect(await say('FT.SEARCH moved * LIMIT 0 0')).to.deep.equal([DOCUMENTS]);
+    expect(await say('FT.DICTDUMP slang')).to.deep.equal(['carp', 'carz']);
+    expect(await say('FT.SYNDUMP w')).to.deep.equal(['car', ['1'], 'auto', ['1']]);
+    await expectEqualAnswers(QUERIES / 5);
   });
 
   it('takes its commands from piazza-client', async () => {
