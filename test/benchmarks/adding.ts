@@ -23,11 +23,12 @@ const { values } = parseArgs({
 });
 
 const CLIENTS = 50;
-/** So many items change every page of a large filter, but so would far fewer. */
-const FILLED_AT_ONCE = 50_000;
+const FILLED_AT_ONCE = 2_000;
 const COUNT = Number(values.count);
 
 interface Work {
+  /** The most elements that the key is filled with. */
+  readonly filledMax?: number;
   creationOf?(size: number): string;
   /** The command that adds many elements, and the one that adds one. */
   readonly names: readonly [many: readonly string[], one: readonly string[]];
@@ -47,7 +48,9 @@ const WORKS: Readonly<Record<string, Work>> = {
     names: [['TS.MADD'], ['TS.ADD']],
     argsOf: (number) => ['series', `${number}`, `${number % 97}`],
   },
+  // A filter has all its blocks long before it has all its items, which would take most of an hour.
   filter: {
+    filledMax: 200_000,
     creationOf: (size) => `BF.RESERVE filter 0.01 ${2 * size}`,
     names: [
       ['BF.MADD', 'filter'],
@@ -64,8 +67,9 @@ async function fill(key: string, size: number): Promise<void> {
   const work = WORKS[key];
   await side.ask(`DEL ${key}`);
   if (work.creationOf !== undefined) await side.ask(work.creationOf(size));
-  for (let first = 0; first < size; first += FILLED_AT_ONCE) {
-    const args = times(Math.min(FILLED_AT_ONCE, size - first), (at) => work.argsOf(first + at));
+  const end = Math.min(size, work.filledMax ?? size);
+  for (let first = 0; first < end; first += FILLED_AT_ONCE) {
+    const args = times(Math.min(FILLED_AT_ONCE, end - first), (at) => work.argsOf(first + at));
     await side.ask(encodeCommand([...work.names[0], ...args.flat()]));
   }
 }

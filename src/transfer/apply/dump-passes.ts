@@ -7,12 +7,14 @@ import { invariant } from '../../common/invariant.ts';
 import { type Sharding, slotOfKey } from '../../common/slot.ts';
 import { commandOf } from '../../redis/commands/registry.ts';
 import type { Part } from '../../redis/commands/part.ts';
+import { TYPE_NAME as VECTOR_SET } from '../../redis/datatypes/vector-set/layout.ts';
 import { DumpError } from '../../redis/rdb/dump-error.ts';
 import type { DumpReader, DumpRecord } from '../../redis/dumps/reader.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { DumpedLibraries } from '../cluster/dumped-libraries.ts';
 import { BAD_LIBRARY, type Kind, misfitOf, UnsupportedData, MISSING } from '../unsupported-data.ts';
 import type { Args } from '../../client/args.ts';
+import { vectorSetsNeedScan } from '../psync/restart.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { ApplyError } from './apply-error.ts';
 import { offsetAt } from './positions.ts';
@@ -53,11 +55,18 @@ export class DumpPass {
   /**
    * Returns an error if Piazza cannot hold everything in the dump.
    *
-   * @throws ApplyError if the dump is damaged.
+   * @throws ApplyError if the dump is damaged, or RestartError if the move must go by scan.
    */
   async check(): Promise<ApplyError | undefined> {
     await this.#read((records) => {
-      for (const record of records) if (record.goesOn !== true && this.#isWanted(record)) this.#fits(record);
+      for (const record of records)
+        if (
+          record.goesOn !== true &&
+          this.#isWanted(record) &&
+          this.#fits(record) &&
+          record.type === VECTOR_SET
+        )
+          throw vectorSetsNeedScan();
     });
     if (this.#unsupported.count > 0) return this.#unfit();
     const obstacle = obstacleIn(this.#catalog, this.#deps.lacksSearch);

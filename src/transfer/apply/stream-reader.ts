@@ -20,6 +20,7 @@ import { commandOf, runOf } from '../../redis/commands/registry.ts';
 import { requestLimits, RequestParser } from '../../redis/resp/request.ts';
 import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import { isSwapdb } from '../../redis/commands/generic/swap.ts';
+import { vectorSetsNeedScan } from '../psync/restart.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { ApplyError, commandText, nameText } from './apply-error.ts';
 import { decided, PASSED_OVER } from './unconditional.ts';
@@ -212,6 +213,7 @@ export class ReplicationStreamReader {
   #onWrite(name: string, args: readonly Buffer[]): Pause | undefined {
     const spec = commandOf(args[0] ?? EMPTY);
     if (spec !== undefined && isScript(spec)) throw new ApplyError(VERBATIM_SCRIPTS);
+    if (name === 'vadd' && !this.#routing.isSkipped(key(args[1] ?? EMPTY))) throw vectorSetsNeedScan();
     this.counts.commands += 1;
     const checked = checkCommand(args);
     if (checked instanceof Failure || spec === undefined || runOf(spec) === undefined)

@@ -1,6 +1,6 @@
 /**
- * Compares two search catalogs (indexes, aliases, dictionaries and settings), and generates the commands that turn one into the
- * other. These commands never delete documents.
+ * Compares two search catalogs (indexes, aliases, dictionaries and settings), and generates the commands that turn one
+ * into the other. These commands never delete documents.
  */
 import { quoted } from '../../common/text/quoted.ts';
 import { type CatalogItem, fieldOf, isDictionary, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
@@ -24,7 +24,10 @@ export const byTitle = (items: Items): ReadonlyMap<string, CatalogItem> =>
 /** Of several items with one title, keeps the last. The items of dictionaries all stay. */
 export const distinct = (items: Items): Items => [...byTitle(items).values(), ...items.filter(isDictionary)];
 
-/** Items are equal if FT.INFO and FT.SYNDUMP could not tell them apart. An index whose definition is not shown is compared by its name. */
+/**
+ * Items are equal if FT.INFO and FT.SYNDUMP could not tell them apart. An index whose definition is not shown is
+ * compared by its name.
+ */
 export function areEqual(one: CatalogItem, other: CatalogItem | undefined): boolean {
   if (other === undefined) return false;
   return one === other || isUnread(one) || isUnread(other) || shownOf(one).equals(shownOf(other));
@@ -41,6 +44,7 @@ function shownOf(item: CatalogItem): Buffer {
     command: argsOf({
       ...schema,
       options,
+      initialScan: undefined,
       synonyms: sortedSynonyms(schema.synonyms),
       fields: schema.fields.map(shownField),
     }),

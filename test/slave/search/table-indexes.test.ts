@@ -130,7 +130,6 @@ describe('SKIPINITIALSCAN', () => {
     it(`refuses that drop after ${lines.join('; ')}`, () => {
       slave.write(...lines);
       expect(slave.say('FT.DROPINDEX i DD')[0]).to.include('may also have older keys');
-      expect(slave.say('FT._CATALOG')[0]).not.to.include('SCAN');
       expect(slave.say('EXISTS d:old')[0]).to.include('1');
     });
 
@@ -153,10 +152,15 @@ describe('SKIPINITIALSCAN', () => {
     }
   });
 
-  it('hides no key from KEYS, and is in no backup', () => {
+  it('hides no key from KEYS, and a restored index has all keys, but spares them', () => {
     slave.write(CREATE);
     expect(keysFoundAt(slave)).to.deep.equal([]);
     expect(slave.say('KEYS d:*')[0]).to.include('d:old');
-    expect(slave.say('FT._CATALOG')[0]).not.to.include('SKIPINITIALSCAN');
+    const [saved] = slave.say('FT._CATALOG');
+    expect(saved).to.include('__UNWANTED_SCAN__').and.not.include('SKIPINITIALSCAN');
+    slave.write('FT.DROPINDEX i');
+    slave.write(CREATE.replace('PREFIX 1 d: SKIPINITIALSCAN', '__UNWANTED_SCAN__ PREFIX 1 d:'));
+    expect(keysFoundAt(slave)).to.deep.equal(['d:old']);
+    expect(slave.say('FT.DROPINDEX i DD')[0]).to.include('may also have older keys');
   });
 });

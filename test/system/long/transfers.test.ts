@@ -102,3 +102,27 @@ for (const server of [redis7(), redis8(), valkey9()])
       expect(err).to.equal(`compared ${KEYS} keys: ${KEYS} differ\n`);
     });
   });
+
+describeWith(
+  redis8(),
+  'a move of vector sets, whose changed members Redis does not replicate',
+  function (program) {
+    this.timeout(120_000);
+    const move = new MoveFixture(4);
+
+    for (const isInDump of [true, false])
+      it(`goes by scan if the set is ${isInDump ? 'in the dump' : 'created later'}`, async () => {
+        const old = await move.startOld({ program });
+        const add = (x: number) => old.first.call('VADD', 'v', 'VALUES', 2, x, 1, 'a', 'NOQUANT');
+        if (isInDump) await add(1);
+        const mover = move.start(...old.optionsAs('from'));
+        await untilCaughtUp(mover);
+        await add(2);
+        await until('the move scans', () => mover.lines.join().includes('moving by scan instead'));
+        await add(3);
+        await until('the change is copied', async () =>
+          String(await move.piazza.call('VEMB', 'v', 'a')).startsWith('3'),
+        );
+      });
+  },
+);

@@ -67,7 +67,7 @@ export const argsOf = (schema: IndexSchema): Buffer[] =>
  * FT.ALTER begins instead, and each group of synonyms gets an FT.SYNUPDATE.
  */
 export function portableCommandsOf(schema: IndexSchema): Buffer[][] {
-  const commands = [[[...headOf({ ...schema, synonyms: undefined }), 'SCHEMA']]];
+  const commands = [[[...headOf({ ...schema, synonyms: undefined, initialScan: undefined }), 'SCHEMA']]];
   for (const field of schema.fields) {
     if (field.place > 0 && isKeyword(field.identifier))
       commands.push([['FT.ALTER', schema.name, 'SCHEMA', 'ADD']]);
@@ -92,11 +92,11 @@ export const withSynonyms = (command: readonly Buffer[], synonyms: Synonyms | un
 export const withoutSynonyms = (command: readonly Buffer[]): readonly Buffer[] =>
   hasSynonyms(command) ? command.toSpliced(2, 2) : command;
 
-/** `command` must come from `argsOf`. An index that is restored or moved indexes all documents. */
+/** `command` must come from `argsOf`. An index that is restored or moved gets all documents, but still spares them in a drop. */
 export function withInitialScan(command: readonly Buffer[]): readonly Buffer[] {
   const at = hasSynonyms(command) ? 4 : 2;
-  const option = command[at]?.toString('latin1');
-  return Object.values(SCAN_OPTIONS).some((one) => one === option) ? command.toSpliced(at, 1) : command;
+  const isSkipped = command[at]?.toString('latin1') === SKIP_SCAN;
+  return isSkipped ? command.with(at, Buffer.from(SCAN_OPTIONS.unwanted)) : command;
 }
 
 function headOf(schema: IndexSchema): Arg[] {
