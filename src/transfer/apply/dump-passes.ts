@@ -14,7 +14,6 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { DumpedLibraries } from '../cluster/dumped-libraries.ts';
 import { BAD_LIBRARY, type Kind, misfitOf, UnsupportedData, MISSING } from '../unsupported-data.ts';
 import type { Args } from '../../client/args.ts';
-import { vectorSetsNeedScan } from '../psync/restart.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { ApplyError } from './apply-error.ts';
 import { offsetAt } from './positions.ts';
@@ -22,6 +21,7 @@ import { SlotOrder } from './slot-order.ts';
 import type { BatchSender } from './batch-sender.ts';
 import { commandsOf } from './record-commands.ts';
 import type { SpoolReader } from './spool-reader.ts';
+import { VECTOR_SETS_NEED_SCAN } from './vector-sets.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped, obstacleIn } from '../indexes/compatibility.ts';
 
@@ -55,7 +55,7 @@ export class DumpPass {
   /**
    * Returns an error if Piazza cannot hold everything in the dump.
    *
-   * @throws ApplyError if the dump is damaged, or RestartError if the move must go by scan.
+   * @throws ApplyError if the dump is damaged, or has a vector set.
    */
   async check(): Promise<ApplyError | undefined> {
     await this.#read((records) => {
@@ -66,7 +66,7 @@ export class DumpPass {
           this.#fits(record) &&
           record.type === VECTOR_SET
         )
-          throw vectorSetsNeedScan();
+          throw new ApplyError(VECTOR_SETS_NEED_SCAN);
     });
     if (this.#unsupported.count > 0) return this.#unfit();
     const obstacle = obstacleIn(this.#catalog, this.#deps.lacksSearch);

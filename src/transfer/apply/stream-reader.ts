@@ -20,7 +20,6 @@ import { commandOf, runOf } from '../../redis/commands/registry.ts';
 import { requestLimits, RequestParser } from '../../redis/resp/request.ts';
 import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import { isSwapdb } from '../../redis/commands/generic/swap.ts';
-import { vectorSetsNeedScan } from '../psync/restart.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { ApplyError, commandText, nameText } from './apply-error.ts';
 import { decided, PASSED_OVER } from './unconditional.ts';
@@ -29,6 +28,7 @@ import type { Batch, PartitionQueues } from './partition-queues.ts';
 import { offsetAt, positionInStream, type ResumePoint } from './positions.ts';
 import { isDivisible, type Routes, routesOf, type Routing, writtenKeysOf } from './routing.ts';
 import type { StaleKeys } from './stale-keys.ts';
+import { VECTOR_SETS_NEED_SCAN, writesVectorSet } from './vector-sets.ts';
 import { SKIP_ADVICE } from '../indexes/compatibility.ts';
 import { isOnIndex, translated, type IndexRouting } from '../indexes/logged-commands.ts';
 import { partitionOfKey } from '../../common/slot.ts';
@@ -213,7 +213,8 @@ export class ReplicationStreamReader {
   #onWrite(name: string, args: readonly Buffer[]): Pause | undefined {
     const spec = commandOf(args[0] ?? EMPTY);
     if (spec !== undefined && isScript(spec)) throw new ApplyError(VERBATIM_SCRIPTS);
-    if (name === 'vadd' && !this.#routing.isSkipped(key(args[1] ?? EMPTY))) throw vectorSetsNeedScan();
+    if (writesVectorSet(name, args) && !this.#routing.isSkipped(key(args[1] ?? EMPTY)))
+      throw new ApplyError(VECTOR_SETS_NEED_SCAN);
     this.counts.commands += 1;
     const checked = checkCommand(args);
     if (checked instanceof Failure || spec === undefined || runOf(spec) === undefined)

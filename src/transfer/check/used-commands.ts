@@ -14,10 +14,11 @@ const PREFIX = 'cmdstat_';
 /** Commands that replicas and moves send, rather than applications. */
 const NOT_OF_APPLICATIONS = new Set(['psync', 'sync', 'replconf', 'piazza', 'ft.aliaslist']);
 
-const HIDDEN_DICTIONARIES: CheckFinding = {
-  severity: 'warning',
-  text: 'Redis cannot list the dictionaries of FT.DICTADD: after a move by scan, add them again',
-};
+/** The commands whose data one way of moving cannot carry. */
+const WARNINGS: ReadonlyMap<string, string> = new Map([
+  ['ft.dictadd', 'Redis cannot list the dictionaries of FT.DICTADD: after a move by scan, add them again'],
+  ['vadd', 'vector sets move only with --by scan'],
+]);
 
 export type Calls = readonly (readonly [name: string, calls: number])[];
 
@@ -32,7 +33,9 @@ export function commandFindings(
   const takesAnyKeys = versionHas(featureVersionOf(status), 'cross-partition-transactions');
   return [
     ...lackingFindings(lacking),
-    ...(used.some(([name]) => name === 'ft.dictadd') ? [HIDDEN_DICTIONARIES] : []),
+    ...used
+      .flatMap(([name]) => WARNINGS.get(name) ?? [])
+      .map((text) => ({ severity: 'warning', text }) as const),
     ...(status.partitions > 1 ? ringFindings(callsAt(alone), takesAnyKeys) : []),
   ];
 }

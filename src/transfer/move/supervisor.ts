@@ -11,6 +11,7 @@ import { cutOver, notCutOver } from './cut-over.ts';
 import type { ControlSocket } from './control-socket.ts';
 import type { MovePlan } from './plan.ts';
 import type { Reporter } from './reporter.ts';
+import { RestartError } from '../psync/restart.ts';
 import { controllerWithin, firstOf } from '../tasks.ts';
 
 export interface SupervisorDeps {
@@ -42,8 +43,9 @@ export async function supervise(
     ]);
   } catch (error) {
     // Once the cut-over is committed, the target refuses further migrated writes. That error is expected, and ignored.
+    // Nor may the move begin anew.
     const mayBeCommitted = end.outcome === 'cut-over' || end.outcome instanceof UnknownCommitError;
-    if (!mayBeCommitted || !(error instanceof PiazzaError)) throw error;
+    if (!mayBeCommitted || !(error instanceof PiazzaError || error instanceof RestartError)) throw error;
   }
   if (end.outcome instanceof UnknownCommitError) throw end.outcome;
   return end.outcome;

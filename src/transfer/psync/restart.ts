@@ -3,7 +3,7 @@
  */
 export class RestartError extends Error {
   override readonly name = 'RestartError';
-  /** Set if the source does not allow PSYNC, or it would miss writes, so that the next attempt must scan its keys instead. */
+  /** Set if the source does not allow PSYNC, so that the next attempt must scan its keys instead. */
   readonly needsScan: boolean;
 
   constructor(why: string, needsScan = false) {
@@ -11,7 +11,3 @@ export class RestartError extends Error {
     this.needsScan = needsScan;
   }
 }
-
-/** Redis 8.8 does not replicate a VADD that changes a member, but it reports the key to `CLIENT TRACKING`. */
-export const vectorSetsNeedScan = (): RestartError =>
-  new RestartError('the source has vector sets, and Redis does not replicate all their changes', true);

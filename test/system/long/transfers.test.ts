@@ -110,15 +110,19 @@ describeWith(
     this.timeout(120_000);
     const move = new MoveFixture(4);
 
-    for (const isInDump of [true, false])
-      it(`goes by scan if the set is ${isInDump ? 'in the dump' : 'created later'}`, async () => {
+    for (const way of ['in the dump', 'added later', 'restored later'])
+      it(`stops at a set that is ${way}, and goes on by scan`, async () => {
         const old = await move.startOld({ program });
         const add = (x: number) => old.first.call('VADD', 'v', 'VALUES', 2, x, 1, 'a', 'NOQUANT');
-        if (isInDump) await add(1);
+        await add(1);
+        const payload = await old.first.dumpBuffer('v');
+        if (way !== 'in the dump') await old.first.del('v');
         const mover = move.start(...old.optionsAs('from'));
-        await untilCaughtUp(mover);
-        await add(2);
-        await until('the move scans', () => mover.lines.join().includes('moving by scan instead'));
+        if (way !== 'in the dump') await untilCaughtUp(mover);
+        await (way === 'restored later' ? old.first.restore('v', 0, payload) : add(2));
+        expect((await mover.ended).status).to.equal(1);
+        expect(mover.tail).to.include('use --by scan');
+        await untilCaughtUp(move.start(...old.optionsAs('from'), '--by', 'scan'));
         await add(3);
         await until('the change is copied', async () =>
           String(await move.piazza.call('VEMB', 'v', 'a')).startsWith('3'),
