@@ -184,6 +184,7 @@ export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?:
     ['NOAUTH NOPERM NOPERM internal'],
   ),
   ...each<[string]>('unwatch block unblock delivered unblockall served', ['NOAUTH NOPERM NOPERM internal']),
+  ...each<[string]>('indexes dictionary searchpart droppart flushindexes', ['NOAUTH NOPERM NOPERM internal']),
   // It comes last, since it would keep the others from raising the rights.
   ...each<[string]>('visitor', ['in in in in']),
 ]);
