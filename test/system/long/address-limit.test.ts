@@ -18,7 +18,9 @@ describe('a server whose address space is limited', () => {
     if (process.platform !== 'linux') this.skip();
     const dir = mkdtempSync(join(tmpdir(), 'piazza-address-limit-'));
     const port = await freePort();
-    const args = [programFile('piazza-server'), '--dir', dir, '--bind', '127.0.0.1', '--port', `${port}`];
+    // The default port of the Sentinel may be among those that the system gives to outgoing connections.
+    const ports = ['--port', `${port}`, '--sentinel-port', '0'];
+    const args = [programFile('piazza-server'), '--dir', dir, '--bind', '127.0.0.1', ...ports];
     const server = spawn('sh', ['-c', `ulimit -v ${LIMIT_KIB}; exec "$0" "$@"`, process.execPath, ...args]);
     const ended = once(server, 'exit');
     let said = '';

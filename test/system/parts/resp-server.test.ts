@@ -416,6 +416,7 @@ for (const kind of SOCKETS)
       expect(connection?.lastActiveAtMs).to.be.at.most(Date.now() + 1);
       expect(scene.server.traffic).to.deep.equal({
         read: '*2\r\n$4\r\nECHO\r\n$1\r\na\r\n'.length,
+        reads: 1,
         written: 7,
       });
     });
