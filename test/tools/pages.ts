@@ -9,6 +9,17 @@ import { faults } from '../../src/common/fault.ts';
 import { isForClients, piazzaSubcommands, usageOf } from '../../src/redis/resp/piazza/subcommands.ts';
 import { commandRows, differenceRows } from './compatibility.ts';
 import { configPage } from './config-docs.ts';
+import {
+  commandLimits,
+  crossPartitionLimits,
+  replyLimits,
+  scriptLimits,
+  valueLimits,
+} from './limits/commands.ts';
+import { jsonLimits, otherTypeLimits } from './limits/datatypes.ts';
+import { indexLimits, queryLimits } from './limits/search.ts';
+import { clusterRows, connectionLimits, memoryLimits } from './limits/servers.ts';
+import { limitRows } from './limits/table.ts';
 
 interface Page {
   readonly path: string;
@@ -48,6 +59,20 @@ export const pages: readonly Page[] = [
   }),
   { path: 'docs/settings.md', text: configPage },
   pageWithTables('docs/guarantees.md', { errors: errorRows }),
+  pageWithTables('docs/limits.md', {
+    values: () => limitRows(valueLimits),
+    commands: () => limitRows(commandLimits),
+    replies: () => limitRows(replyLimits),
+    scripts: () => limitRows(scriptLimits),
+    partitions: () => limitRows(crossPartitionLimits),
+    json: () => limitRows(jsonLimits),
+    types: () => limitRows(otherTypeLimits),
+    indexes: () => limitRows(indexLimits),
+    queries: () => limitRows(queryLimits),
+    connections: () => limitRows(connectionLimits),
+    memory: () => limitRows(memoryLimits),
+    cluster: clusterRows,
+  }),
 ];
 
 /** A page that is written by hand, but for these tables. Each stands between two comments, the first of which names it. */

@@ -14,7 +14,7 @@ import { deadlineFrom, isOutcome, isPastDeadline, type Procedure, type StepResul
 import { mayBlock, trace, type Txn } from './txn.ts';
 
 /** A script that fails on a missing value finds only one undeclared key in each attempt. */
-const DISCOVERIES_MAX = 128;
+export const DISCOVERIES_MAX = 128;
 
 /** The host changes with each value that is too large, and the limit for one copy rises by this factor. */
 const COPY_GROWTH = 4;

@@ -68,7 +68,7 @@ const TTL_MS_PER_KEY = 0.1;
 const HOLDING_SHARE = 2 / 3;
 
 /** The copies of a reply that exist while a gateway receives and joins its parts. */
-const REPLY_COPIES = 3;
+export const REPLY_COPIES = 3;
 
 /** A trace has room for 64 marks. */
 const MARKS_MAX = 60;

@@ -16,7 +16,7 @@ import { isKeyword } from '../resp/parse/keyword.ts';
 export const WILD_PLACES_MAX = 512;
 
 /** The maximum length of a pattern. Compiling it can take a hundred times as much memory. */
-const PATTERN_BYTES_MAX = 1 << 20;
+export const PATTERN_BYTES_MAX = 1 << 20;
 
 type Finder = (args: readonly Buffer[]) => readonly Buffer[];
 

@@ -11,7 +11,7 @@ import type { Items } from '../keyspace/pages/items.ts';
 import { CommandError } from '../keyspace/command-error.ts';
 
 /** The maximum number of elements in a reply that allows repeats. Each element can be large. */
-const REPEATED_MAX = 1 << 20;
+export const REPEATED_MAX = 1 << 20;
 
 /** The error for a count that overflows 64 bits when it is doubled for WITHVALUES or WITHSCORES. */
 export const outOfRange = new Failure('ERR value is out of range');

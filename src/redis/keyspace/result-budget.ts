@@ -7,7 +7,7 @@ import { CommandError } from './command-error.ts';
 export const replyBytesMax = (): number => scaledToMemory(512 << 20);
 
 /** The overhead that is counted for each element, which is also an object in memory. */
-const ELEMENT_BYTES = 64;
+export const ELEMENT_BYTES = 64;
 
 export const REPLY_TOO_LONG = new CommandError(
   fault(

@@ -50,8 +50,8 @@ export const NAME_BYTES_MAX = 1_000;
  * schemas parsed, with an empty index for each field. That does not count towards --index-memory, so on a small
  * server the catalog is limited to a share of the memory.
  */
-const WEIGHT_MAX = 32 << 20;
-const BYTES_A_WEIGHT = 8;
+export const WEIGHT_MAX = 32 << 20;
+export const BYTES_A_WEIGHT = 8;
 const RECORD_WEIGHT = 1_024;
 const FIELD_WEIGHT = 256;
 /** The part of a dictionary is kept only as bytes. */

@@ -26,7 +26,7 @@ const SIZING_PRESET: Sizing = { errorRate: 0.01, capacity: 100, expansion: 2, is
 
 /** A higher error rate is lowered to this one. */
 const ERROR_RATE_MAX = 0.25;
-const CAPACITY_MAX = 2 ** 30;
+export const CAPACITY_MAX = 2 ** 30;
 const EXPANSION_MAX = 32_768;
 
 const RESERVE_ARGS_MAX = 7;

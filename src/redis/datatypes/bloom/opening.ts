@@ -17,7 +17,7 @@ export const TOO_LARGE = new CommandError(
 /**
  * An item takes up to some hundred microseconds in a filter that has often scaled, and other clients wait meanwhile.
  */
-const ITEMS_MAX = 65_536;
+export const ITEMS_MAX = 65_536;
 
 const TOO_MANY = new CommandError(fault('LIMIT', 'a command on a Bloom filter takes at most 65,536 items'));
 

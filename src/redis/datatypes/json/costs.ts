@@ -13,8 +13,8 @@ import { limit } from './errors.ts';
 const STEPS_BETWEEN_LOOKS = 256;
 export const BYTES_A_STEP = 1_024;
 
-const MATCHES_MAX = 1 << 22;
-const BYTES_MAX = 2 ** 30;
+export const MATCHES_MAX = 1 << 22;
+export const BYTES_MAX = 2 ** 30;
 
 const NODE_BYTES = 100;
 const MAP_ENTRY_BYTES = 64;

@@ -23,13 +23,13 @@ import { Stream } from './stream.ts';
  * The limit on what one XREADGROUP reads from a stream; one entry is always allowed. The limit is low because each
  * delivery is stored, and so is the reply.
  */
-const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
+export const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
 
 /**
  * The limits for the next stream of an XREAD. XREAD writes nothing, so its streams share a higher limit, and each gets
  * at least `READ_MAX`.
  */
-function roomLeft(entries: number, { bytes }: ResultBudget): typeof READ_MAX {
+export function roomLeft(entries: number, { bytes }: ResultBudget): typeof READ_MAX {
   return {
     elements: Math.max(READ_MAX.elements, scaledToMemory(1 << 20) - entries),
     bytes: Math.max(READ_MAX.bytes, scaledToMemory(128 << 20) - bytes),

@@ -13,8 +13,8 @@ import { dictionaryAt } from './suggestion-dictionary.ts';
 
 /** These limits are those of RediSearch. */
 const GET_ARGS_MAX = 10;
-const PREFIX_BYTES_MAX = 199;
-const PREFIX_CHARACTERS_MAX = 99;
+export const PREFIX_BYTES_MAX = 199;
+export const PREFIX_CHARACTERS_MAX = 99;
 
 const COUNT_PRESET = 5;
 

@@ -38,7 +38,7 @@ export const DIMENSIONS_MAX = 65_536;
 export const LINKS = { least: 4, usual: 16, most: 4_096 } as const;
 
 /** The limit for the entries of a projection matrix. Each is a multiplication in VADD, and four bytes in a dump. */
-const PROJECTION_ENTRIES_MAX = 2 ** 24;
+export const PROJECTION_ENTRIES_MAX = 2 ** 24;
 
 const HEADER_BYTES = 11;
 

@@ -110,7 +110,7 @@ const STEPS_MAX = 100_000_000;
 /** A script is translated at this run. Translating it takes about as long as running all of it so many times. */
 const HOT_RUN = 100;
 
-const BYTES_MAX = 256 << 20;
+export const BYTES_MAX = 256 << 20;
 const STRING_BYTES_MAX = withSpare(VALUE_BYTES_MAX);
 
 /** How much a script may allocate before the heap is measured. Few scripts reach this. */

@@ -38,10 +38,10 @@ export type Policy = 'append' | 'replace' | 'flush';
  * Servers of all versions accept a text of this length.
  */
 export const LIBRARIES_BYTES_MAX = 8 << 20;
-const FUNCTIONS_MAX = 100_000;
+export const FUNCTIONS_MAX = 100_000;
 
 /** Limited because each change stores and sends all libraries, so loading them one by one takes quadratic time. */
-const LIBRARIES_MAX = 1_000;
+export const LIBRARIES_MAX = 1_000;
 
 /** The heap that a byte of ordinary code takes when it is compiled. */
 const COMPILED_BYTES_A_BYTE = 30;

@@ -33,7 +33,7 @@ interface Known extends CachedScript {
 /** The memory limit for compiled scripts and texts from `EVAL` together. */
 const BYTES_MAX = 64 << 20;
 
-const LOADED_BYTES_MAX = 512 << 20;
+export const LOADED_BYTES_MAX = 512 << 20;
 
 /** The fixed overhead of storing or sending a script's source. */
 const TEXT_BYTES = 256;

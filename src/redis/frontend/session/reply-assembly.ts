@@ -13,7 +13,7 @@ import type { Ticket } from '../../resp/reply-queue.ts';
 import { JoinedLists } from '../../resp/joined-lists.ts';
 
 /** The memory limit for all replies that are being gathered. */
-const BYTES_MAX = 512 << 20;
+export const BYTES_MAX = 512 << 20;
 
 const SHARE = `large replies take at most 512 MiB together ${OR_LESS}: read this collection in parts`;
 const tooLarge = fault('LIMIT', SHARE);

@@ -5,7 +5,7 @@ import { KeyMap } from '../../../common/util/key-map.ts';
 import { TRACKED_MAX } from '../../settings/tuning.ts';
 
 /** The table's approximate memory limit, whatever `tracking-table-max-keys` says. */
-const BYTES_MAX = 512 << 20;
+export const BYTES_MAX = 512 << 20;
 
 /** The memory overhead of a key, and of each of its readers. */
 const KEY_BYTES = 200;

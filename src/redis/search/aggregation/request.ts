@@ -71,7 +71,7 @@ const CURSOR_COUNT_PRESET = 1000;
 const SORT_KEYS_MAX = 8;
 
 /** Each GROUPBY can nest the reply one level deeper, and a gateway rejects a reply that is nested too deeply. */
-const GROUPINGS_MAX = 16;
+export const GROUPINGS_MAX = 16;
 
 /**
  * The maximum number of arguments of all steps together. A query cannot pause while it builds its pipeline, or while

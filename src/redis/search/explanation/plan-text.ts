@@ -13,7 +13,7 @@ import { type Stemmer, stemmerOf } from '../text/stemmer.ts';
 import { leafTextOf, vectorTextOf } from './leaf-text.ts';
 
 /** The text is written without a pause, and each line repeats its indentation and its fields, so it needs a limit. */
-const TEXT_MIB_MAX = 1;
+export const TEXT_MIB_MAX = 1;
 
 const TOO_LONG = searchLimit(`the explanation of a query has at most ${TEXT_MIB_MAX} MiB`);
 

@@ -9,7 +9,7 @@ import { parseExpression, type Expression, type Operation } from './parser.ts';
 import { isTrue, type Value, NULL } from './value.ts';
 
 /** A filter runs at every replica after each write of a document, so it may do far less than a query. */
-const FILTER_MIB_MAX = 16;
+export const FILTER_MIB_MAX = 16;
 
 type Condition = (candidate: Candidate) => boolean;
 

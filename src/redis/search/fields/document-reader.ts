@@ -14,7 +14,7 @@ import { type ParsedField, ValueReader, type Values } from './values.ts';
 const LANGUAGE_BYTES_MAX = 32;
 
 /** The size limit of a document's field values, which are read without a pause. */
-const DOCUMENT_MIB_MAX = 16;
+export const DOCUMENT_MIB_MAX = 16;
 /**
  * The overhead charged per value and the fixed size charged per vector, so that the size limit also bounds the number
  * of values and vectors.

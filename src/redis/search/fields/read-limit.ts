@@ -8,7 +8,7 @@ import { CommandError } from '../../keyspace/command-error.ts';
 import { Meter } from '../../../common/memory/meter.ts';
 import type { SearchDocument } from '../document.ts';
 
-const READ_MIB_MAX = 64;
+export const READ_MIB_MAX = 64;
 
 const errorOf = (): Error => searchLimit(`an index reads at most ${READ_MIB_MAX} MiB of a document`);
 

@@ -24,7 +24,7 @@ export const COMBINATION_PRESET: Combination = {
 };
 
 /** The results of both queries are merged without a pause. */
-const WINDOW_MAX = 10_000;
+export const WINDOW_MAX = 10_000;
 
 /** A document's place in the results of one query, from 1 on, and its score there. */
 export interface Hit {

@@ -79,7 +79,7 @@ function hashOf(name: Key, data: WriteSet, reserve: Reserve | undefined): HashDo
  * The work limit for all JSON paths of one document, which are evaluated without yielding. The limit counts steps
  * rather than time, so that every replica gets the same outcome.
  */
-const STEPS_MAX = 1 << 22;
+export const STEPS_MAX = 1 << 22;
 
 /** The cost of parsing one byte of a path, expressed in bytes of document read. */
 const PARSING_COST = 2 * BYTES_A_STEP;

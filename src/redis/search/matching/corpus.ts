@@ -64,7 +64,7 @@ export interface Lexicon {
 const TERM_BYTES = 100;
 
 /** A gateway decodes a slave's terms without a pause. */
-const TERMS_MAX = 500_000;
+export const TERMS_MAX = 500_000;
 
 const TOO_MANY_TERMS = searchLimit(
   `in a ring, the words and patterns of a query match at most ${TERMS_MAX} terms`,

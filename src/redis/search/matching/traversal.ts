@@ -12,7 +12,7 @@ type Visitor = (docId: number, place: number) => void;
 /**
  * A query fails if it reads more word positions than this in one document, because it cannot yield within a document.
  */
-const DOC_EFFORT_MAX = 2 ** 22;
+export const DOC_EFFORT_MAX = 2 ** 22;
 
 export class Traversal {
   readonly snapshot: Snapshot;

@@ -20,15 +20,15 @@ import { Synonyms } from './synonyms.ts';
 import { checkPathLength, pathOf } from '../paths.ts';
 
 /** RediSearch's limits on the number of fields. */
-const FIELDS_MAX = 1024;
-const TEXT_FIELDS_MAX = 128;
+export const FIELDS_MAX = 1024;
+export const TEXT_FIELDS_MAX = 128;
 /** An index with more text fields than this shows MAXTEXTFIELDS in FT.INFO. */
 const NARROW_TEXT_FIELDS_MAX = 32;
 
 /** The number of prefixes is limited because every written key is compared with every prefix. */
-const PREFIXES_MAX = 1024;
+export const PREFIXES_MAX = 1024;
 /** The size limit of a schema, which is parsed without a pause and kept on the heap. */
-const BYTES_MAX = 256 << 10;
+export const BYTES_MAX = 256 << 10;
 const ARG_OVERHEAD_BYTES = 8;
 
 const SETTINGS = [

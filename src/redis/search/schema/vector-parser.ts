@@ -5,7 +5,7 @@ import { HNSW_PRESET, type NumericField, VAMANA_PRESET, type VectorField } from 
 import { accepted, expected } from './keywords.ts';
 
 /** Dimensions are limited because a vector is indexed without yielding. Real embeddings have a few thousand. */
-const DIMENSIONS_MAX = 32_768;
+export const DIMENSIONS_MAX = 32_768;
 
 type Parameters = Omit<VectorField, keyof NumericField>;
 type Algorithm = VectorField['algorithm'];

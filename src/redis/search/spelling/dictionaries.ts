@@ -10,11 +10,11 @@ import type { WriteSet } from '../../keyspace/write-set.ts';
 import { commandIn, dictionaryKeyOf, NAME_BYTES_MAX, store } from '../catalog.ts';
 import { searchLimit } from '../errors.ts';
 
-const PARTS = 64;
+export const PARTS = 64;
 
 /** A part is read and written without a pause, and is one field of a dump. */
-const PART_BYTES_MAX = 64 << 10;
-const WORD_BYTES_MAX = 1_000;
+export const PART_BYTES_MAX = 64 << 10;
+export const WORD_BYTES_MAX = 1_000;
 /** The framing of a word in its record. */
 const WORD_OVERHEAD_BYTES = 7;
 

@@ -19,7 +19,7 @@ const BYTES_PER_STEP = 16_384;
 const BYTES_PER_TEXT = 48;
 
 /** The length limit of a wildcard or infix. Its matcher takes up to 100 times its size, and with `?`, O(pattern × text) time. */
-const WILDCARD_BYTES_MAX = 1_024;
+export const WILDCARD_BYTES_MAX = 1_024;
 
 export function* expand(
   dictionary: Dictionary,

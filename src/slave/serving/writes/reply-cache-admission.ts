@@ -18,7 +18,7 @@ import type { State } from '../../state.ts';
 import type { Request } from '../requests/request.ts';
 
 /** The size limit of a cached reply, including framing. The reply shares one log entry with the write's effects. */
-const CACHED_BYTES_MAX = 257 << 20;
+export const CACHED_BYTES_MAX = 257 << 20;
 
 /**
  * The size limits of cached replies, over all partitions that this slave owns. Long replies have separate limits, so

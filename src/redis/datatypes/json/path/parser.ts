@@ -15,7 +15,7 @@ import { quoted } from '../text/strings.ts';
 import { NOT_UTF8 } from '../text/tokens.ts';
 import { type Filter, OPERATORS, type Path, type PathSegment, type Term } from './path.ts';
 
-const PATH_BYTES_MAX = 1 << 20;
+export const PATH_BYTES_MAX = 1 << 20;
 const FILTER_NESTING_MAX = 64;
 
 const tooLong = fault('LIMIT', `a JSON path has at most 1 MiB ${OR_LESS}`);

@@ -9,7 +9,7 @@ import { limit } from '../errors.ts';
 import { unquoted } from '../text/strings.ts';
 import { compilePattern, type Pattern } from './re2.ts';
 
-const PATTERN_BYTES_MAX = 4_096;
+export const PATTERN_BYTES_MAX = 4_096;
 
 /** Each unit of `compilingCostOf` takes about a microsecond, and a hundred bytes. */
 const COMPILING_COST_MAX = 100_000;
@@ -18,7 +18,7 @@ const COMPILING_COST_MAX = 100_000;
  * The limit for a string's length times the pattern's instructions. At worst such a match takes a few hundred
  * milliseconds.
  */
-const STEPS_MAX = 1 << 23;
+export const STEPS_MAX = 1 << 23;
 
 const TOO_LONG = limit('the pattern of =~ has at most 4 KiB');
 const TOO_COMPLEX = limit('the pattern of =~ has too many repetitions or wide ranges');

@@ -25,8 +25,8 @@ interface Matcher {
 export type LabelFilter = readonly Matcher[];
 
 /** The limits of a filter, which is sent to every partition, and applied to every series. */
-const MATCHERS_MAX = 1_024;
-const BYTES_MAX = 1 << 20;
+export const MATCHERS_MAX = 1_024;
+export const BYTES_MAX = 1 << 20;
 
 const TOO_LARGE = new CommandError(
   fault('LIMIT', 'a filter on labels has at most 1,024 expressions and 1 MiB'),

@@ -18,7 +18,7 @@ export interface Program {
 }
 
 /** An expression is evaluated for many members. This length has room for a list of thousands of ids. */
-const FILTER_BYTES_MAX = 256 << 10;
+export const FILTER_BYTES_MAX = 256 << 10;
 
 const QUOTED_BYTES_MAX = 128;
 

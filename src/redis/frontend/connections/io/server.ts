@@ -77,7 +77,7 @@ export const respLimits: RespLimits = {
 };
 
 /** Size limits scaled to this server's memory, so that an oversized value is refused as soon as its length is read. */
-const limitsForMemory = (): Partial<RespLimits> => ({
+export const limitsForMemory = (): Partial<RespLimits> => ({
   processRequestBytesMax: scaledToMemory(respLimits.processRequestBytesMax),
   processGatheredBytesMax: shareOfMemory(),
   processUnreadBytesMax: shareOfMemory(),
