@@ -22,8 +22,9 @@ A setting can come from four places. The first of them that has it wins:
 
 An option's second name ("also …") works in all these places.
 
-To change an option, restart the server with the new value. Only \`--partitions\` and \`--replication\` cannot change
-after the cluster was created. Redis' settings can also [change at run time](#changes-at-run-time).
+To change an option, restart the server with the new value. Only the options that are marked "fixed when the cluster is
+created" cannot change. Redis' settings can also [change at run time](#changes-at-run-time). [Limits](limits.md) has the
+largest sizes and counts, and the options that change them.
 
 - **Mistakes:** a program with an invalid value, or an unknown option or key, does not start. It lists all mistakes on
   standard error and exits with status 2. An unknown \`PIAZZA_…\` variable is only a warning.

@@ -35,7 +35,7 @@ const errorRows = (): Rows => [
     `\`${code}\``,
     definite ? 'yes' : 'no',
     advice,
-    text,
+    code === 'LIMIT' ? 'the input exceeds a [limit](limits.md); nothing was done' : text,
   ]),
   ['`LIMIT temporary:`', 'yes', 'try again later', 'a state that passes is in the way; nothing was done'],
 ];
