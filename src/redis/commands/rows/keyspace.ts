@@ -29,14 +29,14 @@ export const ring: readonly Row[] = [
     'keys',
     keys,
     'All keys that match a pattern',
-    'at most 512 MiB, counting 64 extra bytes per key; in a ring, a slave lists the keys that it owns',
+    'its reply has a [limit](limits.md#replies); in a ring, a slave lists the keys that it owns',
   ),
   look('randomkey', randomkey, 'A random key', 'in a ring, each partition that has keys is about as likely'),
   flush(
     'flushall',
     flushall,
     'Remove all keys; refused unless --allow-flush says yes',
-    'needs `--allow-flush yes`. At the gateway it deletes all keys, at a slave those that it owns, in a ring not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
+    '`--allow-flush` decides whether it is allowed, see below. At the gateway it deletes all keys, at a slave those that it owns, in a ring not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
   ),
   flush(
     'flushdb',

@@ -25,7 +25,7 @@ export const scripting: readonly Row[] = [
   read('fcall_ro', look, 'Call a read-only function', { shaped: true }),
   command('server', 'script', 'Commands about scripts', {
     remark:
-      '`LOAD` and `FLUSH` apply to every server. A script has at most 1 MiB, and a server keeps 512 MiB of loaded ones',
+      '`LOAD` and `FLUSH` apply to every server. Scripts have [limits](limits.md#transactions-and-scripts)',
     subcommands: {
       debug: 'Only NO: there is no debugger',
       exists: 'Which of these scripts are in the script cache',
@@ -37,7 +37,7 @@ export const scripting: readonly Row[] = [
   }),
   command('server', 'function', 'Commands about functions', {
     remark:
-      'in a ring, slaves accept repeated changes, because cluster clients send them to every slave. At most 1,000 libraries, with 100,000 functions and 8 MiB in all',
+      'in a ring, slaves accept repeated changes, because cluster clients send them to every slave. Libraries have [limits](limits.md#transactions-and-scripts)',
     subcommands: {
       delete: 'Remove a library',
       dump: 'Serialize all function libraries',

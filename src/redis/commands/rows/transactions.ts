@@ -11,7 +11,7 @@ export const transactions: readonly Row[] = [
   }),
   command('transaction', 'exec', 'Run the queued commands atomically', {
     remark:
-      'at most 1,048,576 commands and 256 MiB. A `LIMIT` error, as after `--script-time-limit`, rolls the whole transaction back. Other clients see commands without keys take effect just after the rest is durable',
+      'a transaction has [limits](limits.md#transactions-and-scripts). A `LIMIT` error, as after `--script-time-limit`, rolls the whole transaction back. Other clients see commands without keys take effect just after the rest is durable',
   }),
   command('transaction', 'discard', 'Discard the transaction'),
   command('transaction', 'watch', 'Abort the next transaction if one of these keys changes', {

@@ -124,7 +124,7 @@ const xgroup: Write = (args, writeSet) =>
 export const groupCommands: readonly Row[] = [
   write('xgroup', xgroup, 'Commands about consumer groups', {
     event: (args) => `xgroup-${argOf(args)}`,
-    remark: 'the name of a group or a consumer has at most 64 KiB',
+    remark: 'the name of a group or a consumer has a [limit](limits.md#keys-and-values)',
     subcommands: {
       create: 'Create a consumer group',
       createconsumer: 'Create a consumer in a group',

@@ -244,13 +244,13 @@ export const readingCommands: readonly Row[] = [
   read('xread', xread, 'Read the entries after an id, or block until there are some', {
     blocks: readerBlocking,
     shaped: true,
-    remark: 'at most a million entries or about 128 MiB at once',
+    remark: 'a reply ends at a [limit](limits.md#replies)',
   }),
   write('xreadgroup', xreadgroup, 'Read entries for a consumer of a group, or block until there are some', {
     blocks: groupBlocking,
     event: [],
     takes: true,
     shaped: true,
-    remark: 'at most 131,072 entries or about 16 MiB of a stream at once',
+    remark: 'a reply ends at a [limit](limits.md#replies) for each stream',
   }),
 ];
