@@ -21,7 +21,7 @@ import { SlotOrder } from './slot-order.ts';
 import type { BatchSender } from './batch-sender.ts';
 import { commandsOf } from './record-commands.ts';
 import type { SpoolReader } from './spool-reader.ts';
-import { VECTOR_SETS_NEED_SCAN } from './vector-sets.ts';
+import { vectorSetRefusal } from './vector-sets.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped, obstacleIn } from '../indexes/compatibility.ts';
 
@@ -66,7 +66,7 @@ export class DumpPass {
           this.#fits(record) &&
           record.type === VECTOR_SET
         )
-          throw new ApplyError(VECTOR_SETS_NEED_SCAN);
+          throw new ApplyError(vectorSetRefusal(record.key));
     });
     if (this.#unsupported.count > 0) return this.#unfit();
     const obstacle = obstacleIn(this.#catalog, this.#deps.lacksSearch);

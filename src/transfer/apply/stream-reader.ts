@@ -28,7 +28,7 @@ import type { Batch, PartitionQueues } from './partition-queues.ts';
 import { offsetAt, positionInStream, type ResumePoint } from './positions.ts';
 import { isDivisible, type Routes, routesOf, type Routing, writtenKeysOf } from './routing.ts';
 import type { StaleKeys } from './stale-keys.ts';
-import { VECTOR_SETS_NEED_SCAN, writesVectorSet } from './vector-sets.ts';
+import { vectorSetRefusal, writesVectorSet } from './vector-sets.ts';
 import { SKIP_ADVICE } from '../indexes/compatibility.ts';
 import { isOnIndex, translated, type IndexRouting } from '../indexes/logged-commands.ts';
 import { partitionOfKey } from '../../common/slot.ts';
@@ -214,7 +214,7 @@ export class ReplicationStreamReader {
     const spec = commandOf(args[0] ?? EMPTY);
     if (spec !== undefined && isScript(spec)) throw new ApplyError(VERBATIM_SCRIPTS);
     if (writesVectorSet(name, args) && !this.#routing.isSkipped(key(args[1] ?? EMPTY)))
-      throw new ApplyError(VECTOR_SETS_NEED_SCAN);
+      throw new ApplyError(vectorSetRefusal(args[1] ?? EMPTY));
     this.counts.commands += 1;
     const checked = checkCommand(args);
     if (checked instanceof Failure || spec === undefined || runOf(spec) === undefined)

@@ -7,7 +7,7 @@ import { counted } from '../../common/text/amounts.ts';
 import { AbortedError, PiazzaError } from '../../client/errors.ts';
 import { sampleDifferences, type SampleOptions } from '../compare/sample.ts';
 import { moveError } from '../move-error.ts';
-import { endMove } from '../move/commit.ts';
+import { endMove, UnknownCommitError } from '../move/commit.ts';
 import type { Mover, MovePlan } from '../move/plan.ts';
 import { type MoveOutcome, supervise, type SupervisorDeps } from '../move/supervisor.ts';
 import { firstOf, unlessAborted, withSignal } from '../tasks.ts';
@@ -49,6 +49,7 @@ export class MoveAttempt {
   hasFollowed = false;
   readonly #deps: AttemptDeps;
   #isCutOver = false;
+  #unknownCommit: UnknownCommitError | undefined;
   #lateWrites = 0;
 
   constructor(deps: AttemptDeps) {
@@ -65,10 +66,13 @@ export class MoveAttempt {
     try {
       outcome = await (spool.record.by === 'scan' ? this.#byScan() : this.#byPsync(isNew));
     } catch (error) {
+      // The link to the source may fail first. Its error must not hide that the cluster may be taking writes.
+      if (this.#unknownCommit !== undefined) throw this.#unknownCommit;
       if (!this.#isCutOver || !(error instanceof PiazzaError || error instanceof RestartError)) throw error;
       if (!(error instanceof AbortedError))
         reporter.say(`no longer listening to the source: ${error.message}`);
     }
+    if (this.#unknownCommit !== undefined) throw this.#unknownCommit;
     if (!this.#isCutOver) return outcome;
     await deleteSources(spool);
     if (this.#lateWrites > 0)
@@ -163,7 +167,10 @@ export class MoveAttempt {
       },
       commit: async () => {
         await fence.recordOutcome();
-        await endMove(context, id, COMMIT_MS_MAX);
+        await endMove(context, id, COMMIT_MS_MAX).catch((error: unknown) => {
+          if (error instanceof UnknownCommitError) this.#unknownCommit = error;
+          throw error;
+        });
       },
     };
   }

@@ -2,11 +2,13 @@
  * Copies individual keys from a source to the cluster. A move by PSYNC falls back to this when it cannot apply a
  * replicated command.
  */
-import { type Key, key } from '../../common/ids.ts';
+import { type Key, key, keyBytes } from '../../common/ids.ts';
 import { Failure, isList } from '../../common/reply.ts';
 import type { Context } from '../context.ts';
 import { AbortedError, RefusedError } from '../../client/errors.ts';
 import type { KeyCopier } from '../apply/stale-rounds.ts';
+import { isVectorSet, vectorSetRefusal } from '../apply/vector-sets.ts';
+import { moveError } from '../move-error.ts';
 import { MoveApi } from '../cluster/move-api.ts';
 import { controllerWithin, unlessAborted, withSignal } from '../tasks.ts';
 import { isPassing } from '../scan/mover.ts';
@@ -88,8 +90,14 @@ export class SourceCopier implements KeyCopier {
         number,
         keys.map((name) => ({ key: name, value: undefined })),
       );
-    for await (const group of copiedValuesOf(database, keys, () => this.#deps.context.world.wallMs()))
+    for await (const group of copiedValuesOf(database, keys, () => this.#deps.context.world.wallMs())) {
+      // A vector set gets here when it is renamed or copied from a key that is skipped.
+      const set = group.find(
+        ({ value }) => value !== undefined && 'payload' in value && isVectorSet(value.payload),
+      );
+      if (set !== undefined) throw moveError(vectorSetRefusal(keyBytes(set.key)));
       await to.write(number, group);
+    }
   }
 
   async #offsetAt({ from }: Connections): Promise<number> {

@@ -17,10 +17,13 @@ export function startHidingProxy(port: number, sections: readonly string[]): Pro
 }
 
 /** Passes on no reply any more once such a command has gone through. */
-export function startCuttingProxy(port: number, command: RegExp): Promise<Proxy> {
+export async function startCuttingProxy(
+  port: number,
+  command: RegExp,
+): Promise<Proxy & { isCut(): boolean }> {
   let isCut = false;
   const note = (commands: string): void => void (isCut ||= command.test(commands));
-  return startProxy(port, note, (replies) => (isCut ? '' : replies));
+  return { ...(await startProxy(port, note, (replies) => (isCut ? '' : replies))), isCut: () => isCut };
 }
 
 async function startProxy(

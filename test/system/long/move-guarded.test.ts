@@ -121,18 +121,27 @@ describeWith(redis7(), 'a move from a guarded source', function (program) {
     expect(await replica.first.set('a', 2).catch(String)).to.contain('NOREPLICAS');
   });
 
-  it('has status 4, and lifts the fence, if the end of the move is not confirmed', async () => {
-    const old = await filled();
-    const gateway = await startCuttingProxy(move.cluster.ports.port, /MOVE\r\n\$3\r\nEND/);
-    move.atEnd(() => gateway.stop());
-    const args = ['-u', gateway.url, 'move-in', '--dir', move.spool, ...old.optionsAs('from')];
-    const running = new Program('piazza-client', args);
-    move.atEnd(() => running.kill());
-    await running.line('caught up');
-    const { status, err } = await move.cutOver();
-    expect([status, err]).to.match(/^4,UNCERTAIN it is not known whether .* PIAZZA MOVE /);
-    expect([(await running.ended).status, await old.first.set('a', 2)]).to.deep.equal([4, 'OK']);
-  });
+  for (const isLinkLost of [false, true])
+    it(`has status 4, and lifts the fence, if the end of the move is not confirmed${isLinkLost ? ', and the link is lost' : ''}`, async () => {
+      const old = await filled();
+      const gateway = await startCuttingProxy(move.cluster.ports.port, /MOVE\r\n\$3\r\nEND/);
+      move.atEnd(() => gateway.stop());
+      const args = ['-u', gateway.url, 'move-in', '--dir', move.spool, ...old.optionsAs('from')];
+      const running = new Program('piazza-client', args);
+      move.atEnd(() => running.kill());
+      await running.line('caught up');
+      const cutOver = move.cutOver();
+      await until('the end is sent', () => gateway.isCut());
+      // Redis remembers one earlier replication id, so two promotions force a full resync.
+      const promotion = [
+        ['replicaof', HOST, portOf(old)],
+        ['replicaof', 'NO', 'ONE'],
+      ];
+      if (isLinkLost) await old.first.pipeline([...promotion, ...promotion]).exec();
+      const { status, err } = await cutOver;
+      expect([status, err]).to.match(/^4,UNCERTAIN it is not known whether .* PIAZZA MOVE /);
+      expect([(await running.ended).status, await old.first.set('a', 2)]).to.deep.equal([4, 'OK']);
+    });
 
   it('verifies the nodes of a Redis Cluster by the name in --from', async () => {
     const old = await move.startOld({ program, masters: 3, secretsDir: move.cluster.dir });

@@ -128,5 +128,15 @@ describeWith(
           String(await move.piazza.call('VEMB', 'v', 'a')).startsWith('3'),
         );
       });
+
+    it('stops at a set that is renamed from a skipped key', async () => {
+      const old = await move.startOld({ program });
+      const mover = move.start(...old.optionsAs('from'), '--skip', 'tmp:*');
+      await untilCaughtUp(mover);
+      await old.first.call('VADD', 'tmp:v', 'VALUES', 2, 1, 1, 'a');
+      await old.first.rename('tmp:v', 'live');
+      expect((await mover.ended).status).to.equal(1);
+      expect(mover.tail).to.match(/live. is a vector set/);
+    });
   },
 );
