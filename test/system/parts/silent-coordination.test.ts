@@ -15,8 +15,8 @@ import { Spawned } from '../../support/processes/spawned.ts';
 const STOPPED = `
 const server = require('node:net').createServer();
 server.listen({ host: '127.0.0.1', port: 0, backlog: 1 }, () => {
-  console.log(server.address().port);
-  setImmediate(() => process.kill(process.pid, 'SIGSTOP'));
+  require('node:fs').writeSync(1, String(server.address().port));
+  process.kill(process.pid, 'SIGSTOP');
 });`;
 
 /** More than wait for one dial of a server that is alone. */
