@@ -8,7 +8,8 @@
  * The counts are estimates, and the same on every server. The root catches what they miss.
  */
 import { noteProgress } from '../progress.ts';
-import { draw, STEP_BYTES } from './drawing.ts';
+import { draw, MEASURED_BYTES, STEP_BYTES } from './drawing.ts';
+import { scaledToMemory } from './limits.ts';
 
 export type Excess = 'time' | 'steps' | 'memory';
 
@@ -33,6 +34,13 @@ export interface MeterLimits {
 /** With steps of a fraction of a microsecond, the clock is checked about every 50 µs. */
 const STEPS_BETWEEN_LOOKS = 2_000;
 
+/**
+ * V8 builds a string lazily, and allocates its bytes when it is first read, which any later step may do. Once the long
+ * strings of a piece of work exceed this sum, memory is measured so often that no more is allocated in between.
+ */
+const LAZY_BYTES_MAX = 64 << 20;
+const LONG_STRING_BYTES = 4_096;
+
 export class Meter {
   readonly #limits: MeterLimits;
   readonly #bytesAStep: number;
@@ -44,6 +52,9 @@ export class Meter {
   /** The part of `#bytes` that `briefly` does not release. */
   #lastingBytes = 0;
   #lastShared: object | undefined;
+  /** The sum of the lengths of all long strings, and the greatest length. */
+  #lazyBytes = 0;
+  #longestBytes = 0;
 
   constructor(limits: MeterLimits) {
     this.#limits = limits;
@@ -78,6 +89,15 @@ export class Meter {
 
   /** Counts a string of this length, of which `newBytes` are allocated. */
   takeString(length: number, newBytes = length): void {
+    if (length >= LONG_STRING_BYTES) {
+      this.#lazyBytes += length;
+      this.#longestBytes = Math.max(this.#longestBytes, length);
+    }
+    this.takeCopy(length, newBytes);
+  }
+
+  /** Like `takeString`, for bytes that are copied from or into a buffer. Nothing is lazy about those. */
+  takeCopy(length: number, newBytes = length): void {
     if (length > (this.#limits.stringBytes ?? Infinity)) throw this.#limits.errorOf('memory');
     this.take(newBytes);
   }
@@ -121,7 +141,15 @@ export class Meter {
     if (this.#stepsLeft < 0) throw this.#limits.errorOf('steps');
     this.lookAtClock();
     this.#stepsToLook = Math.min(this.#limits.stepsBetweenLooks ?? STEPS_BETWEEN_LOOKS, this.#stepsLeft);
+    if (this.#lazyBytes > 0) this.#allowForLazyStrings();
     this.#stepsLeft -= this.#stepsToLook;
     draw(Math.ceil(this.#stepsToLook) * STEP_BYTES);
+  }
+
+  #allowForLazyStrings(): void {
+    const bytesMax = scaledToMemory(LAZY_BYTES_MAX);
+    if (this.#lazyBytes <= bytesMax) return;
+    this.#stepsToLook = Math.min(this.#stepsToLook, Math.floor(bytesMax / this.#longestBytes));
+    draw(MEASURED_BYTES, this.#longestBytes);
   }
 }

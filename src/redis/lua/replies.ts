@@ -49,7 +49,7 @@ export function valueOf(run: Run, reply: Reply): Value {
   if (typeof reply === 'number') return reply;
   if (reply === undefined || reply === NO_LIST) return run.protocol === 3 ? undefined : false;
   if (Buffer.isBuffer(reply)) {
-    run.meter.takeString(reply.length);
+    run.meter.takeCopy(reply.length);
     return reply.toString('latin1');
   }
   if (reply instanceof Simple) return statusTable(reply === OK ? OK.text : bytesOf(reply.text));

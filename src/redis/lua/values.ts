@@ -213,9 +213,9 @@ export const placed = ({ chunk, line, isInside }: Site, text: string): string =>
 /** A longer error message is charged as memory. It may quote a name of any length, and the script may keep it. */
 const FREE_MESSAGE_BYTES_MAX = 1_024;
 
-export function fail(run: Run, text: string): never {
-  if (text.length > FREE_MESSAGE_BYTES_MAX) run.meter.take(text.length);
-  throw new LuaError(placed(run.site, text));
+export function fail(run: Run, text: string, site = run.site): never {
+  if (text.length > FREE_MESSAGE_BYTES_MAX) run.meter.takeString(text.length);
+  throw new LuaError(placed(site, text));
 }
 
 /**

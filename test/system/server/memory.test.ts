@@ -42,6 +42,15 @@ describe('a piazza-server with little memory', function () {
     expect(ended).to.deep.equal([]);
   });
 
+  it('refuses a script whose strings take their memory only when they are read', async () => {
+    await start(1, smallMachine(512));
+    for (const lazy of ['s .. i', 'string.rep("a", 1e6)', 'select(2, pcall(function() error(s) end))']) {
+      const making = `local s, t = string.rep("a", 1e6), {} for i = 1, 2000 do t[i] = ${lazy} end`;
+      const error = await errorOf(clients[0], 'EVAL', `${making} for i = 1, #t do t[i]:byte(5) end`, '0');
+      expect(error, lazy).to.match(/^LIMIT/);
+    }
+  });
+
   it('leaves a document of 14 MB out of its index, at three machines of 1 GiB', async () => {
     await start(3, smallMachine(1_024));
     const [client] = clients;

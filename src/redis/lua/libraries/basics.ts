@@ -10,7 +10,6 @@ import {
   LuaError,
   type LuaFunction,
   NONE,
-  placed,
   READ_ONLY,
   type Result,
   type Run,
@@ -110,7 +109,7 @@ const error: LuaFunction = (run, ...args) => {
   if (text === undefined || level < 1) throw new LuaError(value);
   // Source positions are known only for levels 1 and 2.
   if (level > 2) throw new LuaError(text);
-  throw new LuaError(placed(level === 1 ? run.site : run.caller, text));
+  return fail(run, text, level === 1 ? run.site : run.caller);
 };
 
 const assert: LuaFunction = (run, ...args) => {

@@ -93,7 +93,7 @@ const log: LuaFunction = (run, ...args) => {
   const level = wholeAt(run, args, 1);
   if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse('Invalid log level.');
   const argv = args.slice(1).flatMap((value) => textOf(value) ?? []);
-  run.meter.takeString(argv.reduce((sum, arg) => sum + arg.length + 1, 0));
+  run.meter.takeCopy(argv.reduce((sum, arg) => sum + arg.length + 1, 0));
   run.host.log(level, argv.join(' '));
   return NONE;
 };
