@@ -1,6 +1,6 @@
 /**
- * Kubernetes' own API server, controllers and scheduler, on the loopback of a network namespace that has no way out. They end with
- * that namespace.
+ * Kubernetes' own API server, controllers and scheduler, in a network namespace that has no way out. They end with that
+ * namespace.
  */
 import { spawn } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
@@ -15,18 +15,22 @@ import { toolOutput } from '../support/processes/tools.ts';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 
-/** Half of the nodes are in one zone, so pods do not spread by chance. */
-const ZONES = ['a', 'a', 'a', 'a', 'b', 'b', 'c', 'c'];
-const VOLUMES = 12;
+/** Nodes reach the API server there. */
+export const API_ADDRESS = '10.9.0.1';
+
+/** By the host's clock, for a wait of kubectl or Helm. Under emulation, an update of five pods takes many minutes. */
+export const WAIT_MS_MAX = 60 * 60_000;
+
+export const VOLUMES = Array.from({ length: 12 }, (_, at) => `volume-${at}`);
 
 const CONTROLLERS =
-  'statefulset job serviceaccount garbage-collector persistentvolume-binder persistentvolumeclaim-protection';
+  'statefulset job endpointslice serviceaccount garbage-collector persistentvolume-binder persistentvolumeclaim-protection';
 
 const token = randomUUID();
 let agent: Agent;
 
-/** From then on `kubectl` and `helm` talk to it, and to no other. */
-export async function startControlPlane(dir: string): Promise<void> {
+/** From then on `kubectl` and `helm` talk to it, and to no other. `placeOf` says where a volume is, as its spec does. */
+export async function startControlPlane(dir: string, placeOf: (volume: string) => object): Promise<void> {
   const run = (name: string, options: Record<string, string>): void => {
     const words = Object.entries(options).map(([option, value]) => `--${option}=${value}`);
     const log = openSync(join(dir, `${name}.log`), 'a');
@@ -39,9 +43,10 @@ export async function startControlPlane(dir: string): Promise<void> {
   run('etcd', { 'data-dir': join(dir, 'etcd') });
   run('kube-apiserver', {
     'etcd-servers': 'http://127.0.0.1:2379',
-    'bind-address': '127.0.0.1',
-    'advertise-address': '10.9.0.1',
+    'advertise-address': API_ADDRESS,
+    'kubelet-preferred-address-types': 'InternalIP',
     'cert-dir': dir,
+    'min-request-timeout': '86400',
     'token-auth-file': tokens,
     'service-cluster-ip-range': '10.96.0.0/24',
     'service-account-issuer': 'trial',
@@ -52,7 +57,7 @@ export async function startControlPlane(dir: string): Promise<void> {
   });
   const kubeconfig = (process.env['KUBECONFIG'] = join(dir, 'kubeconfig'));
   for (const line of [
-    `set-cluster own --server=https://127.0.0.1:6443 --certificate-authority=${join(dir, 'apiserver.crt')}`,
+    `set-cluster own --server=https://${API_ADDRESS}:6443 --certificate-authority=${join(dir, 'apiserver.crt')}`,
     `set-credentials own --token=${token}`,
     'set-context own --cluster=own --user=own --namespace=trial',
     'use-context own',
@@ -69,22 +74,14 @@ export async function startControlPlane(dir: string): Promise<void> {
   run('kube-scheduler', shared);
   await kubectl('create namespace trial');
   await kubectl('label namespace trial pod-security.kubernetes.io/warn=restricted');
-  await kubectl(
-    'create -f -',
-    JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [...nodes(), ...storage()] }),
-  );
+  await create(storage(placeOf));
 }
 
-const nodes = (): readonly object[] =>
-  ZONES.map((zone, at) => ({
-    apiVersion: 'v1',
-    kind: 'Node',
-    metadata: { name: `node-${at}`, labels: { 'kubernetes.io/hostname': `node-${at}`, [ZONE]: zone } },
-    status: { capacity: { cpu: zone === 'a' ? 8 : 4, memory: '8Gi', pods: 10 } },
-  }));
+export const create = (items: readonly object[]): Promise<string> =>
+  kubectl('create -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
 
 /** As in clouds, a claim is bound when its first pod is scheduled. */
-const storage = (): readonly object[] => [
+const storage = (placeOf: (volume: string) => object): readonly object[] => [
   {
     apiVersion: 'storage.k8s.io/v1',
     kind: 'StorageClass',
@@ -92,15 +89,15 @@ const storage = (): readonly object[] => [
     provisioner: 'kubernetes.io/no-provisioner',
     volumeBindingMode: 'WaitForFirstConsumer',
   },
-  ...Array.from({ length: VOLUMES }, (_, at) => ({
+  ...VOLUMES.map((name) => ({
     apiVersion: 'v1',
     kind: 'PersistentVolume',
-    metadata: { name: `volume-${at}` },
+    metadata: { name },
     spec: {
       storageClassName: 'late',
       accessModes: ['ReadWriteOnce'],
       capacity: { storage: '50Gi' },
-      hostPath: { path: `/volume-${at}` },
+      ...placeOf(name),
     },
   })),
 ];
@@ -115,7 +112,7 @@ export async function api<Answer>(path: string, method = 'GET', body?: object): 
     'content-length': Buffer.byteLength(text),
   };
   const group = path.startsWith('statefulsets') ? 'apis/apps' : 'api';
-  const asked = request(`https://127.0.0.1:6443/${group}/v1/namespaces/trial/${path}`, {
+  const asked = request(`https://${API_ADDRESS}:6443/${group}/v1/namespaces/trial/${path}`, {
     agent,
     method,
     headers,
@@ -124,7 +121,14 @@ export async function api<Answer>(path: string, method = 'GET', body?: object): 
   return (await json(response)) as Answer; // The caller knows what it has asked for.
 }
 
+/** In base64. */
+export const secretOf = async (name: string): Promise<Record<string, string>> =>
+  (await api<{ data: Record<string, string> }>(`secrets/${name}`)).data;
+
 /** Fails on a warning, too, such as that of a Pod Security Standard. */
 export async function kubectl(words: string, input = ''): Promise<string> {
-  return toolOutput('kubectl', ['--warnings-as-errors', ...words.split(' ')], { input, withinMs: 600_000 });
+  return toolOutput('kubectl', ['--warnings-as-errors', ...words.split(' ')], {
+    input,
+    withinMs: WAIT_MS_MAX,
+  });
 }

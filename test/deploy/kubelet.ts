@@ -8,11 +8,11 @@ import { pipeline } from 'node:stream';
 import { pause } from '../support/processes/program.ts';
 import { api } from './control-plane.ts';
 import { type Node, Pod, type PodObject, type Probe } from './pod.ts';
+import { type Nodes, SERVICE_HOST, type Stop } from './release.ts';
 
 export const SERVICE_ADDRESS = '10.9.0.1';
 
 const DOMAIN = 'trial.svc.cluster.local';
-export const SERVICE_HOST = `piazza.${DOMAIN}`;
 
 /** Until then the name of a new pod has no address, or that of the pod before. */
 const DNS_LAG_MS = 4_000;
@@ -22,15 +22,7 @@ const LOOK_MS = 500;
 /** Between SIGTERM and SIGKILL, even if the hook has used all the time. */
 const GRACE_MS_MIN = 2_000;
 
-export interface Stop {
-  readonly name: string;
-  /** By its hook. */
-  readonly said: string;
-  /** Undefined if it was killed. */
-  readonly status: number | undefined;
-}
-
-export class Kubelet {
+export class Kubelet implements Nodes {
   /** By name. */
   readonly running = new Map<string, Pod>();
   /** In the order in which the servers have ended. */
@@ -70,6 +62,10 @@ export class Kubelet {
       }
     }
   }
+
+  serviceAddress = (): Promise<string> => Promise.resolve(SERVICE_ADDRESS);
+
+  exec = (name: string, words: readonly string[]): Promise<string> => this.podOf(name).exec(words);
 
   podOf(name: string): Pod {
     const pod = this.running.get(name);

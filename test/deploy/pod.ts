@@ -10,7 +10,7 @@ import { get as getHttps } from 'node:https';
 import { join } from 'node:path';
 
 import { toolOutput } from '../support/processes/tools.ts';
-import { api } from './control-plane.ts';
+import { api, secretOf } from './control-plane.ts';
 
 export interface Probe {
   readonly httpGet: { path: string; port: string; scheme: string };
@@ -61,16 +61,12 @@ export interface Node {
 
 const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
-export async function folderOf(claim: string, { dir }: Node): Promise<string> {
+async function folderOf(claim: string, { dir }: Node): Promise<string> {
   return join(
     dir,
     (await api<{ spec: { volumeName: string } }>(`persistentvolumeclaims/${claim}`)).spec.volumeName,
   );
 }
-
-/** In base64. */
-export const secretOf = async (name: string): Promise<Record<string, string>> =>
-  (await api<{ data: Record<string, string> }>(`secrets/${name}`)).data;
 
 let pods = 1;
 

@@ -1,6 +1,6 @@
 /**
- * Tries the Helm chart without a kubelet: Kubernetes' own controllers and scheduler decide, and the pods run from the image in
- * namespaces of our own, while clients write. All of `scenarios.ts` take about a quarter of an hour.
+ * Tries the Helm chart on several nodes, in zones, and through their loss, which the one real kubelet of `npm run guest` cannot.
+ * Kubernetes' own controllers and scheduler decide, and the pods run from the image in namespaces of our own, while clients write.
  *
  *     test/deploy/image.sh NODE_PREFIX
  *     node --import tsx test/deploy/pods.ts [--tls] [--from-one] [--set partitions=256] [SCENARIO …]
@@ -18,9 +18,9 @@ import { expect } from 'chai';
 
 import { inRoom } from '../nemesis/room.ts';
 import { toolOutput } from '../support/processes/tools.ts';
-import { kubectl, startControlPlane } from './control-plane.ts';
-import { SERVICE_ADDRESS, SERVICE_HOST } from './kubelet.ts';
-import { type Node, secretOf } from './pod.ts';
+import { create, secretOf, startControlPlane, ZONE } from './control-plane.ts';
+import { Kubelet, SERVICE_ADDRESS } from './kubelet.ts';
+import type { Node } from './pod.ts';
 import { Release } from './release.ts';
 import { growFromOne, scenarios } from './scenarios.ts';
 
@@ -34,17 +34,35 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 
+/** Half of the nodes are in one zone, so pods do not spread by chance. */
+const ZONES = ['a', 'a', 'a', 'a', 'b', 'b', 'c', 'c'];
+
+const nodes = (): readonly object[] =>
+  ZONES.map((zone, at) => ({
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: `node-${at}`, labels: { 'kubernetes.io/hostname': `node-${at}`, [ZONE]: zone } },
+    status: { capacity: { cpu: zone === 'a' ? 8 : 4, memory: '8Gi', pods: 10 } },
+  }));
+
 const sh = (script: string): Promise<string> => toolOutput('sh', ['-ec', script]);
 
 async function trial(dir: string, image: Node['image']): Promise<void> {
   const names = positionals.length > 0 ? positionals : Object.keys(scenarios);
   expect(Object.keys(scenarios)).to.include.members(names);
   await sh(`ip link set lo up; ip link add pods type bridge; ip addr add ${SERVICE_ADDRESS}/24 dev pods
-    ip link set pods up; mkdir -p /run/netns; mount -t tmpfs tmpfs /run/netns; cd ${dir}
-    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=piazza -addext subjectAltName=DNS:${SERVICE_HOST} -keyout k -out c`);
-  await startControlPlane(dir);
-  await kubectl(`create secret generic tls --from-file=tls.key=${dir}/k,tls.crt=${dir}/c,ca.crt=${dir}/c`);
-  const release = new Release({ dir, image }, values.tls === true);
+    ip link set pods up; mkdir -p /run/netns; mount -t tmpfs tmpfs /run/netns`);
+  await startControlPlane(dir, (volume) => ({ hostPath: { path: `/${volume}` } }));
+  await create(nodes());
+  const kubelet = new Kubelet({ dir, image });
+  await kubelet.serve(6379);
+  void kubelet.watch();
+  const release = new Release(kubelet, {
+    dir,
+    isTls: values.tls === true,
+    everyMs: 25,
+    commandMsMax: 10_000,
+  });
   await release.install([...(values.set ?? []), `machines=${values['from-one'] ? 1 : 3}`]);
   if (values['from-one']) await growFromOne(release);
   await release.check('three machines', {});

@@ -9,23 +9,45 @@ import type { Status } from '../../src/common/message/admin.ts';
 import type { ManualStep } from '../support/manual-step.ts';
 import { pause, until } from '../support/processes/program.ts';
 import { runTool, toolOutput } from '../support/processes/tools.ts';
-import { api, kubectl } from './control-plane.ts';
-import { Kubelet, SERVICE_ADDRESS, SERVICE_HOST } from './kubelet.ts';
+import { api, kubectl, secretOf, WAIT_MS_MAX } from './control-plane.ts';
 import { Load } from './load.ts';
-import { type Node, secretOf } from './pod.ts';
+import { say } from './say.ts';
+
+export const SERVICE_HOST = 'piazza.trial.svc.cluster.local';
 
 const CHART = ['piazza', 'deploy/helm/piazza'];
 const VALUES = 'image.repository=piazza,backup.enabled=true,backup.keep=3,zones.fromNode=true';
-const COMMAND_MS_MAX = 10_000;
-
-export const say = (text: string): void =>
-  console.log(`${(performance.now() / 1_000).toFixed(0).padStart(4)} s  ${text}`);
 
 export const slowly = (
   what: string,
   holds: () => boolean | Promise<boolean>,
-  withinMs = 300_000,
+  withinMs = WAIT_MS_MAX,
 ): Promise<void> => until(what, () => pause(1_000).then(holds), { withinMs });
+
+export interface Stop {
+  readonly name: string;
+  /** By its hook. A real kubelet does not tell. */
+  readonly said?: string;
+  /** Undefined if it was killed. */
+  readonly status: number | undefined;
+}
+
+/** What runs the pods: a real kubelet, or the imitation of several. */
+export interface Nodes {
+  /** In the order in which the servers have ended. */
+  readonly stops: Stop[];
+  serviceAddress(): Promise<string>;
+  exec(pod: string, words: readonly string[]): Promise<string>;
+}
+
+export interface Setup {
+  /** For the certificate. */
+  readonly dir: string;
+  readonly isTls: boolean;
+  /** The pause between a client's writes, and the longest wait for one of them. */
+  readonly everyMs: number;
+  readonly commandMsMax: number;
+}
 
 interface Expected {
   /** The ordinals of the pods that have stopped with the consent of /safez, in their order. */
@@ -40,22 +62,20 @@ interface Listed {
   readonly status: { conditions?: { type: string; status: string }[] };
 }
 
-export class Release {
-  readonly node: Node;
-  readonly kubelet: Kubelet;
-  readonly #isTls: boolean;
+export class Release<Its extends Nodes = Nodes> {
+  readonly nodes: Its;
+  readonly #setup: Setup;
   #load: Load | undefined;
 
-  constructor(node: Node, isTls: boolean) {
-    this.node = node;
-    this.kubelet = new Kubelet(node);
-    this.#isTls = isTls;
+  constructor(nodes: Its, setup: Setup) {
+    this.nodes = nodes;
+    this.#setup = setup;
   }
 
   async install(more: readonly string[]): Promise<void> {
-    await this.kubelet.serve(6379);
-    void this.kubelet.watch();
-    const values = ['--set', [VALUES, ...(this.#isTls ? ['tls.existingSecret=tls'] : []), ...more].join()];
+    const { dir, isTls, everyMs, commandMsMax } = this.#setup;
+    const tls = isTls ? { ca: await createCertificate(dir), servername: SERVICE_HOST } : undefined;
+    const values = ['--set', [VALUES, ...(isTls ? ['tls.existingSecret=tls'] : []), ...more].join()];
     for (const others of [
       'machines=1,antiAffinity=preferred,zones.spread=none',
       'zones.spread=required,monitoring.dashboard=text,service.type=LoadBalancer',
@@ -64,14 +84,13 @@ export class Release {
         'apply --dry-run=server -f -',
         await toolOutput('helm', ['template', ...CHART, ...values, '--set', others]),
       );
-    await toolOutput('helm', ['install', ...CHART, ...values, '--wait'], { withinMs: 300_000 });
+    await toolOutput('helm', ['install', ...CHART, ...values, '--wait', `--timeout=${WAIT_MS_MAX}ms`], {
+      withinMs: WAIT_MS_MAX,
+    });
     const password = atob((await secretOf('piazza'))['password']);
-    const tls = this.#isTls
-      ? { ca: readFileSync(join(this.node.dir, 'c')), servername: SERVICE_HOST }
-      : undefined;
     // A pod that stops closes its connections. The library opens another, and no command may fail for it.
-    const options = { host: SERVICE_ADDRESS, password, tls, commandTimeout: COMMAND_MS_MAX };
-    this.#load = new Load(() => new Redis(options).on('error', () => undefined));
+    const options = { host: await this.nodes.serviceAddress(), password, tls, commandTimeout: commandMsMax };
+    this.#load = new Load(() => new Redis(options).on('error', () => undefined), everyMs);
   }
 
   async upgrade(values: string): Promise<void> {
@@ -98,28 +117,38 @@ export class Release {
     );
   }
 
-  /** `kubectl exec POD -- …` needs a real kubelet, so the stand-in runs that command itself. */
   #kubectl(args: readonly string[]): Promise<string> {
     return args[0] === 'exec' ? this.#exec(args[1], args.slice(3)) : kubectl(args.join(' '));
   }
 
   /** The pods and the certificate know the Service only by its full name. */
   #exec(pod: string, words: readonly string[]): Promise<string> {
-    const tls = this.#isTls ? ['--tls', '--tls-ca', '/etc/piazza/tls/ca.crt'] : [];
+    const tls = this.#setup.isTls ? ['--tls', '--tls-ca', '/etc/piazza/tls/ca.crt'] : [];
     const service = [`${SERVICE_HOST}:6379`, ...tls];
-    return this.kubelet.podOf(pod).exec(words.flatMap((word) => (word === 'piazza:6379' ? service : word)));
+    return this.nodes.exec(
+      pod,
+      words.flatMap((word) => (word === 'piazza:6379' ? service : word)),
+    );
   }
 
   /** Waits until the controller has nothing left to do, and the cluster is safe. */
   async check(what: string, { stops, isSmooth = false, isUpdated = true }: Expected): Promise<void> {
     await slowly(`settled: ${what}`, () => isSettled(isUpdated));
-    expect(await this.kubelet.podOf('piazza-0').exec(['piazza-probe', '/safez', '200'])).to.equal('ok\n');
+    expect(await this.nodes.exec('piazza-0', ['piazza-probe', '/safez', '200'])).to.equal('ok\n');
     const expected = stops?.map((ordinal) => ({ name: `piazza-${ordinal}`, said: 'ok', status: 0 }));
-    const stopped = this.kubelet.stops.splice(0);
+    const stopped = this.nodes.stops.splice(0).map((stop) => ({ said: 'ok', ...stop }));
     if (expected !== undefined) expect(stopped, what).to.deep.equal(expected);
     if (isSmooth) expect(this.#load?.errors, what).to.deep.equal([]);
     say(`${what}: ${await this.#load?.check()}`);
   }
+}
+
+async function createCertificate(dir: string): Promise<Buffer> {
+  const [key, certificate] = [join(dir, 'tls.key'), join(dir, 'tls.crt')];
+  const options = `req -x509 -newkey rsa:2048 -nodes -subj /CN=piazza -addext subjectAltName=DNS:${SERVICE_HOST}`;
+  await toolOutput('openssl', [...options.split(' '), '-keyout', key, '-out', certificate]);
+  await kubectl(`create secret generic tls --from-file=${key},${certificate},ca.crt=${certificate}`);
+  return readFileSync(certificate);
 }
 
 const upgradeWith = (values: string): readonly string[] => [
