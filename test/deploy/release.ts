@@ -138,6 +138,7 @@ export class Release<Its extends Nodes = Nodes> {
     const expected = stops?.map((ordinal) => ({ name: `piazza-${ordinal}`, said: 'ok', status: 0 }));
     const stopped = this.nodes.stops.splice(0).map((stop) => ({ said: 'ok', ...stop }));
     if (expected !== undefined) expect(stopped, what).to.deep.equal(expected);
+    await this.#load?.untilMore(10);
     if (isSmooth) expect(this.#load?.errors, what).to.deep.equal([]);
     say(`${what}: ${await this.#load?.check()}`);
   }

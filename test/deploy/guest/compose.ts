@@ -41,11 +41,9 @@ export async function killMaster(guest: Guest): Promise<void> {
     const address = await guest.sh(
       `docker exec ${MACHINES[0].container} redis-cli -p 26379 sentinel get-master-addr-by-name mymaster | sed -n 1p`,
     );
-    const all = await guest.sh(
-      `docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' ${CONTAINERS}`,
-    );
-    expect(all.split('\n')).to.include(address);
-    return MACHINES[all.split('\n').indexOf(address)];
+    const master = MACHINES.find(({ container }) => container === `piazza-${address}-1`);
+    expect(master, address).to.be.an('object');
+    return master;
   };
   const first = await masterNow();
   await guest.sh(`docker kill ${first.container}`);

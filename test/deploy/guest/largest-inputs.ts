@@ -9,7 +9,7 @@ import { startWithImage, untilHealthy } from './image.ts';
 
 const MIB = 2 ** 20;
 const PASSWORD = 'for-the-guest';
-const REFUSAL = /^(LIMIT|ERR the script takes too much time)/;
+const REFUSAL = /^LIMIT (?!the script takes too much time)/;
 
 type Input = (redis: Redis) => Promise<unknown>;
 

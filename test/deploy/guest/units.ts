@@ -29,10 +29,10 @@ export async function runUnits(guest: Guest): Promise<void> {
 }
 
 async function replaceRedis(guest: Guest): Promise<void> {
-  await guest.sh(`systemctl start redis-server; ${CLI} set from redis`);
+  await guest.sh(`systemctl start redis-server; ${CLI} set from redis; systemctl stop redis-server`);
   expect(
     await guest.sh('systemctl start piazza-server 2>/dev/null || echo refused'),
-    'beside Redis',
+    'while Redis is not masked',
   ).to.equal('refused');
   await guest.sh(`systemctl stop piazza-server; systemctl disable --now redis-server; systemctl mask redis-server
     systemctl set-property --runtime system.slice MemoryMax=2G; systemctl enable --now piazza-server`);
