@@ -41,7 +41,17 @@ const STEPS_BETWEEN_LOOKS = 2_000;
 const LAZY_BYTES_MAX = 64 << 20;
 const LONG_STRING_BYTES = 4_096;
 
+/** The sum of the lengths of long strings, and the greatest length. */
+export interface LazyStrings {
+  readonly bytes: number;
+  readonly longestBytes: number;
+}
+
+export const NO_LAZY_STRINGS: LazyStrings = { bytes: 0, longestBytes: 0 };
+
 export class Meter {
+  /** Work that can read the strings of earlier work must begin with that work's value. */
+  lazyStrings = NO_LAZY_STRINGS;
   readonly #limits: MeterLimits;
   readonly #bytesAStep: number;
   /** The steps left until the next look at the clock, and those left after it. */
@@ -52,9 +62,6 @@ export class Meter {
   /** The part of `#bytes` that `briefly` does not release. */
   #lastingBytes = 0;
   #lastShared: object | undefined;
-  /** The sum of the lengths of all long strings, and the greatest length. */
-  #lazyBytes = 0;
-  #longestBytes = 0;
 
   constructor(limits: MeterLimits) {
     this.#limits = limits;
@@ -89,11 +96,15 @@ export class Meter {
 
   /** Counts a string of this length, of which `newBytes` are allocated. */
   takeString(length: number, newBytes = length): void {
-    if (length >= LONG_STRING_BYTES) {
-      this.#lazyBytes += length;
-      this.#longestBytes = Math.max(this.#longestBytes, length);
-    }
+    this.noteLazy(length);
     this.takeCopy(length, newBytes);
+  }
+
+  /** Notes a string whose bytes may be allocated only when it is read. */
+  noteLazy(length: number): void {
+    if (length < LONG_STRING_BYTES) return;
+    const { bytes, longestBytes } = this.lazyStrings;
+    this.lazyStrings = { bytes: bytes + length, longestBytes: Math.max(longestBytes, length) };
   }
 
   /** Like `takeString`, for bytes that are copied from or into a buffer. Nothing is lazy about those. */
@@ -141,15 +152,16 @@ export class Meter {
     if (this.#stepsLeft < 0) throw this.#limits.errorOf('steps');
     this.lookAtClock();
     this.#stepsToLook = Math.min(this.#limits.stepsBetweenLooks ?? STEPS_BETWEEN_LOOKS, this.#stepsLeft);
-    if (this.#lazyBytes > 0) this.#allowForLazyStrings();
+    if (this.lazyStrings !== NO_LAZY_STRINGS) this.#allowForLazyStrings();
     this.#stepsLeft -= this.#stepsToLook;
     draw(Math.ceil(this.#stepsToLook) * STEP_BYTES);
   }
 
   #allowForLazyStrings(): void {
     const bytesMax = scaledToMemory(LAZY_BYTES_MAX);
-    if (this.#lazyBytes <= bytesMax) return;
-    this.#stepsToLook = Math.min(this.#stepsToLook, Math.floor(bytesMax / this.#longestBytes));
-    draw(MEASURED_BYTES, this.#longestBytes);
+    const { bytes, longestBytes } = this.lazyStrings;
+    if (bytes <= bytesMax) return;
+    this.#stepsToLook = Math.min(this.#stepsToLook, Math.floor(bytesMax / longestBytes));
+    draw(MEASURED_BYTES, longestBytes);
   }
 }

@@ -28,3 +28,13 @@ const errorOf = (excess: Excess): Error => new Exhausted(excess === 'memory' ? '
 
 export const scriptMeterOf = (limits: Limits): Meter =>
   new Meter({ bytesAStep: BYTES_A_STEP, errorOf, ...limits });
+
+/** A longer error message is charged as memory. It may quote a name of any length, and the script may keep it. */
+const FREE_MESSAGE_BYTES_MAX = 1_024;
+
+/** Call this before a prefix is put in front of an error message. */
+export function chargeMessage(meter: Meter, { length }: string): void {
+  if (length <= FREE_MESSAGE_BYTES_MAX) return;
+  meter.noteLazy(length);
+  meter.take(length);
+}

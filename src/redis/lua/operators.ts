@@ -201,7 +201,9 @@ export function equals(run: Run, left: Value, right: Value): boolean {
 export function isLess(run: Run, left: Value, right: Value): boolean {
   if (typeof left === 'number' && typeof right === 'number') return left < right;
   if (typeof left === 'string' && typeof right === 'string') {
-    run.meter.read(Math.max(left.length, right.length));
+    run.meter.read(Math.min(left.length, right.length));
+    // V8 may have to build the longer string first.
+    run.sizeMeter.read(Math.abs(left.length - right.length));
     return left < right;
   }
   return ordered(run, '__lt', left, right) ?? refuseOrder(run, left, right);

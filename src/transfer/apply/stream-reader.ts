@@ -213,8 +213,9 @@ export class ReplicationStreamReader {
   #onWrite(name: string, args: readonly Buffer[]): Pause | undefined {
     const spec = commandOf(args[0] ?? EMPTY);
     if (spec !== undefined && isScript(spec)) throw new ApplyError(VERBATIM_SCRIPTS);
-    if (writesVectorSet(name, args) && !this.#routing.isSkipped(key(args[1] ?? EMPTY)))
-      throw new ApplyError(vectorSetRefusal(args[1] ?? EMPTY));
+    const first = args[1] ?? EMPTY;
+    if (writesVectorSet(name, args) && !this.#routing.isSkipped(key(first)))
+      throw new ApplyError(vectorSetRefusal(first));
     this.counts.commands += 1;
     const checked = checkCommand(args);
     if (checked instanceof Failure || spec === undefined || runOf(spec) === undefined)

@@ -44,11 +44,27 @@ describe('a piazza-server with little memory', function () {
 
   it('refuses a script whose strings take their memory only when they are read', async () => {
     await start(1, smallMachine(512));
-    for (const lazy of ['s .. i', 'string.rep("a", 1e6)', 'select(2, pcall(function() error(s) end))']) {
+    for (const lazy of [
+      's .. i',
+      'string.rep("a", 1e6)',
+      'select(2, pcall(function() error(s) end))',
+      'redis.error_reply(s).err',
+    ]) {
       const making = `local s, t = string.rep("a", 1e6), {} for i = 1, 2000 do t[i] = ${lazy} end`;
       const error = await errorOf(clients[0], 'EVAL', `${making} for i = 1, #t do t[i]:byte(5) end`, '0');
       expect(error, lazy).to.match(/^LIMIT/);
     }
+  });
+
+  it("refuses a function that reads such strings from its library's variables", async () => {
+    await start(1, smallMachine(512));
+    const library = `#!lua name=lazy
+      local t = {}
+      redis.register_function('add', function() local s = string.rep('a', 1e6) for i = 1, 5 do t[#t + 1] = s .. i end end)
+      redis.register_function('read', function() for i = 1, #t do t[i]:byte(5) end end)`;
+    await clients[0].call('FUNCTION', 'LOAD', library);
+    for (let call = 0; call < 200; call += 1) await clients[0].call('FCALL', 'add', '1', 'key');
+    expect(await errorOf(clients[0], 'FCALL', 'read', '1', 'key')).to.match(/^LIMIT/);
   });
 
   it('leaves a document of 14 MB out of its index, at three machines of 1 GiB', async () => {

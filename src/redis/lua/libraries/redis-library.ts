@@ -1,6 +1,7 @@
 /**
  * The `redis` library of scripts. It implements no commands itself: `redis.call` passes them to the script's `Host`.
  */
+import { chargeMessage } from '../limits.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
 import {
@@ -63,17 +64,18 @@ const call: LuaFunction = (run, ...args) => {
 };
 
 /** Prefixes `ERR` to a text without an error code, since every Redis error has one. */
-function coded(text: string): string {
+function coded(run: Run, text: string): string {
+  chargeMessage(run.sizeMeter, text);
   const bare = text.replace(/^-/, '');
   return bare.includes(' ') ? bare : `ERR ${bare}`;
 }
 
 const replying =
-  (make: (text: string) => Value): LuaFunction =>
-  (_run, ...args) => {
+  (make: (text: string, run: Run) => Value): LuaFunction =>
+  (run, ...args) => {
     const [text] = args;
     return args.length === 1 && typeof text === 'string'
-      ? make(text)
+      ? make(text, run)
       : errorTable('ERR wrong number or type of arguments');
   };
 
@@ -146,7 +148,7 @@ const fields: Readonly<Record<string, Value>> = {
   breakpoint: () => false,
   call,
   debug: () => NONE,
-  error_reply: replying((text) => errorTable(coded(text))),
+  error_reply: replying((text, run) => errorTable(coded(run, text))),
   pcall: (run, ...args) => valueOf(run, called(run, args)),
   replicate_commands: () => true,
   set_repl: setRepl,

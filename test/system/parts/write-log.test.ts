@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { applyFlushedWrites } from './write-log.ts';
+import { applyFlushedWrites } from '../../deploy/guest/write-log.ts';
 
 const SECTOR_BYTES = 512;
 
