@@ -8,8 +8,7 @@
  * The counts are estimates, and the same on every server. The root catches what they miss.
  */
 import { noteProgress } from '../progress.ts';
-import { draw, MEASURED_BYTES, STEP_BYTES } from './drawing.ts';
-import { scaledToMemory } from './limits.ts';
+import { draw, STEP_BYTES } from './drawing.ts';
 
 export type Excess = 'time' | 'steps' | 'memory';
 
@@ -34,24 +33,7 @@ export interface MeterLimits {
 /** With steps of a fraction of a microsecond, the clock is checked about every 50 µs. */
 const STEPS_BETWEEN_LOOKS = 2_000;
 
-/**
- * V8 builds a string lazily, and allocates its bytes when it is first read, which any later step may do. Once the long
- * strings of a piece of work exceed this sum, memory is measured so often that no more is allocated in between.
- */
-const LAZY_BYTES_MAX = 64 << 20;
-const LONG_STRING_BYTES = 4_096;
-
-/** The sum of the lengths of long strings, and the greatest length. */
-export interface LazyStrings {
-  readonly bytes: number;
-  readonly longestBytes: number;
-}
-
-export const NO_LAZY_STRINGS: LazyStrings = { bytes: 0, longestBytes: 0 };
-
 export class Meter {
-  /** Work that can read the strings of earlier work must begin with that work's value. */
-  lazyStrings = NO_LAZY_STRINGS;
   readonly #limits: MeterLimits;
   readonly #bytesAStep: number;
   /** The steps left until the next look at the clock, and those left after it. */
@@ -96,19 +78,6 @@ export class Meter {
 
   /** Counts a string of this length, of which `newBytes` are allocated. */
   takeString(length: number, newBytes = length): void {
-    this.noteLazy(length);
-    this.takeCopy(length, newBytes);
-  }
-
-  /** Notes a string whose bytes may be allocated only when it is read. */
-  noteLazy(length: number): void {
-    if (length < LONG_STRING_BYTES) return;
-    const { bytes, longestBytes } = this.lazyStrings;
-    this.lazyStrings = { bytes: bytes + length, longestBytes: Math.max(longestBytes, length) };
-  }
-
-  /** Like `takeString`, for bytes that are copied from or into a buffer. Nothing is lazy about those. */
-  takeCopy(length: number, newBytes = length): void {
     if (length > (this.#limits.stringBytes ?? Infinity)) throw this.#limits.errorOf('memory');
     this.take(newBytes);
   }
@@ -152,16 +121,7 @@ export class Meter {
     if (this.#stepsLeft < 0) throw this.#limits.errorOf('steps');
     this.lookAtClock();
     this.#stepsToLook = Math.min(this.#limits.stepsBetweenLooks ?? STEPS_BETWEEN_LOOKS, this.#stepsLeft);
-    if (this.lazyStrings !== NO_LAZY_STRINGS) this.#allowForLazyStrings();
     this.#stepsLeft -= this.#stepsToLook;
     draw(Math.ceil(this.#stepsToLook) * STEP_BYTES);
-  }
-
-  #allowForLazyStrings(): void {
-    const bytesMax = scaledToMemory(LAZY_BYTES_MAX);
-    const { bytes, longestBytes } = this.lazyStrings;
-    if (bytes <= bytesMax) return;
-    this.#stepsToLook = Math.min(this.#stepsToLook, Math.floor(bytesMax / longestBytes));
-    draw(MEASURED_BYTES, longestBytes);
   }
 }

@@ -7,7 +7,6 @@
  * Each call has its own execution state, but the library's local variables persist, and are shared by its functions.
  * A call that is discarded leaves them as it found them (`Host.onUndo`).
  */
-import { type LazyStrings, NO_LAZY_STRINGS } from '../../common/memory/meter.ts';
 import { Failure } from '../../common/reply.ts';
 import { Exhausted, scriptMeterOf } from './limits.ts';
 import { libraryGlobals } from './globals.ts';
@@ -45,8 +44,6 @@ const NOBODY: Host = {
 interface Loaded {
   readonly heat: Heat;
   calls: number;
-  /** Those of the calls that have changed the library's variables, where they may still be. */
-  lazyStrings: LazyStrings;
 }
 
 export class LibraryFunction {
@@ -70,12 +67,9 @@ export class LibraryFunction {
     library.calls += 1;
     const run = runOf(task, CHUNK);
     run.number = library.calls;
-    run.meter.lazyStrings = library.lazyStrings;
-    const ending = endingOf(run, this.name, () =>
+    return endingOf(run, this.name, () =>
       this.#callback(run, listOfTexts(run, task.keys), listOfTexts(run, task.args)),
     );
-    if (run.hasChangedLibrary) library.lazyStrings = run.meter.lazyStrings;
-    return ending;
   }
 }
 
@@ -93,7 +87,7 @@ export function functionsIn(text: string): readonly LibraryFunction[] | Failure 
   try {
     const program = programOf(text, CHUNK, libraryGlobals);
     const heat = new Heat(program.source, CHUNK, libraryGlobals);
-    const library: Loaded = { heat, calls: 0, lazyStrings: NO_LAZY_STRINGS };
+    const library: Loaded = { heat, calls: 0 };
     return Array.from(registeredBy(program).values(), (one) => new LibraryFunction(one, library));
   } catch (error) {
     if (error instanceof SyntaxFaultError) return failureOf(`ERR Error compiling function: ${error.message}`);

@@ -5,6 +5,7 @@
  * checked often, whatever the script does. Memory is counted when it is allocated. The count ignores garbage
  * collection, so a caller that can measure the heap may grant more. The clock is also the caller's.
  */
+import { draw } from '../../common/memory/drawing.ts';
 import { type Excess, Meter, type MeterLimits } from '../../common/memory/meter.ts';
 
 /** Thrown when a script has reached a limit. The script itself cannot catch this. */
@@ -29,12 +30,14 @@ const errorOf = (excess: Excess): Error => new Exhausted(excess === 'memory' ? '
 export const scriptMeterOf = (limits: Limits): Meter =>
   new Meter({ bytesAStep: BYTES_A_STEP, errorOf, ...limits });
 
-/** A longer error message is charged as memory. It may quote a name of any length, and the script may keep it. */
-const FREE_MESSAGE_BYTES_MAX = 1_024;
+/** Between two measurements of memory, reading shorter strings allocates some megabytes at most. */
+const LONG_STRING_BYTES = 1_024;
 
-/** Call this before a prefix is put in front of an error message. */
-export function chargeMessage(meter: Meter, { length }: string): void {
-  if (length <= FREE_MESSAGE_BYTES_MAX) return;
-  meter.noteLazy(length);
-  meter.take(length);
+/**
+ * Call this before a string's bytes are read, unless they are charged to the meter. V8 concatenates lazily, so the
+ * first read allocates them, perhaps in a later call of a library. Nothing tells whether a read is the first.
+ * @throws OutOfMemory
+ */
+export function beforeReading({ length }: string): void {
+  if (length >= LONG_STRING_BYTES) draw(0, length);
 }

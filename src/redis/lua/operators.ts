@@ -12,6 +12,7 @@ import {
   typeOf,
   type Value,
 } from './values.ts';
+import { beforeReading } from './limits.ts';
 
 /** The size of the node that V8 allocates to concatenate two strings. */
 const JOINT_BYTES = 32;
@@ -202,8 +203,8 @@ export function isLess(run: Run, left: Value, right: Value): boolean {
   if (typeof left === 'number' && typeof right === 'number') return left < right;
   if (typeof left === 'string' && typeof right === 'string') {
     run.meter.read(Math.min(left.length, right.length));
-    // V8 may have to build the longer string first.
-    run.sizeMeter.read(Math.abs(left.length - right.length));
+    beforeReading(left);
+    beforeReading(right);
     return left < right;
   }
   return ordered(run, '__lt', left, right) ?? refuseOrder(run, left, right);

@@ -29,6 +29,7 @@ import {
 import { wholeOf } from './libraries/arguments.ts';
 import { doubleText } from '../../common/libc/numbers.ts';
 import { newTable, type Run, Table, tableOf, type Value } from './values.ts';
+import { beforeReading } from './limits.ts';
 
 export const errorTable = (text: string): Table => tableOf({ err: text });
 
@@ -49,7 +50,7 @@ export function valueOf(run: Run, reply: Reply): Value {
   if (typeof reply === 'number') return reply;
   if (reply === undefined || reply === NO_LIST) return run.protocol === 3 ? undefined : false;
   if (Buffer.isBuffer(reply)) {
-    run.meter.takeCopy(reply.length);
+    run.meter.takeString(reply.length);
     return reply.toString('latin1');
   }
   if (reply instanceof Simple) return statusTable(reply === OK ? OK.text : bytesOf(reply.text));
@@ -173,8 +174,8 @@ function integerOf(value: number): Reply {
 }
 
 function replyOfTable(run: Run, table: Table, depth: number): Reply {
-  const error = table.get('err');
-  const status = table.get('ok');
+  const error = fieldOf(table, 'err');
+  const status = fieldOf(table, 'ok');
   const double = table.get('double');
   if (typeof error === 'string') return failureOf(error);
   if (typeof status === 'string') return new Simple(line(status));
@@ -184,10 +185,11 @@ function replyOfTable(run: Run, table: Table, depth: number): Reply {
   if (map instanceof Table) return replyOfMap(run, map, depth);
   if (set instanceof Table)
     return new Members([...set.entries(run)].map(([member]) => replyOf(run, member, depth)));
-  const large = table.get('big_number');
+  const large = fieldOf(table, 'big_number');
   const verbatim = table.get('verbatim_string');
   if (typeof large === 'string') return bigNumberOf(large);
-  const [format, text] = verbatim instanceof Table ? [verbatim.get('format'), verbatim.get('string')] : [];
+  const [format, text] =
+    verbatim instanceof Table ? [fieldOf(verbatim, 'format'), fieldOf(verbatim, 'string')] : [];
   const isVerbatim = typeof format === 'string' && typeof text === 'string';
   return isVerbatim ? verbatimOf(run, format, text) : replyOfList(run, table, depth);
 }
@@ -210,4 +212,10 @@ function replyOfMap(run: Run, map: Table, depth: number): Reply {
     return Buffer.isBuffer(reply) ? reply : Buffer.from(typeof reply === 'number' ? String(reply) : '');
   };
   return new Pairs([...map.entries(run)].map(([name, value]) => [nameOf(name), replyOf(run, value, depth)]));
+}
+
+function fieldOf(table: Table, name: string): Value {
+  const value = table.get(name);
+  if (typeof value === 'string') beforeReading(value);
+  return value;
 }

@@ -10,7 +10,6 @@
  * have the number of their run. A run with another number saves what it changes in them, and gives its host the means
  * to put it back (protocol, L9).
  */
-import { chargeMessage } from './limits.ts';
 import type { Meter } from '../../common/memory/meter.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
@@ -186,8 +185,6 @@ export class Run {
   addresses: Map<Value, string> | undefined;
   /** The tables of earlier runs that this run has changed. */
   savedTables: Map<Table, SavedTable> | undefined;
-  /** Whether this run has changed a variable, table or coroutine of an earlier run. */
-  hasChangedLibrary = false;
 
   constructor(of: Pick<Run, 'meter' | 'host' | 'strings' | 'site' | 'seed'>) {
     this.meter = of.meter;
@@ -197,12 +194,6 @@ export class Run {
     this.site = of.site;
     this.caller = of.site;
     this.seed = of.seed;
-  }
-
-  /** Notes a change of what an earlier run has left, with the function that undoes it. */
-  onUndo(undo: () => void): void {
-    this.hasChangedLibrary = true;
-    this.host.onUndo?.(undo);
   }
 
   /**
@@ -219,8 +210,11 @@ export class Run {
 export const placed = ({ chunk, line, isInside }: Site, text: string): string =>
   isInside === true || line === 0 ? text : `${chunk.name}:${line}: ${text}`;
 
+/** A longer error message is charged as memory. It may quote a name of any length, and the script may keep it. */
+const FREE_MESSAGE_BYTES_MAX = 1_024;
+
 export function fail(run: Run, text: string): never {
-  chargeMessage(run.meter, text);
+  if (text.length > FREE_MESSAGE_BYTES_MAX) run.meter.take(text.length);
   throw new LuaError(placed(run.site, text));
 }
 
@@ -343,7 +337,7 @@ export class Table {
     if (known !== undefined) return known;
     run.meter.take(SAVED_TABLE_BYTES);
     const saved = { items: new SavedSlots(this.items), fields: new SavedSlots(this.#fields) };
-    run.onUndo(this.#undoOf(saved));
+    run.host.onUndo?.(this.#undoOf(saved));
     (run.savedTables ??= new Map()).set(this, saved);
     return saved;
   }

@@ -1,9 +1,7 @@
 /** The functions of Lua's base library that Redis makes available to scripts. */
-import { chargeMessage } from '../limits.ts';
 import { anyAt, STACK_MAX, tableAt, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
 import { index, invoke, isTrue, metaOf, numberOf, textOf } from '../operators.ts';
 import {
-  placed,
   chargeSearch,
   fail,
   failInside,
@@ -12,6 +10,7 @@ import {
   LuaError,
   type LuaFunction,
   NONE,
+  placed,
   READ_ONLY,
   type Result,
   type Run,
@@ -111,7 +110,6 @@ const error: LuaFunction = (run, ...args) => {
   if (text === undefined || level < 1) throw new LuaError(value);
   // Source positions are known only for levels 1 and 2.
   if (level > 2) throw new LuaError(text);
-  chargeMessage(run.sizeMeter, text);
   throw new LuaError(placed(level === 1 ? run.site : run.caller, text));
 };
 

@@ -37,7 +37,7 @@ function created(run: Run, args: readonly Value[]): Coroutine {
 /** Lets a run that resumes a coroutine of an earlier run be undone (protocol, L9). */
 function save(run: Run, coroutine: Coroutine): void {
   const restoreCalls = coroutine.calls.save(run);
-  run.onUndo(() => {
+  run.host.onUndo?.(() => {
     restoreCalls();
     coroutine.status = 'suspended';
   });

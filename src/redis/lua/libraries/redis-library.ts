@@ -1,7 +1,6 @@
 /**
  * The `redis` library of scripts. It implements no commands itself: `redis.call` passes them to the script's `Host`.
  */
-import { chargeMessage } from '../limits.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
 import {
@@ -25,6 +24,7 @@ import {
   tableOf,
   type Value,
 } from '../values.ts';
+import { beforeReading } from '../limits.ts';
 
 /** Raises an error of the `redis` library, which is a table and has no source position. */
 export function refuse(text: string): never {
@@ -64,18 +64,18 @@ const call: LuaFunction = (run, ...args) => {
 };
 
 /** Prefixes `ERR` to a text without an error code, since every Redis error has one. */
-function coded(run: Run, text: string): string {
-  chargeMessage(run.sizeMeter, text);
+function coded(text: string): string {
   const bare = text.replace(/^-/, '');
   return bare.includes(' ') ? bare : `ERR ${bare}`;
 }
 
 const replying =
-  (make: (text: string, run: Run) => Value): LuaFunction =>
-  (run, ...args) => {
+  (make: (text: string) => Value): LuaFunction =>
+  (_run, ...args) => {
     const [text] = args;
+    if (typeof text === 'string') beforeReading(text);
     return args.length === 1 && typeof text === 'string'
-      ? make(text, run)
+      ? make(text)
       : errorTable('ERR wrong number or type of arguments');
   };
 
@@ -95,7 +95,7 @@ const log: LuaFunction = (run, ...args) => {
   const level = wholeAt(run, args, 1);
   if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse('Invalid log level.');
   const argv = args.slice(1).flatMap((value) => textOf(value) ?? []);
-  run.meter.takeCopy(argv.reduce((sum, arg) => sum + arg.length + 1, 0));
+  run.meter.takeString(argv.reduce((sum, arg) => sum + arg.length + 1, 0));
   run.host.log(level, argv.join(' '));
   return NONE;
 };
@@ -148,7 +148,7 @@ const fields: Readonly<Record<string, Value>> = {
   breakpoint: () => false,
   call,
   debug: () => NONE,
-  error_reply: replying((text, run) => errorTable(coded(run, text))),
+  error_reply: replying((text) => errorTable(coded(text))),
   pcall: (run, ...args) => valueOf(run, called(run, args)),
   replicate_commands: () => true,
   set_repl: setRepl,

@@ -17,6 +17,7 @@ import {
   typeOf,
   type Value,
 } from '../values.ts';
+import { beforeReading } from '../limits.ts';
 
 /** Resolves a 1-based string position. A negative position counts from the end. */
 const placeOf = (place: number, length: number): number =>
@@ -148,6 +149,7 @@ function meantBy(run: Run, char: string, found: Match, text: string): string {
 function replacerAt(run: Run, args: readonly Value[]): Value {
   const by = args[2];
   if (typeof by === 'number') return textOf(by);
+  if (typeof by === 'string') beforeReading(by);
   const isUseful = typeof by === 'string' || typeof by === 'function' || by instanceof Table;
   return isUseful ? by : wrong(run, 3, 'string/function/table expected');
 }
