@@ -1,4 +1,4 @@
-/** The Helm chart and the compose file, as their own tools read them. test/deploy/pods.ts runs the chart. */
+/** The Helm chart and the compose file, as their own tools read them. `npm run guest` runs them. */
 import { expect } from 'chai';
 
 import packageJson from '../../../package.json' with { type: 'json' };
