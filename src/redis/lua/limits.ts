@@ -41,3 +41,12 @@ const LONG_STRING_BYTES = 1_024;
 export function beforeReading({ length }: string): void {
   if (length >= LONG_STRING_BYTES) draw(0, length);
 }
+
+/**
+ * Has V8 allocate a string's bytes now, for code that reads it later and cannot be aborted, such as a table's layout.
+ * @throws OutOfMemory
+ */
+export function readNow(text: string): void {
+  beforeReading(text);
+  /^[^]/.test(text);
+}

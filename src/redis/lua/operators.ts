@@ -190,6 +190,7 @@ export function equals(run: Run, left: Value, right: Value): boolean {
   if (typeof left === 'string' && typeof right === 'string') {
     if (left.length !== right.length) return false;
     run.meter.read(left.length);
+    beforeReading(left);
     return left === right;
   }
   if (left === right) return true;

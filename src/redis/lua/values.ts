@@ -17,6 +17,7 @@ import { borderOf, grownSizeOf, isIndex, TableLayout } from './layout.ts';
 import { ArgConverter } from './command-args.ts';
 import { SavedSlots } from './saved-slots.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
+import { readNow } from './limits.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
 export class Null {
@@ -549,7 +550,9 @@ export const isLongKey = (key: Value): key is string & { readonly isLong: true }
  * one by one.
  */
 export function chargeSearch(run: Run, table: Table, key: Value): void {
-  if (isLongKey(key)) run.meter.read(key.length * (table.fieldsMax + 1));
+  if (!isLongKey(key)) return;
+  run.meter.read(key.length * (table.fieldsMax + 1));
+  readNow(key);
 }
 
 /** Creates a table for a script, and charges the meter for it. */

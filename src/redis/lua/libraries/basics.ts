@@ -20,6 +20,7 @@ import {
   typeOf,
   type Value,
 } from '../values.ts';
+import { beforeReading } from '../limits.ts';
 
 export function tostring(run: Run, value: Value): Value {
   const handler = metaOf(value, '__tostring');
@@ -200,7 +201,10 @@ export const basics: Readonly<Record<string, Value>> = {
   rawequal: (run, ...args) => {
     const a = anyAt(run, args, 1);
     const b = anyAt(run, args, 2);
-    if (typeof a === 'string') run.meter.read(a.length);
+    if (typeof a === 'string') {
+      run.meter.read(a.length);
+      beforeReading(a);
+    }
     return a === b;
   },
   rawget: (run, ...args) => {

@@ -40,8 +40,10 @@ const named: ReadonlyMap<string, Reading> = new Map<string, Reading>([
 function flagsIn(value: Value): readonly string[] {
   if (!(value instanceof Table))
     return refuse('flags argument to server.register_function must be a table representing function flags');
-  const flags = value.items.slice(0, value.length).map((item) => textOf(item)?.toLowerCase());
-  if (flags.some((flag) => flag === undefined || !FLAGS.includes(flag))) refuse('unknown flag given');
+  const flags = value.items.slice(0, value.length).map((item) => {
+    const flag = textOf(item)?.toLowerCase();
+    return flag !== undefined && FLAGS.includes(flag) ? flag : refuse('unknown flag given');
+  });
   return FLAGS.filter((flag) => flags.includes(flag));
 }
 

@@ -106,6 +106,7 @@ const gmatch: LuaFunction = (run, ...args) => {
   return (again) => {
     const at = next.value;
     if (at > text.length) return undefined;
+    if (at === 0) for (const read of [text, pattern]) beforeReading(read);
     const found = new Matcher(again, text, pattern, false).find(at);
     if (found === undefined) return undefined;
     assign(again, next, found.end === found.start ? found.end + 1 : found.end);
