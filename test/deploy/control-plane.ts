@@ -15,8 +15,8 @@ import { toolOutput } from '../support/processes/tools.ts';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 
-/** Nodes reach the API server there. */
-export const API_ADDRESS = '10.9.0.1';
+/** The address of the trial's own network namespace, where nodes reach the API server. */
+export const HOST_ADDRESS = '10.9.0.1';
 
 /** By the host's clock, for a wait of kubectl or Helm. Under emulation, an update of five pods takes many minutes. */
 export const WAIT_MS_MAX = 60 * 60_000;
@@ -43,7 +43,7 @@ export async function startControlPlane(dir: string, placeOf: (volume: string) =
   run('etcd', { 'data-dir': join(dir, 'etcd') });
   run('kube-apiserver', {
     'etcd-servers': 'http://127.0.0.1:2379',
-    'advertise-address': API_ADDRESS,
+    'advertise-address': HOST_ADDRESS,
     'kubelet-preferred-address-types': 'InternalIP',
     'cert-dir': dir,
     'min-request-timeout': '86400',
@@ -57,7 +57,7 @@ export async function startControlPlane(dir: string, placeOf: (volume: string) =
   });
   const kubeconfig = (process.env['KUBECONFIG'] = join(dir, 'kubeconfig'));
   for (const line of [
-    `set-cluster own --server=https://${API_ADDRESS}:6443 --certificate-authority=${join(dir, 'apiserver.crt')}`,
+    `set-cluster own --server=https://${HOST_ADDRESS}:6443 --certificate-authority=${join(dir, 'apiserver.crt')}`,
     `set-credentials own --token=${token}`,
     'set-context own --cluster=own --user=own --namespace=trial',
     'use-context own',
@@ -112,7 +112,7 @@ export async function api<Answer>(path: string, method = 'GET', body?: object): 
     'content-length': Buffer.byteLength(text),
   };
   const group = path.startsWith('statefulsets') ? 'apis/apps' : 'api';
-  const asked = request(`https://${API_ADDRESS}:6443/${group}/v1/namespaces/trial/${path}`, {
+  const asked = request(`https://${HOST_ADDRESS}:6443/${group}/v1/namespaces/trial/${path}`, {
     agent,
     method,
     headers,

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 
 import { pause } from '../support/processes/program.ts';
-import { api } from './control-plane.ts';
+import { api, HOST_ADDRESS } from './control-plane.ts';
 import { type Node, Pod, type PodObject, type Probe } from './pod.ts';
 import { type Nodes, SERVICE_HOST, type Stop } from './release.ts';
 
-export const SERVICE_ADDRESS = '10.9.0.1';
+export const SERVICE_ADDRESS = HOST_ADDRESS;
 
 const DOMAIN = 'trial.svc.cluster.local';
 

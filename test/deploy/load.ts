@@ -5,7 +5,6 @@ import type { Redis } from 'ioredis';
 import { pause, until } from '../support/processes/program.ts';
 
 const CLIENTS = 4;
-const EVERY_MS = 25;
 const KINDS_MAX = 3;
 const MORE_MS_MAX = 20 * 60_000;
 
@@ -17,7 +16,7 @@ export class Load {
   readonly #acknowledged: string[] = [];
   #longestMs = 0;
 
-  constructor(client: () => Redis, everyMs = EVERY_MS) {
+  constructor(client: () => Redis, everyMs: number) {
     this.#client = client;
     this.#everyMs = everyMs;
     for (let at = 0; at < CLIENTS; at += 1) void this.#write(`client-${at}`);

@@ -62,6 +62,7 @@ async function trial(dir: string, image: Node['image']): Promise<void> {
     isTls: values.tls === true,
     everyMs: 25,
     commandMsMax: 10_000,
+    settleMsMax: 300_000,
   });
   await release.install([...(values.set ?? []), `machines=${values['from-one'] ? 1 : 3}`]);
   if (values['from-one']) await growFromOne(release);

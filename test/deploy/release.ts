@@ -9,7 +9,7 @@ import type { Status } from '../../src/common/message/admin.ts';
 import type { ManualStep } from '../support/manual-step.ts';
 import { pause, until } from '../support/processes/program.ts';
 import { runTool, toolOutput } from '../support/processes/tools.ts';
-import { api, kubectl, secretOf, WAIT_MS_MAX } from './control-plane.ts';
+import { api, kubectl, secretOf } from './control-plane.ts';
 import { Load } from './load.ts';
 import { say } from './say.ts';
 
@@ -21,7 +21,7 @@ const VALUES = 'image.repository=piazza,backup.enabled=true,backup.keep=3,zones.
 export const slowly = (
   what: string,
   holds: () => boolean | Promise<boolean>,
-  withinMs = WAIT_MS_MAX,
+  withinMs: number,
 ): Promise<void> => until(what, () => pause(1_000).then(holds), { withinMs });
 
 export interface Stop {
@@ -47,6 +47,8 @@ export interface Setup {
   /** The pause between a client's writes, and the longest wait for one of them. */
   readonly everyMs: number;
   readonly commandMsMax: number;
+  /** The longest wait for the installation, or for the pods after a change. */
+  readonly settleMsMax: number;
 }
 
 interface Expected {
@@ -73,7 +75,7 @@ export class Release<Its extends Nodes = Nodes> {
   }
 
   async install(more: readonly string[]): Promise<void> {
-    const { dir, isTls, everyMs, commandMsMax } = this.#setup;
+    const { dir, isTls, everyMs, commandMsMax, settleMsMax } = this.#setup;
     const tls = isTls ? { ca: await createCertificate(dir), servername: SERVICE_HOST } : undefined;
     const values = ['--set', [VALUES, ...(isTls ? ['tls.existingSecret=tls'] : []), ...more].join()];
     for (const others of [
@@ -84,8 +86,8 @@ export class Release<Its extends Nodes = Nodes> {
         'apply --dry-run=server -f -',
         await toolOutput('helm', ['template', ...CHART, ...values, '--set', others]),
       );
-    await toolOutput('helm', ['install', ...CHART, ...values, '--wait', `--timeout=${WAIT_MS_MAX}ms`], {
-      withinMs: WAIT_MS_MAX,
+    await toolOutput('helm', ['install', ...CHART, ...values, '--wait', `--timeout=${settleMsMax}ms`], {
+      withinMs: settleMsMax,
     });
     const password = atob((await secretOf('piazza'))['password']);
     // A pod that stops closes its connections. The library opens another, and no command may fail for it.
@@ -133,7 +135,7 @@ export class Release<Its extends Nodes = Nodes> {
 
   /** Waits until the controller has nothing left to do, and the cluster is safe. */
   async check(what: string, { stops, isSmooth = false, isUpdated = true }: Expected): Promise<void> {
-    await slowly(`settled: ${what}`, () => isSettled(isUpdated));
+    await slowly(`settled: ${what}`, () => isSettled(isUpdated), this.#setup.settleMsMax);
     expect(await this.nodes.exec('piazza-0', ['piazza-probe', '/safez', '200'])).to.equal('ok\n');
     const expected = stops?.map((ordinal) => ({ name: `piazza-${ordinal}`, said: 'ok', status: 0 }));
     const stopped = this.nodes.stops.splice(0).map((stop) => ({ said: 'ok', ...stop }));

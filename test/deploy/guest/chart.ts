@@ -22,7 +22,13 @@ export interface ChartOptions {
 }
 
 export async function runChart(guest: Guest, { tls = false, set = [] }: ChartOptions): Promise<void> {
-  const setup = { dir: guest.folders.own, isTls: tls, everyMs: EVERY_MS, commandMsMax: COMMAND_MS_MAX };
+  const setup = {
+    dir: guest.folders.own,
+    isTls: tls,
+    everyMs: EVERY_MS,
+    commandMsMax: COMMAND_MS_MAX,
+    settleMsMax: WAIT_MS_MAX,
+  };
   const release = new Release(await startNode(guest), setup);
   await release.install([VALUES, ...set]);
   await release.check('three machines', { stops: [] });

@@ -11,9 +11,9 @@ import { text } from 'node:stream/consumers';
 
 import { until } from '../../support/processes/program.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { HOST_ADDRESS } from '../control-plane.ts';
 import { applyFlushedWrites } from './write-log.ts';
 
-export const HOST_ADDRESS = '10.9.0.1';
 export const GUEST_ADDRESS = '10.9.0.2';
 
 /** By the host's clock, for anything that takes seconds on a real machine. */

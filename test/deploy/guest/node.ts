@@ -8,10 +8,18 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
 import { toolOutput } from '../../support/processes/tools.ts';
-import { api, kubectl, startControlPlane, VOLUMES, WAIT_MS_MAX, ZONE } from '../control-plane.ts';
+import {
+  api,
+  HOST_ADDRESS,
+  kubectl,
+  startControlPlane,
+  VOLUMES,
+  WAIT_MS_MAX,
+  ZONE,
+} from '../control-plane.ts';
 import { type Nodes, slowly, type Stop } from '../release.ts';
 import { say } from '../say.ts';
-import { type Guest, GUEST_ADDRESS, HOST_ADDRESS, onHost } from './guest.ts';
+import { type Guest, GUEST_ADDRESS, onHost } from './guest.ts';
 import { startWithImport } from './image.ts';
 
 const PODS = '10.10.0.0/24';
@@ -86,7 +94,7 @@ export async function startNode(guest: Guest): Promise<Nodes> {
     systemctl restart containerd
     systemd-run --unit kubelet kubelet --kubeconfig /etc/kubeconfig --config /etc/kubelet.json --node-labels ${ZONE}=a
     systemd-run --unit kube-proxy kube-proxy --kubeconfig /etc/kubeconfig --cluster-cidr ${PODS} --conntrack-max-per-core 0`);
-  await slowly('a node that is ready', async () => / Ready /.test(await kubectl('get nodes')));
+  await slowly('a node that is ready', async () => / Ready /.test(await kubectl('get nodes')), WAIT_MS_MAX);
   say('the node is ready');
   return {
     stops: watchStops(),

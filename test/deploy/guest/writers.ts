@@ -11,17 +11,16 @@ export const EVERY_MS = 500;
 export const COMMAND_MS_MAX = 180_000;
 
 interface Target {
-  readonly host?: string;
   /** New connections take turns among them. */
   readonly ports: readonly number[];
   readonly password: string;
 }
 
 /** The library sends no command twice: a write whose connection is lost fails, and counts as not acknowledged. */
-export function loadOn({ host = GUEST_ADDRESS, ports, password }: Target): Load {
+export function loadOn({ ports, password }: Target): Load {
   let turn = 0;
   const options = {
-    host,
+    host: GUEST_ADDRESS,
     password,
     commandTimeout: COMMAND_MS_MAX,
     retryStrategy: () => null,
