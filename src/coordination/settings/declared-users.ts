@@ -214,12 +214,8 @@ function afterEdit(
   const left = new Map([...all].filter(([name]) => edit.after.has(name) || !previous.has(name)));
   const unsaved = edited(left, { ...counted, ...unsavedPartOf({ all, configured }, edit) });
   const users = edited(unsaved, { before, after });
-  // A new password also replaces those of the file that are in force, but not saved.
-  const gained = new Set([...gainedBy(all, users), ...configured.replaced.filter(isRestored)]);
-  const renewed = names.filter(
-    (name) => !before.has(name) || passwordsOf(users, [name]).some((login) => gained.has(login)),
-  );
-  const ending = [...old, ...passwordsOf(all, renewed).filter((login) => had.has(login))];
+  // The edit also replaces the file's passwords that are in force, but not saved.
+  const ending = [...old, ...passwordsOf(all, names).filter((login) => had.has(login))];
   const replaced = [...new Set([...configured.replaced, ...ending])].filter((login) => !isRestored(login));
   const spared = configured.spared?.filter(
     (login) => configured.replaced.includes(login) && !ending.includes(login),

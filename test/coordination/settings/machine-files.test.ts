@@ -186,6 +186,12 @@ describe('an edit, while the users in force differ from the saved ones,', () => 
     ]);
   });
 
+  it('replaces a password that is not saved, also by one that another file has brought already', () => {
+    const machines = three(undefined).setUser('default resetpass >c').follow(1, password('>c'));
+    expect(machines.setUser('default >e').edit(0, password('>d')).logins).to.equal('default:cde');
+    expect(machines.edit(1, password('>d')).logins).to.equal('default:de');
+  });
+
   it('replaces the last saved password if another is in force, but undoes no later command', () => {
     const machines = three(password('>a')).setUser('default resetpass >b').save(0, password('>b'));
     machines.setUser('default resetpass >a').save(0, password('>a')).setUser('default >c');
