@@ -30,23 +30,16 @@ const errorOf = (excess: Excess): Error => new Exhausted(excess === 'memory' ? '
 export const scriptMeterOf = (limits: Limits): Meter =>
   new Meter({ bytesAStep: BYTES_A_STEP, errorOf, ...limits });
 
-/** Between two measurements of memory, reading shorter strings allocates some megabytes at most. */
-const LONG_STRING_BYTES = 1_024;
+/** A shorter string takes about as much memory when it is flat as before. */
+const LAZY_BYTES_MIN = 32;
 
 /**
- * Call this before a string's bytes are read, unless they are charged to the meter. V8 concatenates lazily, so the
- * first read allocates them, perhaps in a later call of a library. Nothing tells whether a read is the first.
+ * Has V8 allocate a string's bytes now, if they fit in memory. V8 concatenates lazily, so they would otherwise be
+ * allocated unmeasured, by the first read. Nothing tells whether a string is flat already.
  * @throws OutOfMemory
  */
-export function beforeReading({ length }: string): void {
-  if (length >= LONG_STRING_BYTES) draw(0, length);
-}
-
-/**
- * Has V8 allocate a string's bytes now, for code that reads it later and cannot be aborted, such as a table's layout.
- * @throws OutOfMemory
- */
-export function readNow(text: string): void {
-  beforeReading(text);
+export function flatten(text: string): void {
+  if (text.length < LAZY_BYTES_MIN) return;
+  draw(0, text.length);
   /^[^]/.test(text);
 }

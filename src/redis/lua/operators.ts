@@ -12,7 +12,7 @@ import {
   typeOf,
   type Value,
 } from './values.ts';
-import { beforeReading } from './limits.ts';
+import { flatten } from './limits.ts';
 
 /** The size of the node that V8 allocates to concatenate two strings. */
 const JOINT_BYTES = 32;
@@ -21,14 +21,26 @@ export const isTrue = (value: Value): boolean => value !== undefined && value !=
 
 export function numberOf(value: Value): number | undefined {
   if (typeof value === 'number') return value;
-  return typeof value === 'string' ? numberIn(value) : undefined;
+  if (typeof value !== 'string') return undefined;
+  flatten(value);
+  return numberIn(value);
 }
 
 const DIGITS = 14;
 
-export function textOf(value: Value): string | undefined {
+/** Like `textOf`, for code that does not read the string's bytes. */
+export function lazyTextOf(value: Value): string | undefined {
   if (typeof value === 'string') return value;
   return typeof value === 'number' ? general(value, DIGITS) : undefined;
+}
+
+/**
+ * A string, or a number as a string.
+ * @throws OutOfMemory
+ */
+export function textOf(value: Value): string | undefined {
+  if (typeof value === 'string') flatten(value);
+  return lazyTextOf(value);
 }
 
 /** Describes a value for an error message. `what` names the variable or the field that it came from. */
@@ -172,8 +184,8 @@ export function negated(run: Run, value: Value, what?: string): Value {
 }
 
 export function concat(run: Run, { left, right, whats }: Pair): Value {
-  const a = textOf(left);
-  const b = textOf(right);
+  const a = lazyTextOf(left);
+  const b = lazyTextOf(right);
   if (a !== undefined && b !== undefined) {
     // V8 concatenates lazily: the longer string is copied only when the result is read.
     run.meter.takeString(a.length + b.length, JOINT_BYTES + Math.min(a.length, b.length));
@@ -190,7 +202,8 @@ export function equals(run: Run, left: Value, right: Value): boolean {
   if (typeof left === 'string' && typeof right === 'string') {
     if (left.length !== right.length) return false;
     run.meter.read(left.length);
-    beforeReading(left);
+    flatten(left);
+    flatten(right);
     return left === right;
   }
   if (left === right) return true;
@@ -204,8 +217,8 @@ export function isLess(run: Run, left: Value, right: Value): boolean {
   if (typeof left === 'number' && typeof right === 'number') return left < right;
   if (typeof left === 'string' && typeof right === 'string') {
     run.meter.read(Math.min(left.length, right.length));
-    beforeReading(left);
-    beforeReading(right);
+    flatten(left);
+    flatten(right);
     return left < right;
   }
   return ordered(run, '__lt', left, right) ?? refuseOrder(run, left, right);

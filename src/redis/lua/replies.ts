@@ -29,7 +29,7 @@ import {
 import { wholeOf } from './libraries/arguments.ts';
 import { doubleText } from '../../common/libc/numbers.ts';
 import { newTable, type Run, Table, tableOf, type Value } from './values.ts';
-import { beforeReading } from './limits.ts';
+import { flatten } from './limits.ts';
 
 export const errorTable = (text: string): Table => tableOf({ err: text });
 
@@ -216,6 +216,6 @@ function replyOfMap(run: Run, map: Table, depth: number): Reply {
 
 function fieldOf(table: Table, name: string): Value {
   const value = table.get(name);
-  if (typeof value === 'string') beforeReading(value);
+  if (typeof value === 'string') flatten(value);
   return value;
 }

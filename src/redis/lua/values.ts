@@ -17,7 +17,7 @@ import { borderOf, grownSizeOf, isIndex, TableLayout } from './layout.ts';
 import { ArgConverter } from './command-args.ts';
 import { SavedSlots } from './saved-slots.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
-import { readNow } from './limits.ts';
+import { flatten } from './limits.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
 export class Null {
@@ -546,13 +546,13 @@ export const isLongKey = (key: Value): key is string & { readonly isLong: true }
   typeof key === 'string' && key.length > HASHED_BYTES_MAX;
 
 /**
- * Charges for looking up a long string key. In V8, long strings of equal length share a hash bucket, and are compared
- * one by one.
+ * Charges for looking up a string key. In V8, long strings of equal length share a hash bucket, and are compared one by
+ * one.
  */
 export function chargeSearch(run: Run, table: Table, key: Value): void {
-  if (!isLongKey(key)) return;
-  run.meter.read(key.length * (table.fieldsMax + 1));
-  readNow(key);
+  if (typeof key !== 'string') return;
+  if (isLongKey(key)) run.meter.read(key.length * (table.fieldsMax + 1));
+  flatten(key);
 }
 
 /** Creates a table for a script, and charges the meter for it. */

@@ -56,6 +56,47 @@ describe('a piazza-server with little memory', function () {
     }
   });
 
+  it('refuses a script that reads such strings without a loop, or two large ones at once', async () => {
+    await start(1, smallMachine(512));
+    const unwinding = (bytes: number, read: (value: string) => string) => `
+      local s, t, set = string.rep('0', ${bytes}), {}, {}
+      for i = 1, 4e8 / #s + 2000 do t[i] = s .. '1' end
+      set[t[1]] = true
+      local function f(i)
+        local n
+        if i + 2000 <= #t then f(i + 1000) end
+        ${Array.from({ length: 1_000 }, (_, at) => `n = ${read(`t[i + ${at}]`)}`).join(' ')}
+      end
+      f(1)`;
+    const twoLarge = `local p = string.rep('a', 13e6) local s = p for i = 2, 10 do s = s .. p end
+      local a, b = s .. 'x', s .. 'x'`;
+    for (const [name, script] of Object.entries({
+      keys: unwinding(8_000, (value) => `set[${value}]`),
+      numbers: unwinding(1_000, (value) => `-${value}`),
+      equal: `${twoLarge} return a == b`,
+      less: `${twoLarge} return a < b`,
+    }))
+      expect(await errorOf(clients[0], 'EVAL', script, '0'), name).to.match(/^LIMIT/);
+    expect(await clients[0].call('EVAL', `${twoLarge} return a:len() + b:len()`, '0')).to.equal(260_000_002);
+  });
+
+  it('refuses libraries whose descriptions do not fit, and lists the others', async () => {
+    await start(1, smallMachine(512));
+    const load = (at: number) => `#!lua name=l${at}
+      local s = ('a'):rep(1e6)
+      for i = 1, 10 do
+        redis.register_function{function_name = 'f${at}_' .. i, description = s .. i, callback = function() end}
+      end`;
+    let [loaded, refusal] = [0, ''];
+    while (refusal === '' && loaded < 40)
+      await clients[0].call('FUNCTION', 'LOAD', load(loaded)).then(
+        () => (loaded += 1),
+        (error: Error) => (refusal = error.message),
+      );
+    expect(refusal).to.match(/^LIMIT/);
+    expect(await clients[0].call('FUNCTION', 'LIST', 'LIBRARYNAME', 'l1')).to.have.length(1);
+  });
+
   it("refuses a function that reads such strings from its library's variables", async () => {
     await start(1, smallMachine(512));
     const library = `#!lua name=lazy

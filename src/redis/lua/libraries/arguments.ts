@@ -1,7 +1,6 @@
 /** Checks the arguments of built-in functions, with Lua's error messages. Positions count from 1. */
 import { numberOf, textOf } from '../operators.ts';
 import { fail, type Run, Table, typeOf, type Value } from '../values.ts';
-import { beforeReading } from '../limits.ts';
 
 export function wrong(run: Run, place: number, why: string): never {
   const { name, isMethod } = run.site;
@@ -33,11 +32,8 @@ export const wholeAt = (run: Run, args: readonly Value[], place: number): number
 export const wholeOr = (run: Run, args: readonly Value[], place: number, preset: number): number =>
   args[place - 1] === undefined ? preset : wholeAt(run, args, place);
 
-export function textAt(run: Run, args: readonly Value[], place: number): string {
-  const text = textOf(args[place - 1]) ?? expected(run, args, place, 'string');
-  beforeReading(text);
-  return text;
-}
+export const textAt = (run: Run, args: readonly Value[], place: number): string =>
+  textOf(args[place - 1]) ?? expected(run, args, place, 'string');
 
 export function tableAt(run: Run, args: readonly Value[], place: number): Table {
   const value = args[place - 1];

@@ -1,6 +1,6 @@
 /** The functions of Lua's base library that Redis makes available to scripts. */
 import { anyAt, STACK_MAX, tableAt, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
-import { index, invoke, isTrue, metaOf, numberOf, textOf } from '../operators.ts';
+import { equals, index, invoke, isTrue, metaOf, numberOf, textOf } from '../operators.ts';
 import {
   chargeSearch,
   fail,
@@ -20,7 +20,6 @@ import {
   typeOf,
   type Value,
 } from '../values.ts';
-import { beforeReading } from '../limits.ts';
 
 export function tostring(run: Run, value: Value): Value {
   const handler = metaOf(value, '__tostring');
@@ -201,11 +200,7 @@ export const basics: Readonly<Record<string, Value>> = {
   rawequal: (run, ...args) => {
     const a = anyAt(run, args, 1);
     const b = anyAt(run, args, 2);
-    if (typeof a === 'string') {
-      run.meter.read(a.length);
-      beforeReading(a);
-    }
-    return a === b;
+    return typeof a === 'string' ? equals(run, a, b) : a === b;
   },
   rawget: (run, ...args) => {
     const table = tableAt(run, args, 1);

@@ -24,7 +24,7 @@ import {
   tableOf,
   type Value,
 } from '../values.ts';
-import { beforeReading } from '../limits.ts';
+import { flatten } from '../limits.ts';
 
 /** Raises an error of the `redis` library, which is a table and has no source position. */
 export function refuse(text: string): never {
@@ -73,7 +73,7 @@ const replying =
   (make: (text: string) => Value): LuaFunction =>
   (_run, ...args) => {
     const [text] = args;
-    if (typeof text === 'string') beforeReading(text);
+    if (typeof text === 'string') flatten(text);
     return args.length === 1 && typeof text === 'string'
       ? make(text)
       : errorTable('ERR wrong number or type of arguments');

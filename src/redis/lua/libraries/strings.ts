@@ -3,7 +3,7 @@ import { functionAt, numberAt, RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } fr
 import { assign, newBox } from '../box.ts';
 import { closureOf } from '../compiler/deep-calls.ts';
 import { format } from './format.ts';
-import { index, invoke, isTrue, textOf } from '../operators.ts';
+import { index, invoke, isTrue, lazyTextOf, textOf } from '../operators.ts';
 import { type Match, Matcher } from './patterns.ts';
 import { replaced } from './replacing.ts';
 import {
@@ -17,7 +17,6 @@ import {
   typeOf,
   type Value,
 } from '../values.ts';
-import { beforeReading } from '../limits.ts';
 
 /** Resolves a 1-based string position. A negative position counts from the end. */
 const placeOf = (place: number, length: number): number =>
@@ -106,7 +105,6 @@ const gmatch: LuaFunction = (run, ...args) => {
   return (again) => {
     const at = next.value;
     if (at > text.length) return undefined;
-    if (at === 0) for (const read of [text, pattern]) beforeReading(read);
     const found = new Matcher(again, text, pattern, false).find(at);
     if (found === undefined) return undefined;
     assign(again, next, found.end === found.start ? found.end + 1 : found.end);
@@ -149,10 +147,8 @@ function meantBy(run: Run, char: string, found: Match, text: string): string {
 
 function replacerAt(run: Run, args: readonly Value[]): Value {
   const by = args[2];
-  if (typeof by === 'number') return textOf(by);
-  if (typeof by === 'string') beforeReading(by);
-  const isUseful = typeof by === 'string' || typeof by === 'function' || by instanceof Table;
-  return isUseful ? by : wrong(run, 3, 'string/function/table expected');
+  if (typeof by === 'function' || by instanceof Table) return by;
+  return textOf(by) ?? wrong(run, 3, 'string/function/table expected');
 }
 
 const gsub: LuaFunction = (run, ...args) => {
@@ -231,7 +227,7 @@ export const strings = tableOf({
   gfind: gmatch,
   gmatch,
   gsub,
-  len: (run: Run, ...args: readonly Value[]): Result => textAt(run, args, 1).length,
+  len: (run: Run, ...args: readonly Value[]): Result => (lazyTextOf(args[0]) ?? textAt(run, args, 1)).length,
   // Only ASCII letters change case, since other bytes may be parts of multi-byte characters.
   lower: remade((text) => replaced(text, /[A-Z]+/g, (part) => part.toLowerCase())),
   match,
