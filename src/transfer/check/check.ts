@@ -4,7 +4,7 @@
  * Hosted services forbid some commands. Whatever could not be checked is reported, but does not block the move.
  */
 import { isUnderWay } from '../../common/move.ts';
-import type { Reply } from '../../common/reply.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
 import { TYPE_MODULES } from '../../redis/datatypes/table.ts';
 import { UnsupportedData } from '../unsupported-data.ts';
 import type { Context } from '../context.ts';
@@ -18,6 +18,7 @@ import { MODULE_DEFAULTS, plainSetting } from '../../redis/datatypes/module-defa
 import { capacityFindings } from './capacity.ts';
 import { type CheckFinding, type ClusterFacts, type SourceFacts } from './finding.ts';
 import { sourceFindings, versionFindings } from './source-findings.ts';
+import { type Side, uncopiedFindings } from './uncopied.ts';
 import { commandFindings } from './used-commands.ts';
 import { sampleKeys, type Sampling } from './key-sample.ts';
 import { isIndex } from '../indexes/differences.ts';
@@ -75,12 +76,14 @@ export async function checkMove(context: Context, options: CheckOptions): Promis
     ...(hasIndexes ? ['a move needs an empty cluster, and this one has search indexes'] : []),
     ...(unsupported.count > 0 ? [`Piazza cannot hold ${unsupported.text}; --skip leaves keys out`] : []),
   ];
+  const [first] = options.sources;
   const findings = [
     ...obstacles.map((text) => ({ severity: 'obstacle', text }) as const),
     ...(sources.length > 0 ? capacityFindings(sources, cluster, options.spoolFreeBytes) : []),
     ...commandFindings(sources, cluster.status),
     ...versionFindings(sources, cluster),
     ...checked.flatMap((one) => one.findings),
+    ...(first === undefined ? [] : await uncopiedFindings(first, sideOf(context))),
   ];
   return SEVERITIES.flatMap((severity) => findings.filter((one) => one.severity === severity));
 }
@@ -90,6 +93,14 @@ const clusterFacts = async (context: Context): Promise<ClusterFacts> => ({
   databases: await numberSetting(context, 'databases'),
   maxmemory: await numberSetting(context, 'maxmemory'),
   redisVersion: await textSetting(context, REDIS_VERSION_OPTION),
+});
+
+const sideOf = ({ cluster, call }: Context): Side => ({
+  ask: (args) =>
+    cluster.command(args, { ...call, purpose: 'read' }).catch((error: unknown) => {
+      if (!(error instanceof RefusedError)) throw error;
+      return new Failure(`${error.code} ${error.message}`);
+    }),
 });
 
 interface Checked {

@@ -2,6 +2,7 @@
 import { isList } from '../../common/reply.ts';
 import type { Context } from '../context.ts';
 import type { CheckFinding } from '../check/finding.ts';
+import { uncopiedFindings } from '../check/uncopied.ts';
 import { type Calls, callsAt } from '../check/used-commands.ts';
 import { nameText } from '../apply/apply-error.ts';
 import { MoveApi } from '../cluster/move-api.ts';
@@ -24,12 +25,16 @@ export function checkMoveOut(
     const { partitions } = await MoveApi.open(context);
     const own = await RemoteStore.open(ownEndpoints(context), signal);
     const other = await RemoteStore.open([to], signal);
+    if ((await own.sharedWith(other)) !== undefined) {
+      const text = `the source, ${own.name}, and the target, ${other.name}, are one cluster: name the source with --connect`;
+      return [{ severity: 'obstacle', text }];
+    }
     const { first, abilities } = other.main;
     const memory = await first.info('memory');
     const policy = memory.get('maxmemory_policy');
     const mayEvict = !other.isPiazza && Number(memory.get('maxmemory')) > 0 && policy !== 'noeviction';
     const keyspace = [...(await own.main.first.info('keyspace')).values()];
-    return outFindings({
+    const findings = outFindings({
       name: other.name,
       isPiazza: other.isPiazza,
       version: other.version,
@@ -47,6 +52,7 @@ export function checkMoveOut(
       lacksFieldTimes: !abilities.hasFieldTimes && keyspace.some((text) => text.includes('volatile_items')),
       skips: skipsKeys(skip),
     });
+    return [...findings, ...(await uncopiedFindings(own.main.first, first))];
   });
 }
 
@@ -86,7 +92,7 @@ async function wallMsAt(server: RemoteServer): Promise<number | undefined> {
 }
 
 /** Commands that moves send themselves, and that therefore do not count as used by applications. */
-const OF_MOVES = /^(piazza|ft\._catalog|xrestore|hpexpiretime)\b/;
+const OF_MOVES = /^(piazza|ft\._catalog|ft\.config|xrestore|hpexpiretime)\b/;
 
 async function lackingCommands(own: RemoteServer, other: RemoteServer): Promise<Calls> {
   const used = callsAt([{ info: await own.info('commandstats') }]).filter(([name]) => !OF_MOVES.test(name));

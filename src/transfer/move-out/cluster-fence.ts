@@ -9,9 +9,11 @@ import { PiazzaError } from '../../client/errors.ts';
 import { newMoveId, type MoveApi } from '../cluster/move-api.ts';
 import { moveError } from '../move-error.ts';
 import type { Fence } from '../move/plan.ts';
-import type { OutDirectory } from './record.ts';
+import type { OutDirectory, OutRecord } from './record.ts';
 
-export const LIFTING = 'piazza-client move-out --give-up';
+/** The command that lifts the fence. It names the source, since the default address may be the target's. */
+export const liftingOf = ({ from }: OutRecord): string =>
+  `piazza-client move-out --give-up ${from.map((address) => `--connect ${address}`).join(' ')}`;
 
 export class ClusterFence implements Fence {
   /** The fence's id, from when the fence is in effect until lifting begins. */
@@ -55,7 +57,8 @@ export class ClusterFence implements Fence {
       await this.liftKept();
     } catch (error) {
       if (!(error instanceof PiazzaError)) throw error;
-      this.#say(`the source may still refuse writes (${error.message}); to lift that: ${LIFTING}`);
+      const lifting = liftingOf(this.#directory.record);
+      this.#say(`the source may still refuse writes (${error.message}); to lift that: ${lifting}`);
     }
   }
 

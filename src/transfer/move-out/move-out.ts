@@ -22,14 +22,15 @@ import { withSignal } from '../tasks.ts';
 import { scanMoverOut } from '../scan/movers.ts';
 import { type Endpoint, RemoteServer, tlsOf } from '../remote/server.ts';
 import type { Access } from '../spool/records.ts';
-import { FORMAT, type OutDirectory } from './record.ts';
+import { FORMAT, type OutDirectory, type OutRecord } from './record.ts';
 import { checkMoveOut } from './check.ts';
-import { ClusterFence, LIFTING } from './cluster-fence.ts';
+import { ClusterFence, liftingOf } from './cluster-fence.ts';
 
 /** The timeout for telling the target to take writes, or asking whether it does. Writers are blocked meanwhile. */
 const COMMIT_MS_MAX = 5_000;
 
-const WAY_BACK = `the source stays fenced; to let it take writes again: ${LIFTING}`;
+const wayBackOf = (record: OutRecord): string =>
+  `the source stays fenced; to let it take writes again: ${liftingOf(record)}`;
 
 export interface MoveOutOptions {
   /** Reads the target's address and credentials from the options. */
@@ -40,8 +41,12 @@ export interface MoveOutOptions {
 }
 
 /** Reports that the move is already cut over. */
-export function reportDone(control: ControlCommand | undefined, say: (line: string) => void): void {
-  say(WAY_BACK);
+export function reportDone(
+  record: OutRecord,
+  control: ControlCommand | undefined,
+  say: (line: string) => void,
+): void {
+  say(wayBackOf(record));
   if (control?.kind === 'give-up')
     throw moveError('this move is cut over, and cannot be given up: use move-in to go back');
   say('cut over already');
@@ -79,13 +84,14 @@ export class MoveOut {
     const fence = new ClusterFence(cluster, directory, reporter.say);
     const piazza = directory.record.isToPiazza ? await contextAt(endpoint, context) : undefined;
     try {
-      if (await this.#recover(fence, piazza)) reportDone(this.#options.control, reporter.say);
+      if (await this.#recover(fence, piazza))
+        reportDone(directory.record, this.#options.control, reporter.say);
       else {
         const isGivenUp = this.#options.control?.kind === 'give-up';
         const outcome = isGivenUp ? 'give-up' : await this.#move(endpoint, fence, piazza);
         if (outcome === 'interrupted') return false;
         if (outcome === 'give-up') await this.#giveUp(endpoint, piazza);
-        else reporter.say(WAY_BACK);
+        else reporter.say(wayBackOf(directory.record));
       }
       return true;
     } finally {
@@ -136,9 +142,9 @@ export class MoveOut {
    */
   async #recover(fence: ClusterFence, piazza: Context | undefined): Promise<boolean> {
     const directory = this.#directory;
-    const { id, isCutOver } = directory.record;
+    const { isCutOver } = directory.record;
     if (isCutOver || !(await fence.stands())) return isCutOver;
-    if (piazza !== undefined && (await hasEnded(piazza, id))) {
+    if (piazza !== undefined && (await hasEnded(piazza, directory.record))) {
       await directory.update({ isCutOver: true });
       return true;
     }
@@ -188,13 +194,13 @@ export class MoveOut {
   }
 }
 
-async function hasEnded(piazza: Context, id: string): Promise<boolean> {
+async function hasEnded(piazza: Context, record: OutRecord): Promise<boolean> {
   try {
     const state = await (await MoveApi.open(withSignal(piazza, AbortSignal.timeout(COMMIT_MS_MAX)))).state();
-    return state?.id === id && state.stage === 'ended';
+    return state?.id === record.id && state.stage === 'ended';
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
-    throw moveError(`the target does not say whether it was cut over; ${WAY_BACK}`);
+    throw moveError(`the target does not say whether it was cut over; ${wayBackOf(record)}`);
   }
 }
 

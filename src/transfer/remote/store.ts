@@ -62,6 +62,7 @@ export class RemoteStore {
   readonly isPiazza: boolean;
   /** The Redis version that the store reports. */
   readonly version: string;
+  readonly #runId: string | undefined;
   readonly masters: readonly Master[];
   /** Database 0, which every store has. */
   readonly main: RemoteDatabase;
@@ -94,10 +95,22 @@ export class RemoteStore {
     this.name = name;
     this.isPiazza = facts.about.has('piazza_version');
     this.version = facts.about.get('redis_version') ?? '';
+    this.#runId = facts.about.get('run_id');
     this.masters = facts.masters;
     this.#abilities = facts.abilities;
     this.#signal = signal;
     this.main = new RemoteDatabase(0, servers, facts);
+  }
+
+  /**
+   * What this store shares with another, if both are Piazzas. A cluster that runs on copies of another's directories
+   * cannot be told from that cluster.
+   */
+  async sharedWith(other: RemoteStore): Promise<'server' | 'cluster' | undefined> {
+    if (!this.isPiazza || !other.isPiazza) return undefined;
+    if (this.#runId !== undefined && this.#runId === other.#runId) return 'server';
+    const [own, theirs] = await Promise.all([this, other].map(({ main }) => clusterIdAt(main.first)));
+    return own !== undefined && own === theirs ? 'cluster' : undefined;
   }
 
   /** Undefined if the store has no such database. */
@@ -210,6 +223,12 @@ export class RemoteStore {
     }
     return counts;
   }
+}
+
+/** A server that does not know its cluster's id yet shows zeros. */
+async function clusterIdAt(gateway: RemoteServer): Promise<string | undefined> {
+  const id = (await gateway.info('replication')).get('master_replid') ?? '';
+  return /[^0]/.test(id) ? id : undefined;
 }
 
 /** Whether this reply to DBSIZE is an error which implies that no higher database has keys. */

@@ -8,8 +8,12 @@ import { textOf } from '../../support/source-tree.ts';
 import { searchModel } from './model.ts';
 
 describe('the commands of search', () => {
-  it("answer as the manual's example shows", () => {
-    const example = textOf('docs/search.md').split('```')[1].trim();
+  it("answer as the manual's examples show", () => {
+    const example = textOf('docs/search.md')
+      .split('```')
+      .filter((block) => block.startsWith('\n> '))
+      .map((block) => block.trim())
+      .join('\n');
     const model = searchModel();
     const heard = example.match(/^> .*/gm).flatMap((line) => {
       const reply = model.answer(splitInline(Buffer.from(line.slice(2))).args);

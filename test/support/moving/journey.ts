@@ -73,11 +73,14 @@ export async function travel(journey: Journey): Promise<void> {
 }
 
 /** The manual's steps for growing into a ring, which the other legs follow as far as they can. */
-function stepsOf(command: Leg['command'], url: string, dir: string) {
-  const [ring, grow] = [{ 'redis://ring:7000': url }, { grow: dir }];
+function stepsOf({ command, piazza, other }: Leg, dir: string) {
+  const [address, url] = [formatAddress(piazza), `redis://${formatAddress(other)}`];
+  const old = { 'old:6379': address };
+  const ring = { ...old, 'redis://ring:7000': url };
+  const grow = { ...old, grow: dir };
   const out = manualStep(GROWING, '--to', { ...ring, ...grow }).args;
   return {
-    follow: command === 'move-in' ? [command, '--from', url, '--dir', dir] : out,
+    follow: command === 'move-in' ? [command, '--connect', address, '--from', url, '--dir', dir] : out,
     compare: manualStep(GROWING, 'compare', ring),
     cutOver: manualStep(GROWING, '--cut-over', grow),
   };
@@ -88,11 +91,10 @@ async function move(leg: Leg, dir: string, application: Application, journey: Jo
   const { quietMs, pauseSeconds, tell } = journey;
   const programs: Program[] = [];
   const client = (...args: readonly string[]): Program => {
-    programs.unshift(new Program('piazza-client', ['--connect', formatAddress(piazza), ...args]));
+    programs.unshift(new Program('piazza-client', args));
     return programs[0] as Program; // It was just put there.
   };
-  const url = `redis://${formatAddress(other)}`;
-  const steps = stepsOf(command, url, dir);
+  const steps = stepsOf(leg, dir);
   try {
     await pause(quietMs);
     await client(...steps.follow).line('caught up');

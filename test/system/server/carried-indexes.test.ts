@@ -184,6 +184,46 @@ describe('search indexes', function () {
     await expectAllAt(other);
   });
 
+  it('are neither moved into their own cluster, nor compared with it', async () => {
+    const url = `redis://${addressOf(server)}`;
+    await call(server, 'FLUSHALL');
+    const move = await server.client('move-out', '--to', url, '--dir', file);
+    expect(move.out).to.include('are one cluster: name the source with --connect');
+    expect(move.status).to.equal(1);
+    expect(await call(server, 'SET still writable')).to.equal('OK');
+    const comparison = await server.client('compare', '--with', url);
+    expect(comparison.err).to.include('are one server').and.not.include('none differs');
+    expect(comparison.status).to.not.equal(0);
+  });
+
+  it("need the source's dialect and users at the target, which the check of a move says", async () => {
+    await other.start();
+    const check = async () =>
+      (await server.client('move-out', '--check', '--to', `redis://${addressOf(other)}`)).out;
+    const setting = [
+      'FT.CONFIG SET DEFAULT_DIALECT 2',
+      'CONFIG SET notify-keyspace-events Ex',
+      'ACL SETUSER app',
+    ];
+    await call(server, ...setting);
+    try {
+      expect((await check()).match(/(?<=only the source has ).*(?=, which)/g)).to.deep.equal([
+        'the ACL users "app"',
+        'notify-keyspace-events "xE"',
+        'DEFAULT_DIALECT "2"',
+      ]);
+      await call(other, ...setting);
+      expect(await check()).to.not.include('only the source has');
+    } finally {
+      await call(
+        server,
+        'FT.CONFIG SET DEFAULT_DIALECT 1',
+        'CONFIG SET notify-keyspace-events ',
+        'ACL DELUSER app',
+      );
+    }
+  });
+
   it('move out with the changes made meanwhile, and are compared', async () => {
     const url = `redis://${addressOf(other)}`;
     await other.start();
@@ -199,6 +239,7 @@ describe('search indexes', function () {
     await program.line('caught up');
     catalog = await call(server, 'FT.ALTER jobs SCHEMA ADD late TAG', 'FT.DROPINDEX notes', 'FT._CATALOG');
     await client('move-out', '--dir', file, '--cut-over', '--pause', '30');
+    expect(await program.line('the source stays fenced')).to.include(`--connect ${addressOf(server)}`);
     await expectAllAt(other);
     await call(other, 'FT.ALIASDEL work');
     expect(await server.client('compare', '--with', url)).to.include({

@@ -3,7 +3,7 @@
  */
 import { keyBytes } from '../../../common/ids.ts';
 import { counted } from '../../../common/text/amounts.ts';
-import { RefusedError } from '../../../client/errors.ts';
+import { RefusedError, UsageError } from '../../../client/errors.ts';
 import { awaitBarrier } from '../../../transfer/compare/barrier.ts';
 import { Comparison, type ComparisonResult } from '../../../transfer/compare/comparison.ts';
 import { SKIP_OPTION, skipOf } from './options.ts';
@@ -61,6 +61,13 @@ function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): 
   return inScope(call.signal, async (signal) => {
     const here = await RemoteStore.open(ownEndpoints(context), signal);
     const there = await RemoteStore.open([other], signal);
+    const shared = await here.sharedWith(there);
+    const advice = 'name the other side with --connect';
+    if (shared === 'server') throw new UsageError(`${here.name} and ${there.name} are one server: ${advice}`);
+    if (shared === 'cluster')
+      sayOnce(
+        `warning: ${here.name} and ${there.name} are one cluster, or copies of its directories: ${advice}`,
+      );
     return new Comparison({
       here,
       there,

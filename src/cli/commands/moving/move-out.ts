@@ -67,7 +67,7 @@ async function move(context: Context, dir: string, options: MoveOutOptions): Pro
   if (record === undefined && control !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Validate the options first, so that wrong ones leave no directory behind.
   if (record === undefined) await options.target(undefined);
-  if (record?.isCutOver === true) reportDone(control, new Reporter(context).say);
+  if (record?.isCutOver === true) reportDone(record, control, new Reporter(context).say);
   else
     await runOrControl(context, {
       control,
