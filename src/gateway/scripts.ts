@@ -74,6 +74,8 @@ interface Place {
   readonly keys: readonly Key[];
   /** Tells the slave the key that a trial run has found, since its own trial run might find another (L6). */
   readonly prefix: readonly (Buffer | string)[];
+  /** Set if a trial run has found the keys, and slaves may not understand the prefix. */
+  readonly isUntold?: true;
 }
 
 export interface Caller {
@@ -102,7 +104,7 @@ export function placeOf(
   const begun = scripts.begin(args, writeSet, partitions);
   if (begun.kind === 'done') return { reply: begun.reply, messages: writeSet.messages };
   const [first] = begun.keys;
-  if (maySpan !== true || first === undefined) return { keys: begun.keys, prefix: [] };
+  if (maySpan !== true || first === undefined) return { keys: begun.keys, prefix: [], isUntold: true };
   return { keys: [first], prefix: ['PIAZZA', 'AT', `${databaseOf(first)}`, keyBytes(first)] };
 }
 

@@ -4,6 +4,9 @@
  */
 import { traits } from '../../common/replication.ts';
 import { crossSlot } from '../../redis/resp/errors.ts';
+import { slotOfKeys } from '../../redis/commands/check.ts';
+import { refusalWithoutKeys } from '../../redis/commands/run.ts';
+import type { Key } from '../../common/ids.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { fault } from '../../common/fault.ts';
 import { type Feature, versionHas, featureVersionOf, supports } from '../../common/feature-version.ts';
@@ -12,7 +15,7 @@ import { Failure } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import type { Request } from '../../redis/resp/request.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
-import { isScript } from '../../redis/frontend/scripting/script-args.ts';
+import { isReadOnly, isScript } from '../../redis/frontend/scripting/script-args.ts';
 import {
   type Client,
   type DispatcherConnection as Connection,
@@ -160,6 +163,11 @@ export class Forwarder {
   command(connection: Asker, route: Route | undefined, spec: CommandSpec, request: Request): void {
     const step = route?.transactionFor({ spec, args: request.args, database: connection.database });
     if (step === undefined) return this.#onKeys(connection, spec, request);
+    this.#asTransaction(connection, step, spec);
+  }
+
+  /** Sends a transaction of one command, whose client gets only that command's reply. */
+  #asTransaction(connection: Asker, step: OwnerStep, spec: CommandSpec): void {
     this.#onStep(connection, step, (ticket) =>
       onlyReply(connection.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
     );
@@ -390,6 +398,10 @@ export class Forwarder {
       connection.reply(place.reply);
       return publish();
     }
+    if (place.isUntold === true && partitions > 1 && !isReadOnly(args))
+      return head.length > 0
+        ? connection.reply(passing.split)
+        : this.#pinned(connection, command, place.keys);
     const raw = this.shaped(connection, [
       ...inNameOf(user, this.#deps.dispatcher.accounts.names),
       ...place.prefix,
@@ -403,5 +415,13 @@ export class Forwarder {
       this.scopeOf(connection),
     );
     this.whole(connection, { spec: command.spec, args }, routed, { scripts: named.scripts, ...passing });
+  }
+
+  /** Sends a script as a transaction, which names its slot in a way that slaves of every version follow (L6). */
+  #pinned(connection: Asker, { spec, args }: Queued, keys: readonly Key[]): void {
+    const slot = slotOfKeys(keys, this.sharding) ?? refusalWithoutKeys(spec, args);
+    if (slot instanceof Failure) return connection.reply(slot);
+    const commands = [{ spec, args, database: connection.database }];
+    this.#asTransaction(connection, { kind: 'execute', slot, commands, watches: [] }, spec);
   }
 }

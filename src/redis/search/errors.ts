@@ -40,5 +40,5 @@ export const NEEDS_GATEWAY = new CommandError(
 );
 
 export const RING_TOO_EARLY = new CommandError(
-  new Failure('ERR search is not available in a ring until all its servers run the new version'),
+  new Failure('ERR search is not available in a ring until its upgrade is finished'),
 );

@@ -16,8 +16,11 @@ export interface Deployment {
   end(): Promise<void>;
 }
 
-export async function startRing(): Promise<Deployment> {
-  const cluster = await ClusterProcesses.start({ slaves: 2, coordination: ['--partitions', '4'] });
+export async function startRing(partitions = 4): Promise<Deployment> {
+  const cluster = await ClusterProcesses.start({
+    slaves: 2,
+    coordination: ['--partitions', `${partitions}`],
+  });
   const servers = [
     { program: () => cluster.coordination, start: () => cluster.startCoordination() },
     ...cluster.ids.map((id) => ({ program: () => cluster.slave(id), start: () => cluster.startSlave(id) })),
