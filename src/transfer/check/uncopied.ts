@@ -14,6 +14,8 @@ const SETTINGS = [
   { command: 'FT.CONFIG', name: 'DEFAULT_DIALECT', preset: '1' },
 ] as const;
 
+const EVENT_CLASSES_OF_A = 'g$lshzxetd';
+
 const USERS_NAMED_MAX = 10;
 
 export async function uncopiedFindings(source: Side, target: Side): Promise<readonly CheckFinding[]> {
@@ -39,7 +41,7 @@ async function aboutSettings(source: Side, target: Side): Promise<readonly strin
       textsIn(await side.ask([command, 'GET', name]))[1];
     const value = await valueAt(source);
     if (value === undefined || value === preset) continue;
-    const other = await valueAt(target);
+    const other = (await valueAt(target))?.replace('A', `A${EVENT_CLASSES_OF_A}`);
     if (other !== undefined && value.split('').some((flag) => !other.includes(flag)))
       texts.push(`only the source has ${name} ${nameText(Buffer.from(value, 'latin1'))}`);
   }

@@ -92,7 +92,7 @@ async function wallMsAt(server: RemoteServer): Promise<number | undefined> {
 }
 
 /** Commands that moves send themselves, and that therefore do not count as used by applications. */
-const OF_MOVES = /^(piazza|ft\._catalog|ft\.config|xrestore|hpexpiretime)\b/;
+const OF_MOVES = /^(piazza|ft\._catalog|ft\.config|config\|get|acl\|(users|whoami)|xrestore|hpexpiretime)\b/;
 
 async function lackingCommands(own: RemoteServer, other: RemoteServer): Promise<Calls> {
   const used = callsAt([{ info: await own.info('commandstats') }]).filter(([name]) => !OF_MOVES.test(name));

@@ -212,7 +212,7 @@ describe('search indexes', function () {
         'notify-keyspace-events "xE"',
         'DEFAULT_DIALECT "2"',
       ]);
-      await call(other, ...setting);
+      await call(other, ...setting, 'CONFIG SET notify-keyspace-events AKE');
       expect(await check()).to.not.include('only the source has');
     } finally {
       await call(

@@ -1,6 +1,6 @@
 /** The functions of Lua's base library that Redis makes available to scripts. */
 import { anyAt, STACK_MAX, tableAt, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
-import { equals, index, invoke, isTrue, metaOf, numberOf, textOf } from '../operators.ts';
+import { equals, index, invoke, isTrue, lazyTextOf, metaOf, numberOf, textOf } from '../operators.ts';
 import {
   chargeSearch,
   fail,
@@ -24,7 +24,7 @@ import {
 export function tostring(run: Run, value: Value): Value {
   const handler = metaOf(value, '__tostring');
   if (handler !== undefined) return first(invoke(run, handler, value));
-  const text = textOf(value);
+  const text = lazyTextOf(value);
   if (text !== undefined) return text;
   if (value === undefined) return 'nil';
   return typeof value === 'boolean' ? String(value) : addressOf(run, value);
