@@ -134,7 +134,7 @@ export const users: readonly Bug[] = [
     rule: 'S4',
     leavesOut: 'A password that is in force, but not saved, stays valid after edits have replaced it.',
     test: OLDER,
-    edits: [{ file, find: 'passwordsOf(all, renewed)', replace: 'passwordsOf(all, [])' }],
+    edits: [{ file, find: 'passwordsOf(all, names)', replace: 'passwordsOf(all, [])' }],
   },
   {
     name: 'greeting-has-no-names',

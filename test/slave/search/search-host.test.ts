@@ -215,7 +215,7 @@ describe('a search', () => {
   it('says what to do in a ring, and before an upgrade is finished', () => {
     expect(new SlaveDispatcher({ partitions: 4 }).say(COUNT)[0]).to.include('send it to the gateway');
     expect(new SlaveDispatcher({ partitions: 4, level: 14 }).say(CREATE)[0]).to.include(
-      'run the new version',
+      'until its upgrade is finished',
     );
     expect(new SlaveDispatcher({ level: 10 }).say(CREATE)[0]).to.include('needs a finished upgrade');
   });
