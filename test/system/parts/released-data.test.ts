@@ -39,6 +39,8 @@
  * Commit e62dd073 has format 19, too:
  *
  *     format-19-ring     a ring at `--redis-version 8.4` with search: synonyms, PHONETIC, dictionaries and suggestions
+ *
+ * Commit aa2570f8 has format 19, too. `released-clusters.test.ts` opens its fixtures.
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -67,6 +69,10 @@ const FIXTURES = 'test/fixtures';
 
 /** It is in the middle of a move, and has a test of its own. */
 const MOVING = 'format-8-moving.tar.gz';
+
+const DIRECTORIES = readdirSync(FIXTURES).filter(
+  (name) => name.startsWith('format-') && name !== MOVING && !name.includes('-0.5.0-'),
+);
 
 const numbered = Array.from({ length: 60 }, (_, index) => index + 1);
 
@@ -455,7 +461,7 @@ describe('data of a released version', function () {
     for (const check of CHECKS[archive] ?? []) await check(redis);
   }
 
-  for (const archive of readdirSync(FIXTURES).filter((name) => name.startsWith('format-') && name !== MOVING))
+  for (const archive of DIRECTORIES)
     it(`is whole: ${archive}`, async () => expectWhole(await open(archive), archive));
 
   it('is whole after a restore from archive-1-0.4.0.tar.gz', async () => {

@@ -1,0 +1,147 @@
+/**
+ * What version 0.5.0 (commit aa2570f8) has stored opens whole. Each fixture has the same content: every type in one
+ * record and on pages, users, functions and search indexes. The keys `stored:…` were written before a checkpoint, and
+ * changed after it. The keys `logged:…` were written just before all servers were killed.
+ *
+ *     format-19-0.5.0-server           one Redis on one machine
+ *     format-19-0.5.0-machines         one Redis on three machines, each in a folder that is named by its address
+ *     format-19-0.5.0-ring-server      a ring on one machine
+ *     format-19-0.5.0-ring-machines    a ring on three machines
+ *     format-19-0.5.0-locks            the ring of `npm start`, with 16 decisions, and 14 locks of which 6 are decided
+ *     backup-0.5.0, archive-1-0.5.0    a backup and the archive of a ring
+ *
+ * A fixture's `replies.json` has commands that read all content, change it and read it again, with the replies of a
+ * server of 0.5.0 that was never stopped.
+ */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { archiveOutput } from '../../support/archive/programs.ts';
+import { runClient } from '../../support/moving/trial.ts';
+import { Program, type ProgramName, STATUS_POLL_MS, until } from '../../support/processes/program.ts';
+import { toolOutput } from '../../support/processes/tools.ts';
+
+interface Exchange {
+  readonly command: readonly [string, ...string[]];
+  /** An error is `{ error }`, with its first word. */
+  readonly reply: unknown;
+}
+
+const RING = ['--partitions', '256'];
+
+/** The replies to these commands have no order. */
+const UNORDERED = ['KEYS', 'SMEMBERS', 'FT._LIST', 'FT.DICTDUMP', 'TS.QUERYINDEX'];
+
+async function expectReplies(redis: Redis, file: string): Promise<void> {
+  const exchanges: readonly Exchange[] = JSON.parse(readFileSync(file, 'utf8'));
+  expect(exchanges).to.have.length.above(300);
+  for (const { command, reply } of exchanges) {
+    const [name, ...args] = command;
+    const got = await redis
+      .call(name, ...args)
+      .catch(({ message }: Error) => ({ error: message.split(' ')[0] }));
+    const title = command.join(' ').slice(0, 100);
+    if (UNORDERED.includes(name) && Array.isArray(reply)) expect(got, title).to.have.members(reply);
+    else expect(got, title).to.deep.equal(reply);
+  }
+}
+
+describe('what version 0.5.0 has stored', function () {
+  this.timeout(90_000);
+  let dir: string;
+  const programs: Program[] = [];
+  const clients: Redis[] = [];
+
+  beforeEach(() => {
+    dir = mkdtempSync(join(tmpdir(), 'piazza-released-'));
+  });
+
+  afterEach(async () => {
+    for (const client of clients.splice(0)) client.disconnect();
+    await Promise.all(programs.splice(0).map((program) => program.kill()));
+    rmSync(dir, { recursive: true, force: true });
+  });
+
+  const unpack = (name: string): Promise<string> =>
+    toolOutput('tar', ['-xzf', `test/fixtures/${name}.tar.gz`, '-C', dir]);
+
+  const expectWhole = (redis: Redis): Promise<void> => expectReplies(redis, join(dir, 'replies.json'));
+
+  /** Resolves with its port. */
+  async function start(name: ProgramName, args: readonly string[]): Promise<number> {
+    const program = new Program(name, args);
+    programs.push(program);
+    return Number(/^ready port=(\d+) /.exec(await program.line('ready '))?.[1]);
+  }
+
+  async function whenHealthy(port: number, host = '127.0.0.1'): Promise<Redis> {
+    const redis = new Redis({ host, port, protocol: 2, maxRetriesPerRequest: null });
+    clients.push(redis);
+    await until(
+      'healthy',
+      async () => JSON.parse(String(await redis.call('PIAZZA', 'STATUS'))).state === 'healthy',
+      { pollMs: STATUS_POLL_MS, now: () => programs.map(({ tail }) => tail).join('\n') },
+    );
+    return redis;
+  }
+
+  const openServer = async (args: readonly string[]): Promise<Redis> =>
+    whenHealthy(await start('piazza-server', ['--dir', dir, '--port', '0', ...args]));
+
+  /** The machines know each other by their loopback addresses, which no other test uses. */
+  async function openMachines(args: readonly string[]): Promise<Redis> {
+    const hosts = readdirSync(dir).filter((name) => name.startsWith('127.'));
+    const common = ['--port', '1379', '--servers', hosts.join(','), ...args];
+    const [port = 0] = await Promise.all(
+      hosts.map((host) => start('piazza-server', ['--bind', host, '--dir', join(dir, host), ...common])),
+    );
+    return whenHealthy(port, hosts[0]);
+  }
+
+  async function restoredInto(args: readonly string[]): Promise<Redis> {
+    const redis = await openServer(args);
+    const backup = join(dir, 'backup.rdb');
+    const { status, out, err } = await runClient(redis.options.port ?? 0, 'restore', '--users', backup);
+    expect(status, out + err).to.equal(0);
+    return redis;
+  }
+
+  for (const [name, open, args] of [
+    ['server', openServer, []],
+    ['machines', openMachines, []],
+    ['ring-server', openServer, RING],
+    ['ring-machines', openMachines, RING],
+  ] as const)
+    it(`is whole: ${name}`, async () => {
+      await unpack(`format-19-0.5.0-${name}`);
+      await expectWhole(await open(args));
+    });
+
+  // The transactions are transfers, and LMOVEs on a copy. `locks.json` lists their locks.
+  it('has all of each decided transaction and nothing of the others, in a ring that held locks', async () => {
+    await unpack('format-19-0.5.0-locks');
+    const args = ['--with-slaves', '3', '--dir', join(dir, 'coordination'), '--port', '0'];
+    const redis = await whenHealthy(await start('coordination-server', args));
+    const locks: readonly { key: string }[] = JSON.parse(readFileSync(join(dir, 'locks.json'), 'utf8'));
+    const keys = locks.map(({ key }) => key);
+    await redis.select(4);
+    await until('the locks have ended', async () => (await redis.exists(keys)) === keys.length);
+    await expectReplies(redis, join(dir, 'transactions.json'));
+    await expectWhole(redis);
+  });
+
+  it('is whole after a restore of the backup into one Redis', async () => {
+    await unpack('backup-0.5.0');
+    await expectWhole(await restoredInto([]));
+  });
+
+  it('is whole after a restore from the archive into a ring', async () => {
+    await unpack('archive-1-0.5.0');
+    await archiveOutput('dump', join(dir, 'backup.rdb'), '--from', join(dir, 'plain'));
+    await expectWhole(await restoredInto(RING));
+  });
+});
