@@ -14,7 +14,8 @@ import type { CommandNames } from '../redis/commands/command-names.ts';
 import { WriteSet } from '../redis/keyspace/write-set.ts';
 import { nowhere } from '../redis/commands/empty-view.ts';
 import type { Part } from '../redis/commands/part.ts';
-import type { Interpreter } from '../redis/frontend/scripting/interpreter.ts';
+import { ANYWHERE } from '../redis/frontend/scripting/calls.ts';
+import type { Interpreter, TrialSettings } from '../redis/frontend/scripting/interpreter.ts';
 import type { NamedText, ScriptCache } from '../redis/frontend/scripting/script-cache.ts';
 import {
   functionIn,
@@ -84,9 +85,11 @@ export interface Caller {
   readonly wall: Stamp;
   /** The number of databases. */
   readonly databases?: number | undefined;
-  readonly partitions?: number;
+  readonly settings: TrialSettings;
   /** If set, a script without declared keys begins at its first key's partition, behind the commands there (Y15). */
   readonly maySpan?: boolean;
+  /** Set for a script in `PIAZZA ONCE`, which must run at the owner even if it uses no key (O1). */
+  readonly isNumbered: boolean;
 }
 
 /**
@@ -96,12 +99,13 @@ export interface Caller {
 export function placeOf(
   { spec, args }: Part,
   scripts: Interpreter,
-  { database, user, wall, databases, partitions, maySpan }: Caller,
+  { database, user, wall, databases, settings, maySpan, isNumbered }: Caller,
 ): Place | { readonly reply: Reply; readonly messages: readonly Message[] } {
   const named = keysOf(spec, args);
   if (named.length > 0) return { keys: keysIn(database, named), prefix: [] };
+  if (isNumbered) return { keys: [ANYWHERE], prefix: [] };
   const writeSet = new WriteSet(nowhere(wall, databases), database, user);
-  const begun = scripts.begin(args, writeSet, partitions);
+  const begun = scripts.begin(args, writeSet, settings);
   if (begun.kind === 'done') return { reply: begun.reply, messages: writeSet.messages };
   const [first] = begun.keys;
   if (maySpan !== true || first === undefined) return { keys: begun.keys, prefix: [], isUntold: true };

@@ -42,7 +42,7 @@ export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried 
 
 /** Parses the arguments that follow `PIAZZA ONCE`: `writer number until command …`. */
 export function numberedCommandIn(args: readonly Buffer[], partitions: number): Carried | Failure {
-  const write = numberedWriteIn(args);
+  const write = numberedWriteIn(args, partitions);
   if (write instanceof Failure) return write;
   if (partitions > 1 && isForGateway(write.spec, write.args)) return spansWhenNumbered;
   return {

@@ -27,6 +27,9 @@ const OPTIONS = [
   // Redis has no such limit, and whether a script reaches it depends on the machine.
   '--script-time-limit',
   '60000',
+  // Failing scripts go to Piazza alone, and must leave nothing.
+  '--script-errors',
+  'undo',
 ];
 
 export interface Setup {

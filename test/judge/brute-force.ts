@@ -8,7 +8,7 @@ import { interpreter } from '../support/fakes/dispatcher-options.ts';
 import { keysOf } from './command-facts.ts';
 import { perform } from './random-history.ts';
 
-const SCRIPTS = interpreter().within(1_000);
+const SCRIPTS = interpreter().within(1_000, undefined, 'undo');
 
 export function isPossible(left: readonly Operation[], done: readonly Operation[] = []): boolean {
   if (left.every(({ ended }) => ended === Infinity)) return true;

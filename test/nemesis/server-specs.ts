@@ -96,6 +96,9 @@ const shapeOf = ({ replicas, replication, partitions, maxmemory }: ServersPlan):
   replication,
   '--partitions',
   `${partitions}`,
+  // The judge expects that the clients' failing scripts leave nothing.
+  '--script-errors',
+  'undo',
   ...(maxmemory === undefined ? [] : ['--maxmemory', maxmemory, '--maxmemory-policy', 'volatile-lru']),
 ];
 

@@ -211,8 +211,8 @@ export const coordinationSettings = {
     option: 'script-errors',
     group: 'Storage',
     choices: SCRIPT_ERRORS,
-    preset: 'undo',
-    what: 'whether a script that fails is rolled back, or keeps its writes and messages as in Redis',
+    preset: 'keep',
+    what: 'whether a script that fails keeps its writes and messages as in Redis, or is rolled back',
     why: 'A script that is killed, or meets a limit, is always rolled back.',
   },
   redisVersion: {

@@ -200,7 +200,10 @@ export function markOfOptions(config: CoordinationConfig, declared: DeclaredUser
   // the same value explicitly must still change the hash.
   const { scriptTimeLimitMs = EARLIER_LIMIT.ms } = config;
   const asked = config.scriptTimeLimitMs === EARLIER_LIMIT.ms ? [EARLIER_LIMIT.ms] : [];
-  const options = [clusterSettingsOf({ ...config, scriptTimeLimitMs }), lines, ...boundOf(config), ...asked];
+  // Stored hashes omit the default of `--script-errors`.
+  const scriptErrors = config.scriptErrors === 'undo' ? config.scriptErrors : undefined;
+  const settings = { ...clusterSettingsOf({ ...config, scriptTimeLimitMs }), scriptErrors };
+  const options = [settings, lines, ...boundOf(config), ...asked];
   const version = config.redisVersion === undefined ? [] : [config.redisVersion];
   return createHash('sha256')
     .update(JSON.stringify([...options, ...version]))
@@ -319,7 +322,7 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   databases: Math.min(config.databases, EARLIER_DATABASES_MAX),
   ...(config.databases > EARLIER_DATABASES_MAX && { manyDatabases: config.databases }),
   ...(config.scriptTimeLimitMs !== undefined && { scriptTimeLimitMs: config.scriptTimeLimitMs }),
-  ...(config.scriptErrors === 'keep' && { scriptErrors: config.scriptErrors }),
+  scriptErrors: config.scriptErrors,
 });
 
 /**

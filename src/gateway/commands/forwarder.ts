@@ -390,8 +390,9 @@ export class Forwarder {
       user,
       wall: clock.wall(),
       databases: this.#deps.dispatcher.databases,
-      partitions,
+      settings: this.#deps.view()?.settings ?? { partitions },
       maySpan: this.maySpan,
+      isNumbered: passing.form === undefined,
     });
     if ('reply' in place) {
       const publish = this.#deps.dispatcher.reserveMessages(connection.id, place.messages);

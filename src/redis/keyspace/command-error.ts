@@ -22,7 +22,7 @@ export class CommandError extends Error {
 
 export const WRONG_TYPE = new CommandError(wrongType);
 export const DAMAGED = new CommandError(
-  new Failure('ERR this key is damaged and cannot be read: it can be deleted or replaced'),
+  new Failure('ERR this key is damaged and cannot be read: it can be deleted or replaced', 'definite'),
 );
 export const ONLY_STRINGS = new CommandError(onlyStrings);
 export const tooEarly = (type: string): CommandError =>
@@ -48,10 +48,11 @@ export const ELSEWHERE = new CommandError(
 export const SPREAD = new CommandError(
   new Failure(
     'ERR a script can list or count all keys only in a cluster with one partition (--partitions 1)',
+    'definite',
   ),
 );
 export const NO_SEARCH = new CommandError(
-  new Failure('ERR in a ring, search commands are not supported in transactions and scripts'),
+  new Failure('ERR in a ring, search commands are not supported in transactions and scripts', 'definite'),
 );
 export const TOO_MANY_KEYS = new CommandError(
   fault(

@@ -32,8 +32,7 @@ export class Interleaving {
   static async start(options: readonly string[] = []): Promise<Interleaving> {
     const valkey = await startValkey();
     try {
-      // By default a script that fails is undone, and so are its messages.
-      const asValkey = ['--allow-flush', 'yes', '--script-errors', 'keep'];
+      const asValkey = ['--allow-flush', 'yes'];
       return new Interleaving(await startPiazzaServers(3, [...asValkey, ...options]), valkey);
     } catch (error) {
       valkey.stop();

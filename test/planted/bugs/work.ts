@@ -17,6 +17,26 @@ export const work: readonly Bug[] = [
     ],
   },
   {
+    name: 'failing-script-is-undone-by-default',
+    rule: 'L2',
+    leavesOut: 'A script that raises an error loses its writes, although nobody has asked for that.',
+    test: 'test/redis/frontend/scripting/interpreter.test.ts',
+    edits: [
+      {
+        file: 'src/redis/frontend/scripting/outcomes.ts',
+        find: "errors !== 'undo'",
+        replace: "errors === 'keep'",
+      },
+    ],
+  },
+  {
+    name: 'keyless-script-is-numbered-in-a-ring',
+    rule: 'O1',
+    leavesOut: 'A numbered script may find another first key, in a partition that does not know its writer.',
+    test: 'test/slave/serving/commands/command-keys.test.ts',
+    edits: [{ file: 'src/redis/commands/piazza/once.ts', find: 'partitions > 1 &&', replace: 'false &&' }],
+  },
+  {
     name: 'imitated-limit-undoes-transaction',
     rule: 'L3',
     leavesOut: "A limit is known by its text, so a script's own error undoes its transaction.",

@@ -52,8 +52,8 @@ export class Model implements ReadView {
   encodingLimits = ENCODING_LIMITS_PRESET;
   layouts = new LayoutCache();
 
-  /** `scripts`: of several models, which then compile each script once. */
-  constructor(scripts = interpreter().within(1_000)) {
+  /** `scripts`: of several models, which then compile each script once. By default, one that fails is undone. */
+  constructor(scripts = interpreter().within(1_000, undefined, 'undo')) {
     this.scripts = scripts;
   }
 

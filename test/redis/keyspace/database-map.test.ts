@@ -83,7 +83,8 @@ describe('swapped databases', () => {
     expect(early.say('SELECT 256')).to.deep.equal(['-ERR DB index is out of range']);
   });
 
-  it('are swapped by a script, and swapped back if it fails', () => {
+  it('are swapped by a script, and swapped back if it is undone', () => {
+    dispatcher = new SlaveDispatcher({ scriptErrors: 'undo' });
     last('SET a 1', `EVAL redis.call('swapdb',0,1);error() 0`);
     expect(last('GET a')).to.equal('$1 1');
     expect(last(`EVAL redis.call('swapdb',0,1);return(redis.call('exists','a')) 0`)).to.equal(':0');

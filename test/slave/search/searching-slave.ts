@@ -5,7 +5,7 @@ import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 const TURNS_MAX = 20_000;
 
 export class SearchingSlave {
-  readonly slave = new SlaveDispatcher();
+  readonly slave = new SlaveDispatcher({ scriptErrors: 'undo' });
   readonly state = this.slave.bench.state;
   #clients = 10;
 

@@ -200,9 +200,9 @@ describe('keys of several partitions at the gateway', function () {
     expect(sums).to.deep.equal([2, 4]);
   });
 
-  it("are refused to a script whose user may not use them, and the script's writes are undone", async () => {
+  it("are refused to a script whose user may not use them, and the script's earlier writes stay", async () => {
     await run('ACL SETUSER apart on >secret +@all ~a ~b', 'SET c hidden');
-    const script = "EVAL redis.call('MSET','a',1,'b',1)return(redis.call('GET','c'))";
+    const script = "EVAL redis.call('INCR','a')redis.call('INCR','b')return(redis.call('GET','c'))";
     const [, ...replies] = await connect()
       .say('AUTH apart secret', `${script} 2 a b`, `${script} 1 a`, `${script} 0`)
       .finally(() => run('ACL DELUSER apart'));
@@ -210,7 +210,35 @@ describe('keys of several partitions at the gateway', function () {
       replies.filter((reply) => /^-.*No permissions/.test(reply)),
       replies.join(),
     ).to.have.length(3);
-    expect(await redis.exists('a', 'b')).to.equal(0);
+    expect(await redis.mget('a', 'b')).to.deep.equal(['3', '3']);
+  });
+
+  it('are not hit twice by a numbered script that chooses its key anew, which the library sends plainly', async () => {
+    const script = "return(redis.call('INCR','hits:'..redis.call('TIME')[2]))";
+    const once = `PIAZZA ONCE 0123456789abcdef 1 ${Date.now() + 60_000} EVAL ${script} 0`;
+    for (const reply of await connect().say(once, once, once)) expect(reply).to.match(/^-NOTONCE/);
+    expect(await redis.keys('hits:*')).to.deep.equal([]);
+    const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });
+    expect(await client.command(['EVAL', script, '0']).finally(() => client.close())).to.equal(1);
+    expect(await redis.del(await redis.keys('hits:*'))).to.equal(1);
+  });
+
+  it('keep the writes of a script that fails, so that a limit on attempts holds', async () => {
+    const script = `local tries = redis.call('INCR', 'a') redis.call('RPUSH', 'b', ARGV[1])
+      if tries > 3 then error('locked') end if ARGV[1] ~= '4711' then error('wrong code') end return 'welcome'`;
+    for (const keys of [['a', 'b'], ['a'], ['b'], []]) {
+      await redis.del('a', 'b');
+      const attempt = (code: string) => redis.eval(script, keys.length, ...keys, code).catch(String);
+      for (const code of ['1', '2', '3']) expect(await attempt(code)).to.include('wrong code');
+      await attempt('4');
+      await redis
+        .multi()
+        .eval(script, keys.length, ...keys, '5')
+        .incr('c')
+        .exec();
+      expect(await attempt('4711')).to.include('locked');
+      expect(await redis.lrange('b', 0, -1)).to.deep.equal(['1', '2', '3', '4', '5', '4711']);
+    }
   });
 
   it('have their keyspace events, each once', async () => {

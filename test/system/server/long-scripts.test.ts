@@ -35,9 +35,9 @@ function withMachines(count: number, args: readonly string[] = []) {
   return scene;
 }
 
-describe('scripts at three machines with --script-errors keep', function () {
+describe('scripts at three machines', function () {
   this.timeout(120_000);
-  const scene = withMachines(3, ['--script-errors', 'keep']);
+  const scene = withMachines(3);
 
   it('keep what they wrote and published before an error', async () => {
     const listener = scene.connect(scene.servers[0]);
@@ -112,9 +112,9 @@ describe('scripts at three machines with --script-errors keep', function () {
   });
 });
 
-describe('a script that fails after a write, by default', function () {
+describe('a script that fails after a write, with --script-errors undo', function () {
   this.timeout(60_000);
-  const scene = withMachines(1);
+  const scene = withMachines(1, ['--script-errors', 'undo']);
 
   it('is undone, and the log and the diagnosis name the option', async () => {
     const [[server], [client]] = [scene.servers, scene.clients];

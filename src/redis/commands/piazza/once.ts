@@ -9,7 +9,7 @@
 import { fault } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';
 import { type Stamp, stamp } from '../../../common/time.ts';
-import { checkCommand } from '../check.ts';
+import { checkCommand, keysOf } from '../check.ts';
 import { textOf, wrongArity } from '../../resp/errors.ts';
 import type { CommandSpec } from '../registry.ts';
 
@@ -37,14 +37,21 @@ export const spansWhenNumbered = fault(
   'a write that is split over slots or partitions cannot be made idempotent',
 );
 
+/** A script's first key may differ from run to run, and only that key's partition would know the writer (O1). */
+const keylessWhenNumbered = fault(
+  'NOTONCE',
+  'in a ring, a script can be made idempotent only if it declares a key',
+);
+
 /** Compares only the start of the error, because earlier releases end it differently. */
 export const isNotNumbered = (error: string): boolean =>
   error.startsWith('NOTONCE only writes to keys in one ');
 
 /** Parses the arguments after `PIAZZA ONCE`. */
-export function numberedWriteIn([writer, number, until, ...args]: readonly Buffer[]):
-  | NumberedWrite
-  | Failure {
+export function numberedWriteIn(
+  [writer, number, until, ...args]: readonly Buffer[],
+  partitions: number,
+): NumberedWrite | Failure {
   if (args.length === 0) return wrongArity('piazza|once');
   const id = textOf(writer);
   const numbers = [number, until].map(textOf);
@@ -53,6 +60,8 @@ export function numberedWriteIn([writer, number, until, ...args]: readonly Buffe
   if (checked instanceof Failure) return checked;
   // MIGRATE cannot be made idempotent, because it also writes to another server.
   if (checked.spec.kind !== 'write' || checked.spec.name === 'migrate') return notNumbered;
+  if (partitions > 1 && checked.spec.group === 'scripting' && keysOf(checked.spec, args).length === 0)
+    return keylessWhenNumbered;
   return {
     writer: Buffer.from(id, 'hex').toString('latin1'),
     number: Number(numbers[0]),

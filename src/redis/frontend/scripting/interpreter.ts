@@ -5,7 +5,7 @@
  *     FCALL name n key … ─► its library ──┘
  *
  * Invariants
- *   1. A script that fails has no effect (L2), unless it is replayed from a Redis, or `--script-errors` is `keep`.
+ *   1. A script that is killed or meets a limit has no effect. Nor has one that fails under `--script-errors undo` (L2).
  *   2. A script's reply can never be mistaken for a server's error that invites a retry, such as TRYAGAIN (L3).
  *   3. A script is aborted when it exceeds its time or memory limit (L4).
  *   4. A function's changes to its library's variables are undone with its write set (L9).
@@ -17,6 +17,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { ScriptErrors } from '../../../common/script-errors.ts';
+import type { ClusterSettings } from '../../../common/view.ts';
 import { below } from '../../../common/util/prng.ts';
 import { oom } from '../../resp/errors.ts';
 import { keysOf } from '../../commands/check.ts';
@@ -70,6 +71,9 @@ interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'refusalToGro
   /** Called before running a script or function whose declared flags allow writes. */
   readonly onWriter?: (() => never) | undefined;
 }
+
+/** The cluster's settings, as far as a trial run needs them. */
+export type TrialSettings = Pick<ClusterSettings, 'partitions' | 'scriptErrors'>;
 
 /** A command whose script has been found, and whose timer has started. */
 interface Timed {
@@ -233,21 +237,21 @@ export class Interpreter {
    * command, such as `EVAL text 0`. With a single partition and write limits in force, a script whose flags allow
    * writes is not started here, since the owner may have to refuse it.
    */
-  begin(args: readonly Buffer[], writeSet: WriteSet, partitions?: number): Beginning {
+  begin(args: readonly Buffer[], writeSet: WriteSet, settings?: TrialSettings): Beginning {
     return (
-      this.guard(args, () => this.#begin(args, writeSet, partitions)) ?? { kind: 'keys', keys: [ANYWHERE] }
+      this.guard(args, () => this.#begin(args, writeSet, settings)) ?? { kind: 'keys', keys: [ANYWHERE] }
     );
   }
 
-  #begin(args: readonly Buffer[], writeSet: WriteSet, partitions: number | undefined): Beginning {
+  #begin(args: readonly Buffer[], writeSet: WriteSet, settings: TrialSettings | undefined): Beginning {
     const onKeys = (keys: readonly Key[]): never => {
       throw new KeysNamed(keys);
     };
     const began = this.cooldown.begin();
     try {
       const onEnd = (): never => onKeys([ANYWHERE]);
-      const onWriter = this.areWritesLimited && partitions === 1 ? onEnd : undefined;
-      const options = { onKeys, onEnd, onWriter, timeMs: BEGIN_MS };
+      const onWriter = this.areWritesLimited && settings?.partitions === 1 ? onEnd : undefined;
+      const options = { onKeys, onEnd, onWriter, errors: settings?.scriptErrors, timeMs: BEGIN_MS };
       const reply = apart(true, () => this.#run(args, writeSet, options));
       return { kind: 'done', reply };
     } catch (error) {

@@ -50,7 +50,7 @@ export const hasOwnError = ({ cause, reply }: Ending): boolean =>
   (reply.kind === 'ordinary' || reply.kind === 'unsupported');
 
 export const isKept = (ending: Ending, errors: ScriptErrors | undefined): boolean =>
-  ending.cause === 'return' || (errors === 'keep' && hasOwnError(ending));
+  ending.cause === 'return' || (errors !== 'undo' && hasOwnError(ending));
 
 export const killed: Readonly<Record<ScriptKind, Failure>> = {
   script: new Failure('ERR Script killed by user with SCRIPT KILL.'),

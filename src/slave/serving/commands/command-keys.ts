@@ -71,7 +71,7 @@ export class CommandKeys {
       database,
       client.user,
     );
-    const begun: Beginning = scripts.begin(args, writeSet, view?.settings.partitions);
+    const begun: Beginning = scripts.begin(args, writeSet, view?.settings);
     if (begun.kind === 'keys') return begun.keys;
     if (writeSet.messages.length > 0) return this.#publishFor(client, writeSet, begun.reply);
     connection.reply(begun.reply);

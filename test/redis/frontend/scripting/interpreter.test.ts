@@ -6,6 +6,7 @@ import { withMemory } from '../../../support/fakes/hand-memory.ts';
 import { fault } from '../../../../src/common/fault.ts';
 import { keyIn, type Key } from '../../../../src/common/ids.ts';
 import { stamp } from '../../../../src/common/time.ts';
+import { SPREAD } from '../../../../src/redis/keyspace/command-error.ts';
 import { WriteSet, type ReadView } from '../../../../src/redis/keyspace/write-set.ts';
 import { nowhere } from '../../../../src/redis/commands/empty-view.ts';
 import { Interpreter } from '../../../../src/redis/frontend/scripting/interpreter.ts';
@@ -58,7 +59,7 @@ describe('a script', () => {
     expect(run(text, {}, { scripts }).reply).to.equal('"150000"');
   }).timeout(20_000);
 
-  it('that an error ends has done nothing, and one that returns an error keeps what it did', () => {
+  it('that an error ends has done nothing with `undo`, and one that returns an error keeps what it did', () => {
     const count = "redis.call('incr', 'k') ";
     expect(run(`${count} error('no')`)).to.deep.include({ reply: 'ERR user_script:1: no', left: [] });
     expect(run(`${count} redis.call('incr', 'text')`, { text: 'a' }).left).to.deep.equal([]);
@@ -69,10 +70,9 @@ describe('a script', () => {
     expect(run(`${count} redis.pcall('incr', 'text') return 1`, { text: 'a' }).left).to.deep.equal(['k=1']);
   });
 
-  it('keeps what it did before an error with `keep`, whatever the error says, unless it is a limit', () => {
+  it('keeps what it did before an error, whatever the error says, unless it is a limit', () => {
     const count = "redis.call('incr', 'k') redis.call('publish', 'c', 'm') ";
-    const kept = (text: string) =>
-      run(count + text, {}, { scripts: interpreter().within(1, undefined, 'keep') });
+    const kept = (text: string) => run(count + text, {}, { scripts: interpreter().within(1) });
     expect(kept("error('no')")).to.deep.include({ reply: 'ERR user_script:1: no', left: ['k=1'] });
     expect(kept("error('no')").writeSet.messages).to.have.length(1);
     for (const said of ['LIMIT x', 'NOSPACE x', 'ABORTED x', fault('LIMIT').text])
@@ -80,6 +80,7 @@ describe('a script', () => {
     expect(kept("error({err='TRYAGAIN x'})")).to.deep.include({ reply: 'ERR TRYAGAIN x', left: ['k=1'] });
     expect(kept("error('because ' .. redis.pcall('set', ('k'):rep(70000), 1).err)").left).to.deep.equal([]);
     expect(kept('while true do end').left).to.deep.equal([]);
+    expect(kept("redis.call('keys', '*')")).to.deep.include({ reply: SPREAD.failure.text, left: [] });
     const limited = kept("redis.call('set', ('k'):rep(70000), 1)");
     expect([limited.reply.slice(0, 6), limited.left]).to.deep.equal(['LIMIT ', []]);
   });
@@ -88,7 +89,7 @@ describe('a script', () => {
     const lines: string[] = [];
     let time = 0;
     const counting = new Interpreter({ clock: () => time, log: (_, text) => void lines.push(text) });
-    const scripts = counting.within(100);
+    const scripts = counting.within(100, undefined, 'undo');
     for (const text of ["error('no')", "redis.call('lpush', 'k', 1)"]) run(text, { k: 'a' }, { scripts });
     expect(counting.undone.count).to.equal(0);
     for (time of [0, 1_000, 61_000]) run("redis.call('incr', 'k') error('no')", {}, { scripts });

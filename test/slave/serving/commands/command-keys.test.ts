@@ -6,6 +6,9 @@ import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 const HEADS = ['#!lua\n', '#!lua\tflags=allow-oom\n', '#!lua\tflags=no-writes\n', ''];
 
+const COUNTING =
+  "#!lua name=counting\nlocal n = 0 redis.register_function('count', function() n = n + 1 return n end)";
+
 function bounded(bytes: number, partitions = 1): SlaveDispatcher {
   const dispatcher = new SlaveDispatcher({ partitions });
   const maxmemory = { bytes, policy: 'noeviction' } as const;
@@ -33,6 +36,17 @@ describe('a script without keys', () => {
     expect(repliesAt(dispatcher)).to.deep.equal([':1', ':1', ':1', ':1']);
   });
 
+  it('takes effect once in PIAZZA ONCE, or is refused in a ring', () => {
+    const repliesWith = (partitions: number): readonly string[] => {
+      const dispatcher = new SlaveDispatcher({ partitions });
+      dispatcher.bench.state.config.scripts.libraries = librariesFrom([COUNTING]);
+      const once = `PIAZZA ONCE 0123456789abcdef 1 ${dispatcher.host.wall() + 9_000} FCALL count 0`;
+      return [once, once].map((line) => dispatcher.say(line)[0].split(' ')[0]);
+    };
+    expect(repliesWith(1)).to.deep.equal([':1', ':1']);
+    expect(repliesWith(2)).to.deep.equal(['-NOTONCE', '-NOTONCE']);
+  });
+
   it('gets OOM in a transaction', () => {
     expect(bounded(1).say('MULTI', `EVAL ${HEADS[0]}return(1) 0`, 'EXEC').at(-1)).to.include('OOM');
   });
@@ -40,9 +54,7 @@ describe('a script without keys', () => {
   it('is no different as a function, which runs once', () => {
     const replies = [1, 1_000].map((bytes) => {
       const dispatcher = bounded(bytes);
-      dispatcher.bench.state.config.scripts.libraries = librariesFrom([
-        "#!lua name=counting\nlocal n = 0 redis.register_function('count', function() n = n + 1 return n end)",
-      ]);
+      dispatcher.bench.state.config.scripts.libraries = librariesFrom([COUNTING]);
       return dispatcher.say('FCALL count 0', 'FCALL count 0').map((reply) => reply.split(' ')[0]);
     });
     expect(replies).to.deep.equal([

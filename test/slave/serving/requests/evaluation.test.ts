@@ -116,7 +116,7 @@ describe('a function at a slave counts only the runs that take effect', () => {
   let slave: SlaveDispatcher;
 
   beforeEach(() => {
-    slave = new SlaveDispatcher({ scriptTimeLimitMs: 300 });
+    slave = new SlaveDispatcher({ scriptTimeLimitMs: 300, scriptErrors: 'undo' });
     slave.bench.state.config.scripts.libraries = librariesFrom([LIBRARY]);
   });
 
@@ -149,6 +149,10 @@ describe('a function at a slave counts only the runs that take effect', () => {
       'EXEC',
     );
     expect(replies.at(-1)).to.match(/^\*3 :1 -ERR .* :2$/);
+  });
+
+  it('if it fails without having used a key', () => {
+    expect(slave.say('FCALL count 0 0 fail', 'FCALL count 0').at(-1)).to.equal(':1');
   });
 
   it('if it passes the threshold', () => {
