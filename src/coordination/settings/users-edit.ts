@@ -71,13 +71,13 @@ export const namesChangedBy = ({ before, after }: Edit): readonly string[] =>
     (name) => before.get(name)?.line !== after.get(name)?.line,
   );
 
-/** The users without these passwords. A user's last password stays, so that nobody is locked out. */
+/** The users without these passwords. A user who would have none keeps the newest, so that nobody is locked out. */
 export function withoutPasswords(users: Users, logins: ReadonlySet<string>): Users {
   const next = new Map(users);
   for (const [name, user] of users) {
-    const passwords = user.passwords.filter((hash) => !logins.has(`${name} ${hash}`));
-    if (passwords.length > 0 && passwords.length < user.passwords.length)
-      next.set(name, userWith(name, { ...user, passwords }));
+    const left = user.passwords.filter((hash) => !logins.has(`${name} ${hash}`));
+    const passwords = left.length > 0 ? left : user.passwords.slice(-1);
+    if (passwords.length < user.passwords.length) next.set(name, userWith(name, { ...user, passwords }));
   }
   return next;
 }

@@ -202,6 +202,17 @@ describe('the users of the configurations', () => {
     expect(machines.restart(2).logins).to.equal('default:b');
   });
 
+  it("keep only a user's newest password if an edit replaces all, and brings one that does not count", () => {
+    // The emptied machines lack `e`, so a file that gains it only catches up with a password that has ended since.
+    const machines = three(password('>a')).restart(1, password('>e'));
+    for (const at of [2, 0, 1]) machines.join(at, password('>b'));
+    machines.setUser('default resetpass >f').restart(2, password('>c')).save(1, password('>f >c'));
+    machines.restart(2, password('>d')).save(0, password('>f >c >d'));
+    expect(machines.logins).to.equal('default:cdf');
+    machines.kill(0).join(1, password('>b'));
+    expect(machines.restart(2, password('>e')).logins).to.equal('default:d');
+  });
+
   it('take no old save from a machine that returns after it was replaced', () => {
     for (const old of [password('>a'), password('nopass')]) {
       const machines = three(old).save(0, old);

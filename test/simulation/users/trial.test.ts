@@ -12,6 +12,11 @@ describe('passwords in a simulation of commands, rewrites, edits, late joins and
     }
   });
 
+  it('end but for one when edits have replaced all passwords of a user', () => {
+    const failure = failureOf(17_314);
+    expect(failure, failure).to.equal(undefined);
+  });
+
   it('end when edits have replaced them, also if the users in force are not the saved ones', () => {
     for (const seed of [1220, 1417, 1637, 2212, 2311]) {
       const trial = new UsersTrial(seed);
