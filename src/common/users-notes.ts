@@ -14,6 +14,8 @@ export interface UsersNotes {
     | { readonly users: DeclaredUsers | undefined; readonly revisions: readonly number[] }
     | undefined;
   readonly written?: UsersNote | undefined;
+  /** The passwords, as `NAME HASH`, that edits of the file have replaced, and that the cluster may still have. */
+  readonly superseded?: readonly string[] | undefined;
   /**
    * Set while the file is being replaced. After a crash, the note counts if the file has its users at the next start.
    * Otherwise it `isVoid`: an operator may have edited the old file or the new one, so only the passwords that the write

@@ -136,7 +136,8 @@ describe('the users of the configuration', function () {
 
     await restart(first, 'new');
     await restart(second, 'new');
-    expect(await askAll('AUTH old', 'AUTH new')).to.deep.equal(Array(3).fill('OK OK'));
+    // The first machine's configuration has never had the old password, so it has replaced none.
+    expect(await askAll('AUTH old', 'AUTH new')).to.deep.equal(['OK OK', 'WRONGPASS OK', 'OK OK']);
     await restart(third, 'new');
     await until('the old password has ended', async () =>
       (await askAll('AUTH old', 'AUTH new')).every((replies) => replies === 'WRONGPASS OK'),
@@ -159,6 +160,49 @@ describe('the users of the configuration', function () {
     await untilHealthy(servers);
     expect(await askAll('AUTH new', 'AUTH newer')).to.deep.equal(Array(3).fill('WRONGPASS OK'));
     expect(await statusWith('newer')).to.contain('"isOverridden":true');
+  });
+
+  it('keep a server from starting with an emptied users file', async () => {
+    servers = piazzaServers(1, ['--aclfile', fileWith('users', 'user default on >pw ~* &* +@all')]);
+    const [server] = servers as [PiazzaServer];
+    await server.start();
+    await server.kill();
+    fileWith('users', '');
+    await server.start().then(
+      () => expect.fail('it has started'),
+      () => expect(server.program.tail).to.contain('restore the file'),
+    );
+  });
+
+  it('refuse a replaced password at the edited machine, also alone, and never show it its successor', async () => {
+    servers = machinesWith('requirepass winter\n');
+    const [first, second, third] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    const read = (server: PiazzaServer, password: string): Promise<string> =>
+      ask(server, `AUTH ${password}`, 'CONFIG GET requirepass');
+    await Promise.all(servers.map((server) => server.start()));
+    await untilHealthy(servers);
+    // After a rewrite, the machines tell each other the passwords of their files.
+    expect(await ask(first, 'AUTH winter', 'CONFIG REWRITE')).to.equal('OK OK');
+    await first.kill();
+    fileWith(first.host, 'requirepass spring\n');
+    await first.start();
+    expect(await read(first, 'winter')).to.equal('WRONGPASS NOAUTH');
+    await until('the edit counts', async () => (await ask(second, 'AUTH spring')) === 'OK');
+    await untilHealthy(servers);
+    expect(await Promise.all(servers.map((server) => read(server, 'winter')))).to.deep.equal([
+      'WRONGPASS NOAUTH',
+      'OK requirepass winter',
+      'OK requirepass winter',
+    ]);
+    expect(await read(first, 'spring')).to.equal('OK requirepass spring');
+
+    await first.kill();
+    fileWith(first.host, 'requirepass summer\n');
+    const revoke = ['AUTH winter', 'CONFIG SET requirepass autumn', 'CONFIG REWRITE'];
+    await until('it is revoked', async () => /^\w+ OK/.test(await ask(second, 'AUTH autumn', ...revoke)));
+    await Promise.all([second, third].map((server) => server.kill()));
+    await first.start();
+    expect(await validAt([first], 'winter', 'spring', 'summer')).to.deep.equal(['summer']);
   });
 
   it('stay as they are when a machine joins late with a revoked password', async () => {
@@ -244,7 +288,9 @@ describe('the users of the configuration', function () {
     for (const server of servers)
       await until('it is safe', async () => (await server.get('/safez')).status === 200);
 
-    fileWith(second.host, 'user other on >p +@all');
+    for (const { host } of servers) fileWith(host, '');
+    expect(await ask(second, 'AUTH pw', 'ACL LOAD')).to.match(/^OK ERR .* is empty .* restore the file/);
+    fileWith(second.host, `${ADMIN}user other on >p +@all`);
     expect(await ask(second, 'AUTH pw', 'ACL LOAD')).to.match(/^OK ERR the users file is different/);
     expect(await ask(first, 'PING', 'AUTH other p')).to.equal('NOAUTH WRONGPASS');
     for (const { host } of servers) fileWith(host, ADMIN + many.join('\n'));

@@ -130,6 +130,7 @@ export class FrontEnd {
       accounts.replace(usersFrom(lines, accounts.users));
       this.#gateway?.usersChanged();
     };
+    accounts.superseded = () => options.leader.declarer.superseded();
     this.#files = new UsersFiles(config, {
       log,
       order: (change, by) => this.#order({ kind: 'users', change }, by),
@@ -176,7 +177,8 @@ export class FrontEnd {
 
   get facts(): ClusterFacts {
     const { view, lost } = this.#shown;
-    return { settings: view.settings, lost: [...lost], info: this.info, slackMs: this.#slackMs };
+    const superseded = this.#options.accounts.superseded();
+    return { settings: view.settings, lost: [...lost], info: this.info, slackMs: this.#slackMs, superseded };
   }
 
   get redisVersion(): RedisVersion {
@@ -226,6 +228,7 @@ export class FrontEnd {
 
   usersChanged({ version, lines }: UsersRecord): void {
     this.#usersVersion = version;
+    this.#options.leader.declarer.learn(this.#options.accounts.users);
     this.messages.pubsub.users.told(version, lines);
     this.gateway.usersChanged();
     this.#files.adoptIfInForce();

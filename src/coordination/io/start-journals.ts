@@ -29,6 +29,7 @@ import { HeardDeclarations } from '../settings/io/declarations.ts';
 import { declaredUsersOf, type Declarer } from '../settings/io/users-files.ts';
 import { configuredIn, storedFormOf } from '../compat/earlier-declarers.ts';
 import { withoutAbsent } from '../settings/machine-files.ts';
+import { usersOfFile } from '../settings/merged-users.ts';
 import { OwnFile } from '../settings/own-file.ts';
 import { editLeft, editOf } from '../settings/maxmemory.ts';
 import { ringText } from '../../common/text/phrase.ts';
@@ -87,7 +88,8 @@ export class StartJournals {
       directory: { own },
     } = options;
     const server = { store: own.store, name, start: `${own.start}` };
-    this.#file = new OwnFile(declaredUsersOf(config), own.usersNotes ?? {}, own.start);
+    const notes = own.usersNotes ?? {};
+    this.#file = new OwnFile(declaredUsersOf(config, usersOfFile(notes.last?.users)), notes, own.start);
     this.declarations = new HeardDeclarations(server, this.#file.told, config.coordination.length);
     const maxmemory = maxmemoryOf(config);
     this.#mark = this.#markWith(maxmemory);
@@ -158,6 +160,10 @@ export class StartJournals {
     return {
       kept: this.#kept,
       declared: () => this.#file.told.users,
+      superseded: () => this.#file.superseded,
+      learn: (inForce) => {
+        if (this.#file.learn(inForce)) void this.#keep();
+      },
       askToReread: (step) => peers.askToReread(step),
       note: async (step) => {
         const told = this.#file.step(step) ? this.#file.told : undefined;

@@ -1,9 +1,13 @@
 /**
  * What a server declares about its own users file or `redis.conf` (S4). What Piazza writes there is no edit by an
  * operator. So the server stores a note before and after each write, and declares the last one, also after a crash.
+ *
+ * The server also notes the passwords that an edit of the file has replaced. It refuses them at once, as Redis would,
+ * while the cluster keeps them for the servers whose files are not edited yet.
  */
 import type { DeclaredUsers, FromServer, WrittenUsers } from '../../common/message/servers.ts';
 import { REVISIONS_MAX, type UsersNote, type UsersNotes, type UsersStep } from '../../common/users-notes.ts';
+import type { Users } from '../../redis/acl/users.ts';
 import { usersOfFile } from './merged-users.ts';
 import { areAlike, loginsOf, passwordsOf } from './users-edit.ts';
 
@@ -12,16 +16,34 @@ export type Told = Omit<FromServer & { readonly kind: 'declares' }, 'kind'>;
 const isOf = ({ users }: UsersNote, file: DeclaredUsers | undefined): boolean =>
   file !== undefined && areAlike(usersOfFile(users), usersOfFile(file));
 
+function allPasswordsOf(file: DeclaredUsers | undefined): readonly string[] {
+  const users = usersOfFile(file);
+  return passwordsOf(users, [...users.keys()]);
+}
+
+/** Those of the passwords for whose users the file has only other passwords. */
+function lackedBy(file: DeclaredUsers | undefined, logins: readonly string[]): readonly string[] {
+  const users = usersOfFile(file);
+  return [...new Set(logins)].filter((login) => {
+    const [name = '', hash = ''] = login.split(' ');
+    const passwords = users.get(name)?.passwords ?? [];
+    return passwords.length > 0 && !passwords.includes(hash);
+  });
+}
+
 export class OwnFile {
   readonly #start: number;
   #users: DeclaredUsers | undefined;
   #revisions: readonly number[];
   #notes: UsersNotes;
+  #superseded: readonly string[];
   #serial = 0;
 
   /** `start` rises with each start of the server. `notes` are those that its previous run has stored. */
-  constructor(users: DeclaredUsers | undefined, { last, writing, written }: UsersNotes, start: number) {
+  constructor(users: DeclaredUsers | undefined, notes: UsersNotes, start: number) {
+    const { last, writing, written, superseded = [] } = notes;
     this.#users = users;
+    this.#superseded = lackedBy(users, [...superseded, ...allPasswordsOf(last?.users)]);
     this.#start = start;
     this.#revisions = last?.revisions ?? [];
     if (last === undefined || !areAlike(usersOfFile(last.users), usersOfFile(users))) this.#addRevision();
@@ -33,7 +55,22 @@ export class OwnFile {
 
   /** The notes to store. Those of the step `writing` must be durable before the file is replaced. */
   get notes(): UsersNotes {
-    return { ...this.#notes, last: { users: this.#users, revisions: this.#revisions } };
+    const last = { users: this.#users, revisions: this.#revisions };
+    return { ...this.#notes, last, superseded: this.#superseded };
+  }
+
+  /** The passwords, as `NAME HASH`, that this server refuses because edits of its file have replaced them. */
+  get superseded(): readonly string[] {
+    return this.#superseded;
+  }
+
+  /** Forgets the replaced passwords that have ended, so that a command can set them again. Returns whether any have. */
+  learn(inForce: Users): boolean {
+    const { length } = this.#superseded;
+    if (length === 0) return false;
+    const valid = loginsOf(inForce);
+    this.#superseded = this.#superseded.filter((login) => valid.has(login));
+    return this.#superseded.length < length;
   }
 
   get told(): Told {
@@ -58,6 +95,8 @@ export class OwnFile {
       this.#notes = { written, writing: { note: this.#noteOf(step), adds: this.#addedBy(step.users) } };
     if (step.kind === 'failed' || step.kind === 'writing') return false;
     if (step.kind === 'written') this.#notes = { written: this.#noteOf(step) };
+    const edited = step.kind === 'edited' ? allPasswordsOf(this.#users) : [];
+    this.#superseded = lackedBy(step.users, [...this.#superseded, ...edited]);
     this.#users = step.users;
     this.#serial += 1;
     this.#addRevision();
@@ -71,8 +110,7 @@ export class OwnFile {
 
   #addedBy(users: DeclaredUsers): readonly string[] {
     const had = loginsOf(usersOfFile(this.#users));
-    const written = usersOfFile(users);
-    return passwordsOf(written, [...written.keys()]).filter((login) => !had.has(login));
+    return allPasswordsOf(users).filter((login) => !had.has(login));
   }
 
   /** A write that repeats the previous one keeps its `savedAt`, which the leader may not have heard yet. */

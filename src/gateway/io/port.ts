@@ -71,6 +71,8 @@ export interface ClusterFacts {
   /** The INFO sections about the cluster. */
   readonly info: readonly InfoSection[];
   readonly slackMs: number;
+  /** The passwords that edits of this machine's file have replaced (`Accounts.superseded`). */
+  readonly superseded: readonly string[];
 }
 
 /** A coordination server in the same process as a slave. It lets the slave's gateway handle admin commands too. */

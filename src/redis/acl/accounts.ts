@@ -84,13 +84,18 @@ export class Accounts {
   readonly isProtected: boolean;
   readonly names: CommandNames;
   readonly hasAllChannels: boolean;
+  /**
+   * The passwords, as `NAME HASH`, that an edit of this server's file has replaced. The cluster's users keep them until
+   * all files are edited, but here they are refused, unless their user has no other (S4).
+   */
+  superseded = (): readonly string[] => [];
   readonly #onRefused: (who: string) => void;
   #users: Users;
   #isKnown = false;
   /** The number of times that the cluster's users have been received. */
   #heard = 0;
-  /** The credentials of clients that logged in before the cluster's users first arrived. */
-  readonly #earlyLogins = new WeakMap<AclClient, Login>();
+  /** The last login of each client. */
+  readonly #logins = new WeakMap<AclClient, Login>();
   /** The hash of the password of this process' own client. */
   #ownPassword: string | undefined;
 
@@ -133,7 +138,7 @@ export class Accounts {
   userNow(client: AclClient): User | undefined {
     if (client.user === SERVER) return SERVER;
     if (client.user !== undefined && this.#heard > 1) return this.#users.get(client.user.name);
-    const login = this.#heard > 1 ? undefined : this.#earlyLogins.get(client);
+    const login = this.#heard > 1 ? undefined : this.#logins.get(client);
     if (login === undefined) return this.firstUserOf(client);
     const user = this.#userBy(login);
     return user?.isOpen === true && this.#isKeptOut(client) ? undefined : user;
@@ -190,7 +195,7 @@ export class Accounts {
     const user = this.#userBy({ name, hash });
     if (user?.isOpen === true && user !== SERVER && this.#isKeptOut(client)) return 'protected';
     if (user !== undefined || !this.#isKnown) {
-      if (this.#heard === 0) this.#earlyLogins.set(client, { name, hash });
+      this.#logins.set(client, { name, hash });
       client.user = user ?? client.user;
       return 'accepted';
     }
@@ -204,7 +209,23 @@ export class Accounts {
     if (name === SERVER.name && this.#ownPassword !== undefined && isAmong([this.#ownPassword], hash))
       return SERVER;
     const user = this.#users.get(name);
-    return user?.isOn === true && (user.isOpen || isAmong(user.passwords, hash)) ? user : undefined;
+    return user?.isOn === true && (user.isOpen || isAmong(this.#passwordsOf(user), hash)) ? user : undefined;
+  }
+
+  #passwordsOf({ name, passwords }: User): readonly string[] {
+    const superseded = this.superseded();
+    const left = passwords.filter((hash) => !superseded.includes(`${name} ${hash}`));
+    return left.length > 0 ? left : passwords;
+  }
+
+  /**
+   * The hashes of the passwords of `default` that this client may read. While there are several, as in a rotation, one
+   * of them must not reveal another.
+   */
+  readableBy(client: AclClient): readonly string[] {
+    const hashes = this.#users.get(DEFAULT_USER)?.passwords ?? [];
+    if (hashes.length <= 1 || client.user?.name !== DEFAULT_USER) return hashes;
+    return hashes.filter((hash) => hash === this.#logins.get(client)?.hash);
   }
 
   /** The error for a client that must log in first. */

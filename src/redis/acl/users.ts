@@ -70,14 +70,14 @@ export function withoutUsers(users: Users, names: readonly string[]): Users | Ru
   return new Map([...users].filter(([name]) => !removed.has(name)));
 }
 
-/** Reads a users file. If anything in it is wrong, all mistakes are named, each with its line. */
+/** Reads a users file, with comments as in Redis 8. If anything in it is wrong, all mistakes are named, each with its line. */
 export function usersIn(text: string, file: string, reading: RuleOptions): Users | RuleProblem {
   const found = new Map<string, User>();
   const mistakes: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
-    const args = trimmed(line).split(' ').map(trimmed);
-    if (args.length === 1 && args[0] === '') continue;
-    const user = userIn(args, reading);
+    const rules = trimmed(line);
+    if (rules === '' || rules.startsWith('#')) continue;
+    const user = userIn(rules.split(' ').map(trimmed), reading);
     const where = `${file}:${index + 1}`;
     if (user instanceof RuleProblem) mistakes.push(`${where}: ${user.text}`);
     else if (found.has(user.name)) mistakes.push(`${where}: Duplicate user '${user.name}' found`);
@@ -86,6 +86,10 @@ export function usersIn(text: string, file: string, reading: RuleOptions): Users
   if (mistakes.length > 0) return new RuleProblem(mistakes.join('. '));
   return limited(new Map([...openUsers, ...found]));
 }
+
+/** Whether the file that `usersIn` has read these users from has no line for `default`. */
+export const lacksDefault = (users: Users): boolean =>
+  users.get(DEFAULT_USER) === openUsers.get(DEFAULT_USER);
 
 function limited(users: Users): Users | RuleProblem {
   let bytes = 0;

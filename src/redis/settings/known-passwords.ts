@@ -29,9 +29,11 @@ export class KnownPasswords {
     return true;
   }
 
-  /** The remembered password that logs in the user `default`; empty if there is none. */
-  inForceFor({ users, passwords }: Pick<Accounts, 'users' | 'passwords'>): string {
-    const hashes = users.get(DEFAULT_USER)?.passwords ?? [];
+  /** The remembered password that logs in the user `default`; empty if there is none. `hashes` narrows the choice. */
+  inForceFor(
+    { users, passwords }: Pick<Accounts, 'users' | 'passwords'>,
+    hashes = users.get(DEFAULT_USER)?.passwords ?? [],
+  ): string {
     return this.#all.find((password) => hashes.includes(passwords.hash(password))) ?? '';
   }
 }

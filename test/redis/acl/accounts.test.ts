@@ -40,6 +40,26 @@ describe('accounts', () => {
     ]);
   });
 
+  it("refuse a password that the server's file has replaced, unless its user has no other", () => {
+    const accounts = accountsOf(usersFrom([`user app on ${hashes}`, `user other on ${hashes}`]));
+    accounts.superseded = () => [`app ${passwords.hash('one')}`];
+    const tried = (name: string, password: string): string => accounts.logIn(clientFrom(), name, password, 0);
+    expect([tried('app', 'one'), tried('app', 'two'), tried('other', 'one')].join()).to.equal(
+      'wrong,accepted,accepted',
+    );
+    accounts.replace(usersFrom([`user app on #${passwords.hash('one')}`]));
+    expect(tried('app', 'one')).to.equal('accepted');
+  });
+
+  it('let no password of the user default reveal another', () => {
+    const accounts = accountsOf(usersFrom([`user default on ${hashes}`, 'user admin on nopass']));
+    const [old, admin] = [clientFrom(), clientFrom()];
+    accounts.logIn(old, 'default', 'one', 0);
+    accounts.logIn(admin, 'admin', '', 0);
+    expect(accounts.readableBy(old)).to.deep.equal([passwords.hash('one')]);
+    expect(accounts.readableBy(admin)).to.have.length(2);
+  });
+
   it('keep a client that fails to log in as who it was', () => {
     const accounts = accountsOf(usersFrom(['user a on nopass', `user b on ${hashes}`]));
     const client = clientFrom();

@@ -45,6 +45,7 @@ describe('the files with passwords and users', () => {
     paths: Parameters<typeof declaredUsersOf>[0],
     onOrder: (change: UsersChange) => void,
     declare: (users: DeclaredUsers) => void = () => undefined,
+    inForce = [APP, DEFAULT],
   ): UsersFiles =>
     new UsersFiles(paths, {
       log: createLog({ format: 'text', level: 'error' }),
@@ -52,7 +53,7 @@ describe('the files with passwords and users', () => {
         onOrder(change);
         return Promise.resolve(undefined);
       },
-      users: () => usersFrom([APP, DEFAULT]),
+      users: () => usersFrom(inForce),
       version: () => 1,
       declarer: {
         kept: Promise.resolve(),
@@ -122,6 +123,31 @@ describe('the files with passwords and users', () => {
     expect(() => declaredUsersOf({ passwordFile: dir })).to.throw(`${dir} is a directory, not a file`);
     chmodSync(passwordFile, 0o644);
     expect(() => declaredUsersOf({ passwordFile })).to.throw('every user of this machine can read');
+  });
+
+  it('open no protected cluster unless they say so, at ACL LOAD or at a start', async () => {
+    const fail = (): never => expect.fail('something was changed');
+    const texts = ['', ' \t\r\n\n', '# users\n', '\ufeff', `${APP}\n`];
+    for (const bytes of [...texts.map((text) => Buffer.from(text)), Buffer.from('\ufeff', 'utf16le')]) {
+      writeFileSync(usersFile, bytes);
+      for (const rules of [`on ${hashOf('pw')} ~* &* +@all`, 'off', 'on nopass ~* +@read']) {
+        const before = [`user default ${rules}`];
+        const refusal = await files({ usersFile }, fail, fail, before).change({ kind: 'load' }, 'somebody');
+        expect(refusal).to.match(
+          /is empty or has no line for the user default.*restore the file.*Nothing was/,
+        );
+        expect(() => declaredUsersOf({ usersFile }, usersFrom(before))).to.throw('restore the file');
+      }
+      expect(linesBy({ usersFile }), 'an open cluster').to.include(DEFAULT);
+      expect(await files({ usersFile }, () => undefined).change({ kind: 'load' }, 'somebody')).to.equal(
+        undefined,
+      );
+    }
+    writeFileSync(usersFile, `# on purpose\n${DEFAULT}`);
+    expect(declaredUsersOf({ usersFile }, usersFrom(['user default off']))).to.have.property(
+      'kind',
+      'replace',
+    );
   });
 
   it('are quoted as they were written, with their names', async () => {

@@ -12,7 +12,15 @@ import { changedUsers, type UsersChange, type UsersRequest } from '../../../redi
 import { declaredLinesOf, fullLinesOf } from '../../../redis/acl/declared-lines.ts';
 import { RuleProblem } from '../../../redis/acl/rules.ts';
 import { DEFAULT_USER } from '../../../redis/acl/user.ts';
-import { fileTextOf, isOpen, linesOf, type Users, usersIn } from '../../../redis/acl/users.ts';
+import {
+  fileTextOf,
+  isOpen,
+  lacksDefault,
+  linesOf,
+  openUsers,
+  type Users,
+  usersIn,
+} from '../../../redis/acl/users.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { passwords } from '../../../redis/acl/io/passwords.ts';
@@ -46,6 +54,10 @@ export interface Declarer {
   /** Resolves when the first declaration is durable, and so may be sent (S4). */
   readonly kept: Promise<void>;
   declared(): DeclaredUsers | undefined;
+  /** The passwords, as `NAME HASH`, that edits of this server's file have replaced. */
+  superseded(): readonly string[];
+  /** Follows the users that the leader has sent. */
+  learn(inForce: Users): void;
   /** Follows a change of this server's file, and declares it once the step is durable. Resolves then. */
   note(step: UsersStep): Promise<void>;
   /** Asks the other servers to reread their users files. Returns their replies, keyed by server address. */
@@ -53,7 +65,7 @@ export interface Declarer {
 }
 
 interface UsersFilesDeps {
-  readonly declarer: Declarer;
+  readonly declarer: Omit<Declarer, 'superseded' | 'learn'>;
   readonly log: Log;
   /** Resolves when the change is in force everywhere, or with the reason why it is not. */
   readonly order: (change: UsersChange, by: string) => Promise<AdminRefusal>;
@@ -74,11 +86,12 @@ interface Files extends Partial<
 }
 
 /**
- * The users that this server's config files and options declare now. Throws an Error with a message for the operator.
+ * The users that this server's config files and options declare now, after they have declared `before`. Throws an Error
+ * with a message for the operator.
  */
-export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
+export function declaredUsersOf(files: Files, before = openUsers): DeclaredUsers | undefined {
   const { password, passwordFile, usersFile, usersChange } = files;
-  if (usersFile !== undefined) return changeOf(usersFile, files);
+  if (usersFile !== undefined) return changeOf(usersFile, files, before);
   if (passwordFile !== undefined) return passwordOf(passwordFile);
   return password === undefined ? usersChange : passwordsAre([bytesOf(password)]);
 }
@@ -86,7 +99,12 @@ export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
 /** The UTF-8 bytes of a text, one character per byte, as clients send them. */
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
-function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }: Files): DeclaredLines {
+/**
+ * Reads the users that are to replace `before`. A file without a line for `default` gives everybody all rights. A failed
+ * copy leaves such a file, so it cannot replace users that protect the cluster.
+ */
+function changeOf(usersFile: string, files: Files, before = openUsers): DeclaredLines {
+  const { hasRequirepass = false, hasAllChannels } = files;
   const text = linesIn(readFileSync(usersFile)).join('\n');
   const read = (dropsIdleRules: boolean): Users => {
     const found = usersIn(text, bytesOf(usersFile), { hash: passwords.hash, hasAllChannels, dropsIdleRules });
@@ -99,8 +117,15 @@ function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }:
     throw new Error(
       `${usersFile} lets everybody in despite requirepass: give the user default its password there, or remove that line`,
     );
+  if (lacksDefault(users) && !letsAllDoAll(before))
+    throw new Error(
+      `${usersFile} is empty or has no line for the user default, and so would let everybody in: restore the file. ` +
+        'If you mean to let everybody in, add the line "user default on nopass ~* &* +@all"',
+    );
   return declaredLinesOf(linesOf(read(true)), linesOf(users));
 }
+
+const letsAllDoAll = (users: Users): boolean => isOpen(users) && users.get(DEFAULT_USER)?.mayDoAll === true;
 
 const passwordsAre = (given: readonly string[]): DeclaredUsers => ({
   kind: 'set',
@@ -144,7 +169,8 @@ export class UsersFiles {
     const { usersFile } = this.#files;
     if (usersFile === undefined) return noFile;
     try {
-      if (request.kind === 'load') return await this.#load(changeOf(usersFile, this.#files), by);
+      if (request.kind === 'load')
+        return await this.#load(changeOf(usersFile, this.#files, this.#deps.users()), by);
       await this.#saveInTurn(usersFile);
       return undefined;
     } catch (error) {

@@ -7,18 +7,18 @@ import { textOf } from '../../resp/errors.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import { DEFAULT_USER } from '../../acl/user.ts';
 import { resetCounts } from '../info/whole-info.ts';
-import type { SessionCommand, SessionDeps } from '../session/session.ts';
+import type { Session, SessionCommand, SessionDeps } from '../session/session.ts';
 import type { Queued } from '../transactions/transaction.ts';
 import { REQUIREPASS } from '../../settings/known-passwords.ts';
 import { type Named, noFile } from '../../settings/rewrites.ts';
 import { ftConfigSetOf, overrulingValueOf } from '../../settings/search-settings.ts';
 import type { Settings } from '../../settings/settings.ts';
 
-export const config: SessionCommand = ([, arg = EMPTY, ...more], _, deps) => {
+export const config: SessionCommand = ([, arg = EMPTY, ...more], session, deps) => {
   const { settings } = deps;
   if (isKeyword(arg, 'get')) {
     const found = settings.matching(more.map((pattern) => pattern.toString('latin1')));
-    return new Pairs(found.map((one) => [one[0], valueOf(one, deps)] as const));
+    return new Pairs(found.map((one) => [one[0], valueOf(one, session, deps)] as const));
   }
   if (isKeyword(arg, 'set')) return overruledIn(more, settings).length > 0 ? overruled : settings.set(more);
   // If there is a configuration file, `config-rewrite.ts` has already handled REWRITE.
@@ -28,8 +28,13 @@ export const config: SessionCommand = ([, arg = EMPTY, ...more], _, deps) => {
   return OK;
 };
 
-function valueOf([name, value]: Named, { settings, accounts, databases }: SessionDeps): Buffer {
-  if (name === REQUIREPASS) return Buffer.from(settings.passwords.inForceFor(accounts), 'latin1');
+function valueOf(
+  [name, value]: Named,
+  session: Session,
+  { settings, accounts, databases }: SessionDeps,
+): Buffer {
+  if (name === REQUIREPASS)
+    return Buffer.from(settings.passwords.inForceFor(accounts, accounts.readableBy(session)), 'latin1');
   const overruling = overrulingValueOf(name, settings.storedSearch);
   if (overruling !== undefined) return Buffer.from(overruling);
   // Valkey omits the flag `n` when it shows `A`, even though `n` is in effect.
