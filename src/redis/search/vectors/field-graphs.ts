@@ -40,8 +40,19 @@ export interface Graph extends IdRange {
   open: OpenGraph | undefined;
 }
 
-const bytesOf = ({ file, grid, outliers, duplicates }: Graph): number =>
-  file.bytes + grid.centre.byteLength + outliers.byteLength + 2 * duplicates.ids.byteLength;
+/**
+ * What the library takes for each vector beyond the size of the file, in padding and lookup tables. These grow in powers
+ * of two, so between 100 and 180 bytes were measured.
+ */
+export const VECTOR_OVERHEAD_BYTES = 180;
+
+const libraryBytesOf = ({ from, to, file }: Pick<Graph, 'from' | 'to' | 'file'>): number =>
+  file.bytes + (to - from) * VECTOR_OVERHEAD_BYTES;
+
+function bytesOf(graph: Graph): number {
+  const { grid, outliers, duplicates } = graph;
+  return libraryBytesOf(graph) + grid.centre.byteLength + outliers.byteLength + 2 * duplicates.ids.byteLength;
+}
 
 export class FieldGraphs {
   readonly quantized: QuantizedVectors;
@@ -108,7 +119,7 @@ export class FieldGraphs {
       const to = image.number();
       const step = image.number();
       const file = { bytes: image.number(), checksum: image.number(), name: image.text() };
-      this.#memory.take(file.bytes);
+      this.#memory.take(libraryBytesOf({ from, to, file }));
       const grid = { step, centre: image.array(Float64Array).values };
       const nextIds = (): Uint32Array => image.array(Uint32Array).values;
       const outliers = nextIds();

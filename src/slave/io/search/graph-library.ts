@@ -1,4 +1,4 @@
-/** HNSW graphs by `usearch`: a thread builds each file, and the serving thread maps and searches it. */
+/** HNSW graphs by `usearch`: a thread builds each file, and the serving thread loads and searches it. */
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
@@ -14,7 +14,7 @@ import {
   type GraphOptions,
 } from '../../search/cache/cache-files.ts';
 import { makeFolder } from './cache-folder.ts';
-import { loadUsearch, type NativeIndex, newIndex } from './usearch.ts';
+import { free, loadedIndex, loadUsearch, type NativeIndex } from './usearch.ts';
 
 export interface GraphWork {
   readonly options: GraphOptions;
@@ -64,17 +64,14 @@ export class UsearchGraphs implements GraphLibrary {
   }
 
   open(name: string, options: GraphOptions): OpenGraph {
-    const index = newIndex(options);
-    const failure = failureOfView(index, join(this.#folder, name));
-    if (failure !== undefined) throw failure;
+    const index = openIndex(join(this.#folder, name), options);
     return {
       resultCost: RESULT_COST,
       search(codes, count) {
         const [keys, distances, counts] = index.search(codes, count, 1);
         return { ids: keys.subarray(0, Number(counts[0])), distances };
       },
-      // The package has no method to close an index, but a view that fails has unmapped the file.
-      close: () => void failureOfView(index, ''),
+      close: () => free(index),
     };
   }
 
@@ -89,11 +86,10 @@ export class UsearchGraphs implements GraphLibrary {
   }
 }
 
-function failureOfView(index: NativeIndex, path: string): CacheFailure | undefined {
+function openIndex(path: string, options: GraphOptions): NativeIndex {
   try {
-    index.view(path);
-    return undefined;
+    return loadedIndex(path, options);
   } catch (error) {
-    return new CacheFailure(messageOf(error));
+    throw new CacheFailure(messageOf(error));
   }
 }

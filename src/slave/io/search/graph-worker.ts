@@ -6,13 +6,12 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 import { lowerThreadPriority } from '../../../common/io/priority.ts';
 import type { GraphOrder, GraphWork } from './graph-library.ts';
-import { newIndex } from './usearch.ts';
+import { loadedIndex, newIndex } from './usearch.ts';
 
 const { options, path, basePath } = workerData as GraphWork; // By `graph-library.ts`.
 
 lowerThreadPriority();
-const index = newIndex(options);
-if (basePath !== undefined) index.load(basePath);
+const index = basePath === undefined ? newIndex(options) : loadedIndex(basePath, options);
 
 parentPort?.on('message', (order: GraphOrder) => {
   if (order === 'save') index.save(path);

@@ -1,6 +1,10 @@
 /** Decides which graph of a vector field is built next. */
 import type { VectorField } from '../../../redis/search/schema/index-schema.ts';
-import type { FieldGraphs, Graph } from '../../../redis/search/vectors/field-graphs.ts';
+import {
+  type FieldGraphs,
+  type Graph,
+  VECTOR_OVERHEAD_BYTES,
+} from '../../../redis/search/vectors/field-graphs.ts';
 import type { IdRange } from '../../../redis/search/vectors/grid.ts';
 import type { Limits } from '../../limits.ts';
 import type { GraphOptions } from './cache-files.ts';
@@ -13,7 +17,7 @@ export interface GraphPlan extends IdRange {
   readonly bytes: number;
 }
 
-/** The size of a block's codes, which each build copies. */
+/** The size of a block's file. Each build copies it, and the serving thread loads it at once, in about 0.1 s. */
 const BLOCK_BYTES_MAX = 128 << 20;
 
 const SMALL_SHARE = 1 / 8;
@@ -22,8 +26,8 @@ const SMALL_SHARE = 1 / 8;
 const M = { min: 2, max: 128 };
 const EF_CONSTRUCTION_MAX = 2_048;
 
-/** The memory of a vector in a graph, apart from its codes and links, and the size of a link. */
-const NODE_BYTES = 64;
+/** The size of a vector in a graph's file, apart from its codes and links, and the size of a link. */
+const NODE_BYTES = 32;
 const LINK_BYTES = 4;
 
 /** In its lowest layer, an HNSW graph has twice as many links for each vector. */
@@ -40,12 +44,13 @@ export const optionsOf = ({ quantized: { field, width } }: FieldGraphs): GraphOp
 export function planOf(graphs: FieldGraphs, { graph: limits }: Limits['search']): GraphPlan | undefined {
   const { count } = graphs.quantized;
   const { width, m } = optionsOf(graphs);
-  const blockVectors = Math.min(limits.blockVectors, Math.floor(BLOCK_BYTES_MAX / width));
+  const vectorBytes = width + NODE_BYTES + 2 * m * LINK_BYTES;
+  const blockVectors = Math.min(limits.blockVectors, Math.floor(BLOCK_BYTES_MAX / vectorBytes));
   for (let from = 0; from < count && count >= limits.vectorsMin; from += blockVectors) {
     const to = Math.min(from + blockVectors, count);
     const old = graphs.all.find((graph) => graph.from === from);
     const added = to - (old?.to ?? from);
-    const bytes = (to - from) * (width + NODE_BYTES + 2 * m * LINK_BYTES);
+    const bytes = (to - from) * (vectorBytes + VECTOR_OVERHEAD_BYTES);
     if (added >= limits.addedMin) return { from, to, old, bytes, isSmall: added < SMALL_SHARE * (to - from) };
   }
   return undefined;
