@@ -48,6 +48,26 @@ describe('a limited user', function () {
       for (const text of await statusesOf(user)) expect(text, user).to.include('payroll');
   });
 
+  it('hears only of its own keys until notifications are configured', async () => {
+    await redis.auth('default', 'any');
+    await redis.call('ACL', 'SETUSER', 'app', 'on', '>password', '~app:*', '&*', '+@read', '+@pubsub');
+    const options = { username: 'app', password: 'password', enableReadyCheck: false };
+    const app = new Redis(server.port, server.host, options);
+    const heard: string[] = [];
+    app.on('pmessage', (_, channel: string, payload: string) => heard.push(`${channel} ${payload}`));
+    try {
+      await app.psubscribe('__key*@0__:*');
+      await redis.pipeline().set('session:7f3a9c', 'ada').set('app:1', 'x').exec();
+      await until('its own key is heard', () => heard.includes('__keyevent@0__:set app:1'));
+      expect(heard).to.eql(['__keyspace@0__:app:1 set', '__keyevent@0__:set app:1']);
+      await redis.config('SET', 'notify-keyspace-events', 'E$');
+      await redis.set('session:7f3a9c', 'ada');
+      await until('all keys are heard, as in Redis', () => heard.join().includes('session:7f3a9c'));
+    } finally {
+      app.disconnect();
+    }
+  });
+
   it('neither swaps databases nor changes the settings of search, also in a script', async () => {
     await redis.auth('tenant', 'password');
     expect(await redis.swapdb(0, 1).catch(String)).to.include('NOPERM');
@@ -57,5 +77,23 @@ describe('a limited user', function () {
     expect(String(await redis.call('FT.CONFIG', 'GET', 'MAXSEARCHRESULTS'))).to.equal(
       'MAXSEARCHRESULTS,1000000',
     );
+  });
+
+  it('learns no name from the pages that need no login, unless it logs in', async () => {
+    await redis.auth('default', 'any');
+    await redis.config('SET', 'requirepass', 'secret');
+    const textOf = async (path: string, login?: string): Promise<string> => {
+      const headers = login === undefined ? {} : { authorization: `Basic ${btoa(login)}` };
+      return (await fetch(`http://${server.host}:${server.httpPort}${path}`, { headers })).text();
+    };
+    for (const login of [undefined, 'default:wrong', 'monitor:wrong']) {
+      expect(await textOf('/metrics', login))
+        .to.include('piazza_indexes{')
+        .and.not.include('payroll');
+      for (const path of ['/healthz', '/readyz', '/safez', '/status', '/'])
+        expect(await textOf(path, login), path).not.to.include('payroll');
+    }
+    for (const login of ['default:secret', 'monitor:password'])
+      expect(await textOf('/metrics', login)).to.include('payroll');
   });
 });

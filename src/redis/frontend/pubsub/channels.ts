@@ -13,6 +13,7 @@
  *   2. Its `subscriptions` is the number of names and patterns to which it is subscribed.
  *   3. `keyEvents` is the number of subscriptions that may receive notifications about keys.
  */
+import { type Key, nameOf } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { type Listening, KINDS, type Message } from '../../../common/pubsub.ts';
 import { Push } from '../../../common/reply.ts';
@@ -20,7 +21,7 @@ import { KeyMap } from '../../../common/util/key-map.ts';
 import { TextSet } from '../../../common/util/text-set.ts';
 import { encodeReply } from '../../resp/writer.ts';
 import { matchesExactly } from '../../../common/glob/glob.ts';
-import { mayHearOf, type User } from '../../keyspace/rights.ts';
+import { mayHearOf, maySee, type User } from '../../keyspace/rights.ts';
 import { PatternMap } from '../../../common/glob/pattern-map.ts';
 
 export interface Listener {
@@ -170,39 +171,46 @@ export class Channels<L extends Listener = Listener> {
 
   /**
    * Delivers a message, and returns the number of deliveries. A client subscribed both by name and by pattern gets it
-   * twice. Only patterns that start with at least `literalMin` literal characters are considered.
+   * twice. `unasked` is the key of a notification that `notify-keyspace-events` has not asked for. Such a notification
+   * goes only to users who may read the key, and only to patterns that literally begin with `__key`.
    */
-  deliver({ isShard, channel, payload }: Message, literalMin = 0): number {
+  deliver({ isShard, channel, payload }: Message, unasked?: Key): number {
     const name = channel.toString('latin1');
     if (isShard) return send(this.#listeners.shard.get(name), ['smessage', channel, payload]);
-    const database = databaseToldIn(name);
-    let count = send(this.#listeners.channel.get(name), ['message', channel, payload], database);
+    const mayHear = filterOf(name, unasked);
+    const literalMin = unasked === undefined ? 0 : '__key'.length;
+    let count = send(this.#listeners.channel.get(name), ['message', channel, payload], mayHear);
     for (const [pattern, listeners] of this.#listeners.pattern.matching(name, literalMin))
-      count += send(listeners, ['pmessage', Buffer.from(pattern, 'latin1'), channel, payload], database);
+      count += send(listeners, ['pmessage', Buffer.from(pattern, 'latin1'), channel, payload], mayHear);
     return count;
   }
 }
 
 const NOTIFICATION = /^__(?:(?:sub)?key(?:space|event)|subkeyspace(?:item|event))@(\d+)__:/;
 
-/** The database of a keyspace notification channel; undefined for any other channel. */
-function databaseToldIn(channel: string): number | undefined {
+type UserFilter = (user: User) => boolean;
+
+/** Who may get a keyspace notification: users with access to its database. Undefined for any other channel. */
+function filterOf(channel: string, unasked: Key | undefined): UserFilter | undefined {
   const digits = channel.startsWith('__') ? NOTIFICATION.exec(channel)?.[1] : undefined;
-  return digits === undefined ? undefined : Number(digits);
+  if (digits === undefined) return undefined;
+  const database = Number(digits);
+  return (user) =>
+    unasked === undefined ? mayHearOf(user, database) : maySee(user, nameOf(unasked), database);
 }
 
-/** Pushes a message to the listeners. A notification about a `database` goes only to users with access to it. */
+/** Pushes a message to the listeners that may hear it. */
 function send(
   listeners: ReadonlySet<Listener> | undefined,
   [arg, ...parts]: readonly [string, ...Buffer[]],
-  database?: number,
+  mayHear?: UserFilter,
 ): number {
   if (listeners === undefined) return 0;
   const push = new Push([Buffer.from(arg), ...parts]);
   const encoded: Partial<Record<2 | 3, Buffer>> = {};
   for (const listener of listeners) {
     const { protocol, user } = listener;
-    if (database !== undefined && user !== undefined && !mayHearOf(user, database)) continue;
+    if (user !== undefined && mayHear?.(user) === false) continue;
     listener.push((encoded[protocol] ??= encodeReply(push, protocol)));
   }
   return listeners.size;

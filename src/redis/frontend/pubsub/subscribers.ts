@@ -8,6 +8,7 @@
  * Each dispatcher has one `Subscribers` object. Subscriptions and messages are cluster-wide, so they go through
  * `pubsub/pubsub.ts`. Key changes need to be reported only while `wantsChanges` is true.
  */
+import type { Key } from '../../../common/ids.ts';
 import type { Listening, Message } from '../../../common/pubsub.ts';
 import { isSwap } from '../../keyspace/database-map.ts';
 import { mayHear } from '../../acl/permission.ts';
@@ -68,11 +69,8 @@ const SAID_BY_LISTENERS: ReadonlySet<string> = new Set([
 /** The largest number of subscriptions of one connection. */
 export const SUBSCRIPTIONS_MAX = 65_536;
 
-/**
- * Until `notify-keyspace-events` is set, all events are sent, but only to channels and patterns that literally begin
- * with `__key`.
- */
-const UNSET = { wanted: 'AKE', beginning: '__key' };
+/** Until `notify-keyspace-events` is set, all events are sent, but to fewer subscribers (`Channels.deliver`). */
+const UNSET_EVENTS = 'AKE';
 
 interface SubscribersDeps {
   /** Milliseconds since 1970. */
@@ -238,8 +236,8 @@ export class Subscribers implements SubscriberSet {
   }
 
   /** Sends a message to this dispatcher's subscribers, and returns the number of deliveries. */
-  deliver(message: Message, literalMin = 0): number {
-    if (this.#deps.isWithheld?.() !== true) return this.#channels.deliver(message, literalMin);
+  deliver(message: Message, unasked?: Key): number {
+    if (this.#deps.isWithheld?.() !== true) return this.#channels.deliver(message, unasked);
     this.cutOff({ kind: message.isShard ? 'shard' : 'channel', name: message.channel.toString('latin1') });
     return 0;
   }
@@ -257,10 +255,10 @@ export class Subscribers implements SubscriberSet {
 
   #notify(changes: readonly KeyChange[]): void {
     const set = this.#deps.wantedEvents();
-    const [wanted, literalMin] = set === undefined ? [UNSET.wanted, UNSET.beginning.length] : [set, 0];
     for (const change of changes) {
       noteProgress();
-      for (const message of messagesOf(change, wanted)) this.deliver(message, literalMin);
+      const unasked = set === undefined ? change.key : undefined;
+      for (const message of messagesOf(change, set ?? UNSET_EVENTS)) this.deliver(message, unasked);
     }
   }
 
