@@ -22,5 +22,5 @@ export function limitedStatusReply(reply: Reply): Reply {
   return Buffer.from(JSON.stringify(limitedStatus(JSON.parse(reply.toString()) as Status))); // The leader wrote it.
 }
 
-/** The same for the text of `/metrics`. */
-export const metricsWithoutIndexes = (text: string): string => text.replaceAll(/^piazza_index.*\n/gm, '');
+/** The same for the text of `/metrics`. The totals of all indexes name none, and alerts need them, so they stay. */
+export const metricsWithoutIndexes = (text: string): string => text.replaceAll(/^piazza_index_.*\n/gm, '');

@@ -13,7 +13,7 @@ import type { Refused as LogEntry } from '../../../redis/acl/acl-log.ts';
 import type { Accounts, AclClient } from '../../../redis/acl/accounts.ts';
 import { DEFAULT_USER } from '../../../redis/acl/user.ts';
 import { hostIn, formatAddress } from '../../../common/address.ts';
-import type { Login } from '../../../redis/resp/io/client-connection.ts';
+import type { Entry, Login } from '../../../redis/resp/io/client-connection.ts';
 import { LOGGED_OUT } from '../../../common/message/console.ts';
 import { mayRun } from '../../../redis/keyspace/rights.ts';
 
@@ -37,7 +37,8 @@ export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused
   if (mayRun(client.user, NEEDED)) return undefined;
   const user = client.user.name;
   const entry = entryOf(client, { reason: 'command', object: NEEDED, user });
-  return { status: 403, why: `${user} may not run PIAZZA STATUS, and so may not see this page`, entry };
+  const shown = Buffer.from(user, 'latin1').toString();
+  return { status: 403, why: `${shown} may not run PIAZZA STATUS, and so may not see this page`, entry };
 }
 
 /**
@@ -91,10 +92,18 @@ function clientOf({ socket }: IncomingMessage): AclClient {
 
 export const isLoggedOut = (request: IncomingMessage): boolean => basicLoginOf(request)?.user === LOGGED_OUT;
 
+/** The request's login as the bytes that AUTH must send. */
+export function loginBytesOf(request: IncomingMessage): Entry['login'] {
+  const login = loginOf(request);
+  return (
+    login && { user: Buffer.from(login.user, 'latin1'), password: Buffer.from(login.password, 'latin1') }
+  );
+}
+
 export const loginOf = (request: IncomingMessage): Login | undefined =>
   isLoggedOut(request) ? undefined : basicLoginOf(request);
 
-/** Parses the Basic authentication header. An empty user name means `default`, as for AUTH. */
+/** Parses the Basic authentication header, with one character per byte. An empty user name means `default`. */
 function basicLoginOf({ headers: { authorization = '' } }: IncomingMessage): Login | undefined {
   const [, encoded] = /^basic +([a-z0-9+/=]+)$/i.exec(authorization) ?? [];
   if (encoded === undefined) return undefined;

@@ -12,7 +12,7 @@ import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { ClientConnection } from '../../../redis/resp/io/client-connection.ts';
 import { SIGN } from '../../../redis/resp/sign.ts';
 import { encodeCommand } from '../../../redis/resp/writer.ts';
-import { loginOf } from './authentication.ts';
+import { loginBytesOf } from './authentication.ts';
 
 export const REPLY_MS_MAX = 10_000;
 
@@ -41,7 +41,7 @@ export function exchange(
   // Pass on the HTTP client's address, so that the event log shows who sent an admin command.
   const greeting = ['PIAZZA', 'VISITOR', request.socket.remoteAddress ?? ''];
   const opening = database === 0 ? [greeting] : [greeting, ['SELECT', `${database}`]];
-  const options = { ...at, keepAliveMs: 0, tls: secret?.dialling, login: loginOf(request) };
+  const options = { ...at, keepAliveMs: 0, tls: secret?.dialling, login: loginBytesOf(request) };
   return new Promise((resolve) => {
     const replies: Buffer[] = [];
     let isSent = false;

@@ -26,7 +26,7 @@ import { dashboardRoutes } from './dashboard.ts';
 import { LiveFeed } from './live-feed.ts';
 import { ProxiedPages } from './proxied-pages.ts';
 import { proxyTo } from './proxy.ts';
-import { type HttpRoute, routeAmong, serveHttp } from './server.ts';
+import { type HttpOptions, type HttpRoute, refusalBy, routeAmong, serveHttp } from './server.ts';
 import { statusPages, type StatusSources } from './status-pages.ts';
 import { mayReadEvents, maySeeIndexes, refusalOf, type Refused } from './authentication.ts';
 
@@ -92,7 +92,7 @@ export async function bindPages(
     text,
     ready: () => observer.whyNot('ready'),
     safe: () => observer.whyNot('safe'),
-    metrics: metricsFor(metrics, accounts),
+    metrics: metricsFor(metrics, sources),
   });
   const { pages, orders } = dashboardRoutes({
     live,
@@ -117,16 +117,20 @@ export async function bindPages(
       host,
       port,
       certify: encryption?.certify,
-      isMutual: encryption?.isMutual,
+      ...guardOf(sources),
       names: namesOf(config),
       orders,
-      refusalOf: (request) => noted(refusalOf(accounts, request), sources),
       pages: all,
       proxy: () => proxyOf(sources),
     }),
   );
   return { bound, live, proxied };
 }
+
+const guardOf = (sources: Sources): Pick<HttpOptions, 'isMutual' | 'refusalOf'> => ({
+  isMutual: sources.encryption?.isMutual,
+  refusalOf: (request) => noted(refusalOf(sources.accounts, request), sources),
+});
 
 function noted(refused: Refused | undefined, { aclLog }: Sources): Refused | undefined {
   if (refused?.entry !== undefined) aclLog.note(refused.entry);
@@ -180,10 +184,13 @@ const namesOf = ({ httpName = [], advertise, coordination }: CoordinationConfig)
 const statusFor = (request: IncomingMessage, { observer, accounts }: Sources): Status =>
   maySeeIndexes(accounts, request) ? observer.status() : limitedStatus(observer.status());
 
-const metricsFor = (all: StatusSources['metrics'], accounts: Accounts): StatusSources['metrics'] => ({
+/** Anybody gets the metrics, but the names of indexes only whoever would see them in the status. */
+const metricsFor = (all: StatusSources['metrics'], sources: Sources): StatusSources['metrics'] => ({
   contentType: all.contentType,
   async text(request) {
+    const isAdmitted = refusalBy(guardOf(sources), request) === undefined;
+    const hasNames = isAdmitted && maySeeIndexes(sources.accounts, request);
     const text = await all.text(request);
-    return maySeeIndexes(accounts, request) ? text : metricsWithoutIndexes(text);
+    return hasNames ? text : metricsWithoutIndexes(text);
   },
 });

@@ -96,7 +96,7 @@ function serverWith({ certify, isMutual = false }: HttpOptions): Server {
 /** Paths that accept any Host name, since their replies reveal no keys or values. */
 const PROBES: readonly string[] = ['/healthz', '/readyz', '/safez'];
 
-/** Paths that need no login. Metrics collectors often cannot log in, and none of these reveals keys or values. */
+/** Paths that need no login. Metrics collectors often cannot log in, and none of these then names a key or an index. */
 const FOR_ALL: readonly string[] = [...PROBES, '/metrics', '/logout'];
 
 const NO_CERTIFICATE: Refused = {
@@ -110,13 +110,20 @@ function routeOf(options: HttpOptions, request: IncomingMessage): HttpRoute {
   const why = PROBES.includes(path) ? undefined : misdirection(headers, options.names);
   if (why !== undefined) return (_, response) => sendText(response, 421, why);
   if (FOR_ALL.includes(path)) return routeAt(path, method, options);
-  const isUnproven =
-    options.isMutual === true && !(request.socket instanceof TLSSocket && request.socket.authorized);
-  const refused = isUnproven ? NO_CERTIFICATE : options.refusalOf?.(request);
+  const refused = refusalBy(options, request);
   if (refused !== undefined) return turnAway(refused);
   // Only GET and HEAD are proxied to the leader. Commands go to our own gateway, like those of any client.
   const proxy = isReading(method) ? options.proxy?.() : undefined;
   return proxy ?? routeAt(path, method, options);
+}
+
+/** Why a request may not see the pages that need a login, or undefined if it may. */
+export function refusalBy(
+  { isMutual, refusalOf }: Pick<HttpOptions, 'isMutual' | 'refusalOf'>,
+  request: IncomingMessage,
+): Refused | undefined {
+  const isUnproven = isMutual === true && !(request.socket instanceof TLSSocket && request.socket.authorized);
+  return isUnproven ? NO_CERTIFICATE : refusalOf?.(request);
 }
 
 const isReading = (method: string | undefined): boolean => method === 'GET' || method === 'HEAD';

@@ -54,8 +54,8 @@ export interface Login {
 export interface Entry {
   /** Undefined for an unencrypted connection. */
   readonly tls?: ConnectionOptions | undefined;
-  /** The credentials, which are sent before anything else. The password may be binary. */
-  readonly login?: { readonly user: string; readonly password: string | Buffer } | undefined;
+  /** The credentials, which are sent before anything else. They may be binary. */
+  readonly login?: { readonly user: string | Buffer; readonly password: string | Buffer } | undefined;
 }
 
 export interface ClientOptions extends Entry {
