@@ -17,6 +17,7 @@ const PRELOADS = [
   'test/runner/preload.ts',
   'test/support/law-settings.ts',
   'test/runner/timeouts.ts',
+  'test/support/processes/descriptors.ts',
 ];
 const REPORTER = 'test/runner/reporter.ts';
 

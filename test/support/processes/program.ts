@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { LineSplitter } from '../../../src/coordination/children/io/output.ts';
 import { slowness } from '../slowness.ts';
+import { checkDescriptors } from './descriptors.ts';
 import { guardGroup } from './session.ts';
 import { programEnvironment } from './environment.ts';
 
@@ -68,6 +69,7 @@ export class Program {
     if (detached) guardGroup(child);
     this.process = child;
     alive.add(this);
+    checkDescriptors(this.pid);
     collect(child.stdout, this.lines, () => this.#wake());
     collect(child.stderr, this.errors, () => this.#wake());
     this.ended = new Promise((resolve) => {
@@ -99,6 +101,8 @@ export class Program {
     const deadline = performance.now() + PATIENCE_MS * slowness();
     for (;;) {
       const found = this.lines.slice(from).find((line) => line.startsWith(start));
+      // The line may tell of a server that a prefix or the program itself has started.
+      if (found !== undefined && !this.isOver) checkDescriptors(this.pid);
       if (found !== undefined) return found;
       const leftMs = deadline - performance.now();
       if (this.isOver || leftMs <= 0) throw new Error(`no line "${start}" came from\n${this.tail}`);
@@ -107,6 +111,7 @@ export class Program {
   }
 
   signal(signal: NodeJS.Signals): void {
+    if (!this.isOver) checkDescriptors(this.pid);
     this.process.kill(signal);
   }
 

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { resolve as resolvePath } from 'node:path';
 
 import { LineSplitter } from '../../../src/coordination/children/io/output.ts';
+import { checkDescriptors } from './descriptors.ts';
 import { withoutCertificates } from './environment.ts';
 import { endOf, type ProgramEnd } from './program.ts';
 
@@ -23,6 +24,7 @@ export class Spawned {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       env: withoutCertificates(env),
     });
+    checkDescriptors(this.process.pid ?? 0);
     this.#collect(this.process.stdout ?? undefined, this.lines);
     this.#collect(this.process.stderr ?? undefined, this.errors);
     this.ended = new Promise((resolve) => {
@@ -55,6 +57,7 @@ export class Spawned {
   }
 
   kill(signal: NodeJS.Signals): void {
+    if (this.#end === undefined) checkDescriptors(this.process.pid ?? 0);
     this.process.kill(signal);
   }
 

@@ -36,6 +36,26 @@ describe('the runner of the tests', () => {
     });
   }
 
+  for (const [what, mischief] of [
+    ['closes its standard input', 'fs.closeSync(0)'],
+    ['has another file as its standard input', 'fs.closeSync(0), fs.openSync(process.execPath)'],
+  ])
+    it(`fails a file with a server that ${what}`, async () => {
+      const preload = `import fs from 'node:fs'; process.on('SIGUSR2', () => (${mischief}, console.log('done')));`;
+      const { counts } = await run(`
+        import { piazzaServers } from '../../test/support/processes/piazza-servers.ts';
+        it('passes by itself', async () => {
+          const [server] = piazzaServers(1);
+          server.prefix = ['env', "NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(preload).replaceAll("'", '%27')}"];
+          await server.start();
+          server.program.signal('SIGUSR2');
+          await server.program.line('done');
+          await server.remove();
+        });`);
+      expect(counts).to.include({ passed: 2, failed: 1 });
+      expect(counts.complaints.join()).to.include('descriptors 0 to 2 of process');
+    });
+
   it('stops and fails a file that hangs', async () => {
     const { counts } = await run(`it('spins', () => { for (;;); });`, 1_000);
     expect(counts.complaints.join()).to.include('did not end in time');
