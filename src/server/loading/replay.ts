@@ -135,11 +135,16 @@ export class AofReplay {
   }
 }
 
+const ERRORS_OF_REDIS = [
+  /^(WRONGTYPE|BUSYKEY|BUSYGROUP|NOGROUP) /,
+  /^ERR (no such key|index out of range|(hash )?value is not an? |increment |The ID specified in XADD)/,
+  // The first two are libraries in the forms of the release candidates of Redis 7.0.
+  /^ERR (given type is not a function|Missing library metadata|Function \S+ already exists)/,
+];
+
 /**
  * Whether Redis would fail in the same way on the same data. Redis then skips the command, and so does the replay.
  * After any other error, Piazza would lack data that Redis has.
  */
 export const failsInRedis = (error: string): boolean =>
-  /^(WRONGTYPE|BUSYKEY|BUSYGROUP|NOGROUP) |^ERR (no such key|index out of range|(hash )?value is not an? |increment |The ID specified in XADD)/.test(
-    error,
-  );
+  ERRORS_OF_REDIS.some((pattern) => pattern.test(error));

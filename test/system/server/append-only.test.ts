@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { encodeCommand } from '../../../src/redis/resp/writer.ts';
+import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
 import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
 import { askOnce } from '../../support/clients/asking.ts';
 import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
@@ -29,7 +30,18 @@ function base(): Buffer {
   ]);
 }
 
+/** The release candidates of Redis 7.0 have logged libraries in these forms, which later versions pass over. */
+function earlyFunctions(): Buffer {
+  const body = Buffer.from('\xf6\x01e\x03LUA\x00\x04code\x0a\x00', 'latin1');
+  const payload = Buffer.concat([body, new Crc64().update(body).bytes]);
+  return Buffer.concat([
+    encodeCommand(['FUNCTION', 'RESTORE', payload]),
+    logged('FUNCTION LOAD LUA early code'),
+  ]);
+}
+
 const COMMANDS = Buffer.concat([
+  earlyFunctions(),
   logged(
     'INCR kept',
     'PERSIST kept',
@@ -105,6 +117,15 @@ describe('the append-only files of a Redis', () => {
     await server.start().catch(() => undefined);
     expect((await server.program.ended).status).to.equal(1);
     expect(server.program.errors.join()).to.match(/json-auto-create-deep-paths.*BGREWRITEAOF/);
+  });
+
+  it('stop the start at a library that Redis has loaded, and Piazza cannot', async () => {
+    servers = piazzaServers(1, ['--appendonly', 'yes']);
+    const [server] = servers as [PiazzaServer];
+    writeFileSync(join(server.dir, 'appendonly.aof'), encodeCommand(['FUNCTION', 'LOAD', '#!js name=l\n']));
+    await server.start().catch(() => undefined);
+    expect((await server.program.ended).status).to.equal(1);
+    expect(server.program.errors.join()).to.include("FUNCTION: ERR Engine 'js' not found");
   });
 
   it('are loaded for three machines from a single file, and from the start after a kill', async () => {

@@ -93,7 +93,7 @@ class Replayer {
       api,
       id,
       source: '',
-      onRefused: (...refused) => this.#passOver(...refused),
+      onRefused: (place, error, command) => this.#passOver(place, error, commandText(command)),
     });
   }
 
@@ -146,9 +146,9 @@ class Replayer {
   }
 
   /** Skips a refused command if Redis would skip it too, and throws otherwise. */
-  #passOver({ path, offset }: FilePosition, error: string, command: Part): void {
-    const why = `${commandText(command)}: ${error}`;
-    if (offset === undefined) throw refusal(path, `has a key that cannot be stored: ${why}`);
+  #passOver({ path, offset }: FilePosition, error: string, command: string): void {
+    const why = `${command}: ${error}`;
+    if (offset === undefined) throw refusal(path, `has data that cannot be stored: ${why}`);
     if (!failsInRedis(error)) throw refusalAt(path, offset, `${why}. ${REWRITE_ADVICE}`);
     this.#skipped.warn(`the command at offset ${offset} of ${path} fails, and is passed over: ${why}`);
   }
@@ -165,13 +165,13 @@ class Replayer {
   }
 
   /** Applies a FUNCTION command. It need not wait for pending batches, since functions and data are independent. */
-  async #changeFunctions(args: readonly Buffer[], { path, offset = 0 }: FilePosition): Promise<void> {
+  async #changeFunctions(args: readonly Buffer[], place: FilePosition): Promise<void> {
     try {
       await this.#api.changeFunctions(this.#id, repeatable(args));
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       // Ignore "library not found": an earlier attempt of this command has already deleted the library.
-      if (!isLibraryNotFound(error)) throw refusalAt(path, offset, `FUNCTION: ${error.message}`);
+      if (!isLibraryNotFound(error)) this.#passOver(place, `${error.code} ${error.message}`, 'FUNCTION');
     }
   }
 }
