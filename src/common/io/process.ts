@@ -60,9 +60,12 @@ const ORPHAN_STOP_MS = 1_000;
  */
 export const PARENT_FD_VARIABLE = 'PIAZZA_PARENT_FD';
 
+/** Suspends the timeout of a stop during work whose time grows with the data. The timeout then begins anew. */
+export type Untimed = <Result>(work: Promise<Result>) => Promise<Result>;
+
 export interface Running {
   /** Stops everything gracefully. The process exits after a few seconds, even if this has not finished. */
-  stop(why: string): Promise<void>;
+  stop(why: string, untimed: Untimed): Promise<void>;
 }
 
 /** How a program can end itself. */
@@ -93,6 +96,13 @@ export function runProgram(options: ProgramOptions): void {
   new Lifecycle(options).begin();
 }
 
+interface Stopping {
+  readonly why: string;
+  readonly status: number;
+  readonly since: Instant;
+  readonly timeoutMs: number;
+}
+
 class Lifecycle {
   readonly #name: string;
   readonly #log: Log;
@@ -101,7 +111,8 @@ class Lifecycle {
   readonly #inheritance: Inheritance;
   #parentFd: number | undefined;
   #running: Running | undefined;
-  #stopping: { readonly why: string; readonly status: number; readonly since: Instant } | undefined;
+  #stopping: Stopping | undefined;
+  #stopTimer: NodeJS.Timeout | undefined;
   #isHurried = false;
 
   constructor({ name, log, start, stopMs = 0, inheritance = {} }: ProgramOptions) {
@@ -174,18 +185,26 @@ class Lifecycle {
 
   #stop(why: string, status: number, timeoutMs: number): void {
     if (this.#stopping !== undefined) return;
-    this.#stopping = { why, status, since: now() };
+    this.#stopping = { why, status, since: now(), timeoutMs };
     this.#log.info(`${this.#name} is stopping: ${why}`);
-    setTimeout(() => {
-      this.#log.error(`${this.#name} did not stop within ${timeoutMs} ms and exits now`);
-      process.exit(1);
-    }, timeoutMs);
+    this.#exitAfter(timeoutMs);
     // If the program is still starting, it is stopped as soon as it has started.
     if (this.#running !== undefined) this.#finish(this.#running, this.#stopping);
   }
 
-  #finish(running: Running, { why, status }: { readonly why: string; readonly status: number }): void {
-    running.stop(why).then(
+  #exitAfter(timeoutMs: number): void {
+    this.#stopTimer = setTimeout(() => {
+      this.#log.error(`${this.#name} did not stop within ${timeoutMs} ms and exits now`);
+      process.exit(1);
+    }, timeoutMs);
+  }
+
+  #finish(running: Running, { why, status, timeoutMs }: Stopping): void {
+    const untimed: Untimed = (work) => {
+      clearTimeout(this.#stopTimer);
+      return work.finally(() => this.#exitAfter(timeoutMs));
+    };
+    running.stop(why, untimed).then(
       () => process.exit(status),
       (error: unknown) => this.#die(error),
     );

@@ -108,7 +108,7 @@ async function replyOf(
       unnoted -= 1;
       return undefined;
     case 'stop':
-      await server.stop(call.why);
+      await server.stop(call.why, (work) => work);
       return undefined;
     default:
       return unreachable(call);

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { argv } from 'node:process';
 
 import { createLog } from '../../../src/common/io/log.ts';
-import { type Ending, runProgram, say } from '../../../src/common/io/process.ts';
+import { type Ending, runProgram, say, type Untimed } from '../../../src/common/io/process.ts';
 import { hasRestarted } from '../../../src/common/io/restart.ts';
 import { Bug } from '../../../src/common/invariant.ts';
 
@@ -45,8 +45,13 @@ function afterStart(ending: Ending): void {
   }
 }
 
-async function stop(why: string): Promise<void> {
+async function stop(why: string, untimed: Untimed): Promise<void> {
   say(`stopped: ${why}`);
+  if (behaviour === 'saving') {
+    await untimed(new Promise((resolve) => setTimeout(resolve, 1_000)));
+    say('saved');
+    await new Promise(() => undefined);
+  }
   if (behaviour === 'slow') await new Promise(() => undefined);
   if (behaviour === 'signalled twice') {
     process.kill(process.pid, 'SIGINT');
@@ -59,6 +64,8 @@ async function stop(why: string): Promise<void> {
 runProgram({
   name: 'fake',
   log,
+  // The timeout of this stop is 200 ms.
+  stopMs: behaviour === 'saving' ? -7_800 : 0,
   inheritance: { input: Buffer.from('its input'), env: { KEPT: 'its variable' } },
   start: async (ending) => {
     if (behaviour === 'no start') throw new Error('port 7000 is already in use: choose another');

@@ -54,6 +54,15 @@ describe('a program', function () {
     }
   });
 
+  it('suspends the timeout of its stop for untimed work, and only for that', async () => {
+    const program = run('saving');
+    await program.line('started');
+    program.kill('SIGTERM');
+    expect(await program.ended).to.deep.equal({ status: 1, signal: undefined });
+    expect(program.lines).to.include('saved');
+    expect(program.errors.at(-1)).to.include('did not stop within 200 ms');
+  });
+
   it('stops in good order if the same Ctrl-C arrives twice, as it does under `npm start`', async () => {
     const program = run('signalled twice');
     await program.line('started');
