@@ -7,6 +7,7 @@ import type { RespServer } from '../../redis/frontend/connections/io/server.ts';
 import type { Dispatcher } from '../../redis/frontend/session/dispatcher.ts';
 import type { Saving } from '../../redis/frontend/session/saving.ts';
 import type { Address } from '../../common/address.ts';
+import type { WholeCopy } from '../serving/backup/whole-copy.ts';
 
 export interface SlaveOptions {
   readonly config: SlaveConfig;
@@ -33,6 +34,8 @@ export interface ForDumps {
   changes(): number;
   /** Pauses client writes. Returns a function that resumes them. */
   pauseWrites(): () => void;
+  /** Undefined unless this slave is sure to store the acknowledged writes of every partition. */
+  wholeCopy(): WholeCopy | undefined;
 }
 
 export interface RunningSlave extends Running {
