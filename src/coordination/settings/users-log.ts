@@ -2,6 +2,7 @@
 import { differingPhrase, SAVE_ADVICE, outdatedText } from '../../status/text/users-text.ts';
 import { isOpen, type Users } from '../../redis/acl/users.ts';
 import { type Declared, usersStatusOf } from './declared-users.ts';
+import { decoded } from '../../common/text/decoded.ts';
 import type { Phrase } from '../../common/text/phrase.ts';
 
 export interface UsersNews {
@@ -12,7 +13,7 @@ export interface UsersNews {
 const NAMES_MAX = 10;
 
 const listOf = (names: readonly string[]): string =>
-  names.slice(0, NAMES_MAX).join(', ') +
+  decoded(names.slice(0, NAMES_MAX).join(', ')) +
   (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '');
 
 export function newsOfUsers(before: Declared, after: Declared): readonly UsersNews[] {

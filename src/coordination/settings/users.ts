@@ -10,6 +10,7 @@ import type { Declarations } from './machine-files.ts';
 import { newsOfUsers } from './users-log.ts';
 import { publish, sharedOf } from './shared-record.ts';
 import { tooEarly } from './too-early.ts';
+import { decoded } from '../../common/text/decoded.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
 import { growthFailureOf } from '../../redis/acl/users-memory.ts';
 
@@ -71,9 +72,9 @@ export function onDeclarations(state: State, declarations: Declarations): void {
 export function usersText(change: UsersChange): string {
   switch (change.kind) {
     case 'set':
-      return `change user ${change.name}`;
+      return `change user ${decoded(change.name)}`;
     case 'delete':
-      return `delete user ${change.names.join(', ')}`;
+      return `delete user ${decoded(change.names.join(', '))}`;
     case 'replace':
       return `read the users file, with ${change.lines.length} users`;
   }

@@ -15,6 +15,7 @@ import { DEFAULT_USER } from '../../../redis/acl/user.ts';
 import { hostIn, formatAddress } from '../../../common/address.ts';
 import type { Entry, Login } from '../../../redis/resp/io/client-connection.ts';
 import { LOGGED_OUT } from '../../../common/message/console.ts';
+import { decoded } from '../../../common/text/decoded.ts';
 import { mayRun } from '../../../redis/keyspace/rights.ts';
 
 export interface Refused {
@@ -37,8 +38,11 @@ export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused
   if (mayRun(client.user, NEEDED)) return undefined;
   const user = client.user.name;
   const entry = entryOf(client, { reason: 'command', object: NEEDED, user });
-  const shown = Buffer.from(user, 'latin1').toString();
-  return { status: 403, why: `${shown} may not run PIAZZA STATUS, and so may not see this page`, entry };
+  return {
+    status: 403,
+    why: `${decoded(user)} may not run PIAZZA STATUS, and so may not see this page`,
+    entry,
+  };
 }
 
 /**

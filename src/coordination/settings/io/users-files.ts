@@ -27,6 +27,7 @@ import { passwords } from '../../../redis/acl/io/passwords.ts';
 import { isUtf8, linesIn, NOT_UTF8, plainBytes } from '../../../common/io/plain-text.ts';
 import { replaceFile } from '../../../common/io/replacement.ts';
 import { secretLinesOf } from '../../../common/io/secret-lines.ts';
+import { decoded } from '../../../common/text/decoded.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../../common/message/servers.ts';
 import type { AdminRefusal } from '../../membership/order.ts';
@@ -108,8 +109,7 @@ function changeOf(usersFile: string, files: Files, before = openUsers): Declared
   const text = linesIn(readFileSync(usersFile)).join('\n');
   const read = (dropsIdleRules: boolean): Users => {
     const found = usersIn(text, bytesOf(usersFile), { hash: passwords.hash, hasAllChannels, dropsIdleRules });
-    // The message quotes raw bytes of the file. Decode them, since it is encoded again when it is shown.
-    if (found instanceof RuleProblem) throw new Error(Buffer.from(found.text, 'latin1').toString('utf8'));
+    if (found instanceof RuleProblem) throw new Error(decoded(found.text));
     return found;
   };
   const users = read(false);

@@ -5,6 +5,7 @@
  * Some fields are constant: file descriptors are not exposed (`fd`), and client buffers have no spare capacity or
  * fixed-size part (`qbuf-free`, `rbs`, `rbp`, `obl`).
  */
+import { decoded } from '../../../common/text/decoded.ts';
 import { textOf } from '../../resp/errors.ts';
 import type { Session, Standing } from '../session/session.ts';
 
@@ -92,4 +93,4 @@ export function flagsOf(
 
 /** Names a client in events. The dashboard names its connection after the browser's address. */
 export const clientNameOf = ({ user, remoteAddress, name }: Session): string =>
-  `${user?.name ?? 'nobody'} at ${remoteAddress}${name === '' ? '' : ` (${name})`}`;
+  `${decoded(user?.name ?? 'nobody')} at ${remoteAddress}${name === '' ? '' : ` (${name})`}`;

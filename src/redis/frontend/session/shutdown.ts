@@ -4,6 +4,7 @@
  *
  * Invariant: shutdown starts only after the client's earlier commands are answered. Its later commands never run.
  */
+import { decoded } from '../../../common/text/decoded.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { syntaxError, textOf } from '../../resp/errors.ts';
 import type { Saving } from './saving.ts';
@@ -48,7 +49,7 @@ export function shutdown(
   const command = suspend(client);
   const stop = (isSaved: boolean): void => {
     if (isSaved || texts.has('force'))
-      return shutDown(`SHUTDOWN by ${client.user?.name ?? 'nobody'} at ${client.remoteAddress}`);
+      return shutDown(`SHUTDOWN by ${decoded(client.user?.name ?? 'nobody')} at ${client.remoteAddress}`);
     failed.add(client);
     command.resume();
   };
