@@ -3,6 +3,7 @@
  *
  *     Grüße             valid text                    shown as it is
  *     \x89PNG\r\n       anything else                 shown with escapes, as redis-cli does
+ *     "nk\n"            a name that could mislead     shown with quotes and escapes
  */
 import { addAll } from '../common/util/add-to.ts';
 
@@ -51,7 +52,28 @@ export function unescaped(text: string): string | undefined {
 
 const LETTERS: Readonly<Record<string, string>> = { '\\': '\\', n: '\n', r: '\r', t: '\t' };
 
-export const shown = (bytes: string): string => textOf(bytes) ?? escaped(bytes);
+/** Characters that show as nothing or as a space, or that reorder the following text. U+2800 is the empty Braille cell. */
+const INVISIBLE = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu;
+
+/** Quotes bytes as redis-cli does, so that they can be typed again. If they are a `text`, its letters stay as they are. */
+export function quoted(bytes: string, text: string | undefined): string {
+  // A letter and a separate accent look like the accented letter.
+  const inside =
+    text !== undefined && text === text.normalize()
+      ? text.replaceAll('\\', '\\\\').replace(INVISIBLE, (one) => escaped(bytesOf(one)))
+      : escaped(bytes);
+  return `"${inside.replaceAll('"', '\\"')}"`;
+}
+
+/** Names that need quotes: the empty one, those that look quoted, and those with spaces that a page does not show. */
+const UNCLEAR = /^$|^[ "]| $| {2}/;
+
+/** A name, such as a key, for display. Different names give different texts, and every character of those is visible. */
+export function shown(bytes: string): string {
+  const text = textOf(bytes);
+  const isPlain = text?.normalize() === text && text?.search(INVISIBLE) === -1 && !UNCLEAR.test(text);
+  return isPlain ? text : quoted(bytes, text).replaceAll('  ', ' \\x20');
+}
 
 /** The pattern for SCAN. Input without `*`, `?` or `[` is taken as a key prefix. */
 export const patternOf = (typed: string): string => (isPattern(typed) ? typed : prefixPattern(typed));

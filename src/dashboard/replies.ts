@@ -1,7 +1,7 @@
 /** Takes server replies apart, and renders them as text. */
 import type { ConsoleReply, Cut } from '../common/message/console.ts';
 import { bytesText } from '../common/text/amounts.ts';
-import { bytesOf, escaped, textOf } from './keys.ts';
+import { escaped, quoted, shown, textOf } from './keys.ts';
 import { grouped } from './state-text.ts';
 
 /** A string in a reply: either complete, or truncated (`Cut`). */
@@ -55,13 +55,12 @@ export const readableOf = (text: Text): string | undefined =>
 
 export const shownText = (text: Text): string => readableOf(text) ?? escaped(startOf(text));
 
-/** The characters to escape. They include bidirectional controls, which would reverse the following text. */
-const ESCAPED = /[\\\n\t\u202a-\u202e\u2066-\u2069]/g;
+/** Like `shownText` for a name, which must not look like another. */
+export const shownName = (text: Text): string => (isCut(text) ? shownText(text) : shown(text));
 
 /** Quotes a string as redis-cli does, so that it can be typed again. Letters of all languages stay as they are. */
 export function quotedText(text: Text): string {
-  const inside = readableOf(text)?.replace(ESCAPED, (one) => escaped(bytesOf(one))) ?? escaped(startOf(text));
-  return `"${inside.replaceAll('"', '\\"')}"${isCut(text) ? `… (${bytesText(text.bytes)})` : ''}`;
+  return quoted(startOf(text), readableOf(text)) + (isCut(text) ? `… (${bytesText(text.bytes)})` : '');
 }
 
 /** Quotes an argument only if a command line requires it. */

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 import type { Browser, Page } from 'playwright-core';
 
-import { CHROMIUM, openBrowser, openPage, type WatchedPage } from '../support/browser.ts';
+import { CHROMIUM, clickAgain, openBrowser, openPage, type WatchedPage } from '../support/browser.ts';
 import { faintTexts } from '../support/faint-texts.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { hasTool } from '../support/processes/tools.ts';
@@ -117,6 +117,7 @@ describe('the dashboard', function () {
     const dialog = page.getByRole('dialog', { name: 'Drain s2?' });
     await page.getByRole('button', { name: 'Drain…' }).click();
     expect(await dialog.innerText()).to.match(/hands over \d+ partitions .* 2 slaves remain\./s);
+    await clickAgain(dialog.getByRole('button', { name: 'Drain', exact: true }));
     await dialog.getByRole('button', { name: 'Cancel' }).click();
     await dialog.waitFor({ state: 'hidden' });
     expect((await cluster.status()).slaves).to.have.length(3);
@@ -153,7 +154,7 @@ describe('the dashboard', function () {
     const odd = [Buffer.from('odd:line\nbreak'), Buffer.from([0x6f, 0x64, 0x64, 0x3a, 0xff, 0x00])];
     for (const key of odd) await gateway.set(key, Buffer.from([0x89, 0x50, 0x0d, 0x0a]));
     await page.getByRole('searchbox').fill('odd:');
-    for (const name of ['odd:line\nbreak', 'odd:\\xff\\x00']) {
+    for (const name of ['"odd:line\\nbreak"', '"odd:\\xff\\x00"']) {
       await page.getByRole('button', { name }).click();
       await page.waitForFunction(() => document.querySelector('textarea')?.value === '\\x89P\\r\\n');
     }

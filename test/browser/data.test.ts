@@ -10,6 +10,8 @@ import { hasTool } from '../support/processes/tools.ts';
 import { DataPage } from './data-page.ts';
 
 const HOSTILE = `<img src=x onerror=alert(1)></td>'"\\ \u202e[*] 🍕`;
+/** As a name, it is quoted, because of its invisible character. */
+const LISTED = String.raw`"<img src=x onerror=alert(1)></td>'\"\\ \xe2\x80\xae[*] 🍕"`;
 const BINARY = Buffer.from([0x89, 0x50, 0x00, 0x0d, 0x0a, 0xff]);
 
 describe('the data browser', function () {
@@ -86,7 +88,7 @@ describe('the data browser', function () {
       after(() => data.page.close());
 
       it('changes a string, and then its time to live', async () => {
-        await data.open(HOSTILE);
+        await data.open(LISTED);
         const value = data.panel.getByLabel('Value');
         expect(await value.inputValue()).to.equal(own);
         await value.fill(HOSTILE);
@@ -109,7 +111,10 @@ describe('the data browser', function () {
         await data.row('old').waitFor({ state: 'detached' });
         const all = { [HOSTILE]: 'two\nlines', new: HOSTILE };
         expect(await redis.hgetall('hash')).to.deep.equal(all);
-        expect(await data.cells()).to.have.deep.members(Object.entries(all));
+        expect(await data.cells()).to.have.deep.members([
+          [LISTED, 'two\nlines'],
+          ['new', HOSTILE],
+        ]);
       });
 
       it('shows when a field expires, and keeps that through an edit and a new name', async () => {
@@ -144,7 +149,7 @@ describe('the data browser', function () {
         await data.remove(own);
         await data.row(own).waitFor({ state: 'detached' });
         expect(await redis.smembers('set')).to.have.members([`${HOSTILE}!`, 'new']);
-        expect((await data.cells()).flat()).to.have.members([`${HOSTILE}!`, 'new']);
+        expect((await data.cells()).flat()).to.have.members([`${LISTED.slice(0, -1)}!"`, 'new']);
       });
 
       it('shows and changes a sorted set', async () => {
@@ -162,7 +167,7 @@ describe('the data browser', function () {
         ]);
         expect(await data.cells()).to.deep.equal([
           ['0', 'new', '-inf'],
-          ['1', HOSTILE, '7.5'],
+          ['1', LISTED, '7.5'],
         ]);
       });
 
@@ -176,7 +181,7 @@ describe('the data browser', function () {
         await groups.click();
         await groups.nth(1).waitFor();
         expect(await groups.first().locator('td').allTextContents()).to.deep.equal([
-          HOSTILE,
+          LISTED,
           '1',
           '7',
           '53',
@@ -185,7 +190,7 @@ describe('the data browser', function () {
         expect((await groups.last().locator('td').allTextContents()).slice(0, 2)).to.deep.equal([own, '7']);
         await data.press('Next');
         await data.see('Page 2 · 10 shown');
-        expect((await data.cells())[0]).to.deep.equal(['10-0', `${HOSTILE} ${own} id 10 `]);
+        expect((await data.cells())[0]).to.deep.equal(['10-0', `${LISTED} ${own} id 10 `]);
         await data.remove('9-0');
         expect(await redis.xrange('stream', '9', '9')).to.deep.equal([]);
         await data.press('Add');

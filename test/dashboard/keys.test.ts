@@ -27,8 +27,35 @@ describe('keys and values as text', () => {
 
   it('have escapes only where people could not read or type them', () => {
     expect(shown(bytesOf('Grüße 👋'))).to.equal('Grüße 👋');
-    expect(shown('\x89PNG\r\n')).to.equal('\\x89PNG\\r\\n');
+    expect(shown('\x89PNG\r\n')).to.equal('"\\x89PNG\\r\\n"');
     expect(textOf('a\r\nb'), 'a text field would take out the \\r').to.equal(undefined);
+  });
+
+  it('are quoted as names if they could be taken for others', () => {
+    const names = {
+      'a b': 'a b',
+      'a\\n': 'a\\n',
+      '': '""',
+      '""': '"\\"\\""',
+      'é\n': '"é\\n"',
+      'a\tb': '"a\\tb"',
+      ' a': '" a"',
+      'a ': '"a "',
+      'a  b': '"a \\x20b"',
+      'a\u00a0b': '"a\\xc2\\xa0b"',
+      '\ufeffa': '"\\xef\\xbb\\xbfa"',
+      'a\u202eb': '"a\\xe2\\x80\\xaeb"',
+      'a\u3164': '"a\\xe3\\x85\\xa4"',
+      'e\u0301': '"e\\xcc\\x81"',
+    };
+    for (const [name, text] of Object.entries(names)) expect(shown(bytesOf(name))).to.equal(text);
+  });
+
+  it('differ as names whenever their bytes do, also on a page that collapses spaces', () => {
+    const parts = ['', 'a', 'n', ' ', '\n', '\\', '"', '\xff', '\\xff', '\\x20', bytesOf('\u200b')];
+    const names = new Set(parts.flatMap((a) => parts.flatMap((b) => parts.map((c) => a + b + c))));
+    const seen = [...names].map((name) => shown(name).trim().replace(/\s+/g, ' '));
+    expect(new Set(seen).size).to.equal(names.size);
   });
 
   it('with a wrong escape are refused', () => {

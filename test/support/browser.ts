@@ -5,7 +5,7 @@
  */
 import { createRequire } from 'node:module';
 
-import type { Browser, BrowserContextOptions, BrowserType, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, BrowserType, Locator, Page } from 'playwright-core';
 
 import { toolOutput } from './processes/tools.ts';
 
@@ -43,6 +43,13 @@ const COUNT_FRAMES = `
     frames_asked_for += 1;
     return ask(paint);
   };`;
+
+/** The second click of a double click, as if the first had put this button under the pointer. */
+export async function clickAgain(button: Locator): Promise<void> {
+  await button.hover();
+  await button.page().mouse.down({ clickCount: 2 });
+  await button.page().mouse.up({ clickCount: 2 });
+}
 
 const SIZE = { width: 1_280, height: 800 };
 

@@ -6,11 +6,11 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 
 import type { ConsoleServer } from '../../common/message/console.ts';
 import { messageOf } from '../../common/util/thrown.ts';
-import { replyText, errorIn } from '../replies.ts';
+import { replyText, errorIn, shownText } from '../replies.ts';
 import { useAsked } from '../io/requests.ts';
 import { type Options, run } from '../io/commands.ts';
 import { findServers } from '../io/servers.ts';
-import { bytesOf, shown } from '../keys.ts';
+import { bytesOf } from '../keys.ts';
 import type { Scene } from '../scene.ts';
 import { serverText } from '../state-text.ts';
 import { Form, ErrorMessage } from './widgets.tsx';
@@ -111,7 +111,7 @@ async function outcomeOf(typed: string, options: Options): Promise<Outcome> {
     ...options,
     cutAt: isText ? undefined : STRING_BYTES_MAX,
   }).catch((thrown: unknown) => [{ error: messageOf(thrown) }]);
-  const text = isText && typeof reply === 'string' ? shown(reply.replaceAll('\r', '')) : replyText(reply);
+  const text = isText && typeof reply === 'string' ? shownText(reply.replaceAll('\r', '')) : replyText(reply);
   return { text, isError: errorIn(reply) !== undefined };
 }
 

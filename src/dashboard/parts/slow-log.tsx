@@ -109,7 +109,7 @@ function Line({ entry: { at, tookMs, args, client, server } }: { readonly entry:
         </button>
       </td>
       <td>
-        {address} <bdi class="soft">{shown(name)}</bdi>
+        {address} <bdi class="soft">{name === '' ? '' : shown(name)}</bdi>
       </td>
       {server === '' ? undefined : <td>{server}</td>}
     </tr>

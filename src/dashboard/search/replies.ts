@@ -1,6 +1,6 @@
 /** Parses the replies of FT.SEARCH and FT.INFO for display. */
 import type { ConsoleReply } from '../../common/message/console.ts';
-import { inGroupsOf, isCut, listOf, readableOf, scalarOf, shownText, argOf } from '../replies.ts';
+import { inGroupsOf, isCut, listOf, readableOf, scalarOf, shownName, argOf } from '../replies.ts';
 
 export interface Results {
   readonly total: number;
@@ -35,7 +35,7 @@ export const schemaIn = (info: ConsoleReply): readonly string[] =>
 const memberOf = (pairs: ConsoleReply, name: string): ConsoleReply | undefined =>
   inGroupsOf(2, listOf(pairs)).find(([one]) => argOf(one) === name)?.[1];
 
-const nameOf = (reply: ConsoleReply | undefined): string => shownText(scalarOf(reply) ?? '');
+const nameOf = (reply: ConsoleReply | undefined): string => shownName(scalarOf(reply) ?? '');
 
 /**
  * Formats one field of a result. A binary value, such as a vector, is shown only by its size, because its bytes are

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
-import { inGroupsOf, isCut, shownText, type Text } from '../../replies.ts';
+import { inGroupsOf, isCut, shownName, shownText, type Text } from '../../replies.ts';
 import { useAction, useAsked } from '../../io/requests.ts';
 import { bytesOf } from '../../keys.ts';
 import { dateAndTime } from '../../io/clock.ts';
@@ -14,6 +14,7 @@ import type { Chosen, Kind } from '../kind.ts';
 import { cellOf } from '../kinds.ts';
 import { timeInId } from '../stream.ts';
 import { ElementDialog } from './element-dialog.tsx';
+import { NAMES } from './fields.tsx';
 import { FIRST_PAGE, Pager, Search, type Shown } from './paging.tsx';
 
 interface ElementsProps {
@@ -105,7 +106,7 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
             ) : (
               columns.map((name, column) => (
                 <td key={name} class="key">
-                  <Cell text={cellOf(name, row.cells[column] ?? '')} />
+                  <Cell text={cellOf(name, row.cells[column] ?? '')} isName={NAMES.has(name)} />
                 </td>
               ))
             )}
@@ -124,10 +125,10 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
 const expiryText = ({ expiresAt = 0 }: ReadRow): string =>
   expiresAt > 0 ? new Date(expiresAt).toLocaleString('sv') : '';
 
-const Cell = ({ text }: { readonly text: Text }) => (
+const Cell = ({ text, isName = false }: { readonly text: Text; readonly isName?: boolean }) => (
   <>
     {isCut(text) ? <small class="cut">{bytesText(text.bytes)}</small> : undefined}
-    <bdi>{shownText(text)}</bdi>
+    <bdi>{isName ? shownName(text) : shownText(text)}</bdi>
   </>
 );
 
@@ -139,7 +140,7 @@ const Pairs = ({ cells }: Pick<ReadRow, 'cells'>) => (
     {inGroupsOf(2, cells.slice(0, 2 * PAIRS_SHOWN)).map(([field = '', value = ''], at) => (
       <span key={at} class="pair">
         <span class="soft">
-          <Cell text={field} />
+          <Cell text={field} isName />
         </span>{' '}
         <Cell text={value} />{' '}
       </span>

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 
 import { WHOLE_BYTES_MAX } from '../../../common/message/console.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
+import { bytesOf, shown } from '../../keys.ts';
 import { isCut, type Text } from '../../replies.ts';
 import type { Facts, Located } from '../io/keyspace.ts';
 import { SCORE } from '../kinds.ts';
@@ -29,6 +30,26 @@ interface FieldProps {
 
 const FORMS = { text: '', json: 'JSON', escaped: 'binary: \\x00 stands for one byte' };
 
+/** The labels of what identifies a key or an element. */
+export const NAMES: ReadonlySet<string> = new Set(['Name', 'Field', 'Member']);
+
+const HINT_LENGTH_MAX = 200;
+
+/** Says how a name will be listed, if it has characters that its field does not show. */
+function hintOf(name: string, { form, text }: Draft): string {
+  if (form !== 'text' || !NAMES.has(name) || text === '') return FORMS[form];
+  const listed = shown(bytesOf(text));
+  return listed === text ? '' : `is ${listed.slice(0, HINT_LENGTH_MAX)}`;
+}
+
+/** Enter ends a name, and goes on to the next field. A line break in a name takes Shift and Enter. */
+function onNameKey(event: KeyboardEvent & { readonly currentTarget: HTMLTextAreaElement }): void {
+  if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
+  event.preventDefault();
+  const fields = [...(event.currentTarget.form?.querySelectorAll('textarea') ?? [])];
+  fields[fields.indexOf(event.currentTarget) + 1]?.focus();
+}
+
 const LINES_MAX = 16;
 const LINE_LENGTH = 70;
 
@@ -45,7 +66,7 @@ export function Field({ name, draft, stored, onChange }: FieldProps) {
         <small>
           {isCut(stored)
             ? `the first ${bytesText(WHOLE_BYTES_MAX)} of ${bytesText(stored.bytes)}: too long to be changed here`
-            : FORMS[draft.form]}
+            : hintOf(name, draft)}
         </small>
       </span>
       <textarea
@@ -55,6 +76,7 @@ export function Field({ name, draft, stored, onChange }: FieldProps) {
         required={name === SCORE}
         readOnly={onChange === undefined}
         value={draft.text}
+        onKeyDown={NAMES.has(name) ? onNameKey : undefined}
         onInput={({ currentTarget }) => onChange?.({ ...draft, text: currentTarget.value })}
       />
     </label>

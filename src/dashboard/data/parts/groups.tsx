@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 
 import { durationText } from '../../../common/text/amounts.ts';
-import { isPartial, shownText, startOf } from '../../replies.ts';
+import { isPartial, shownName, startOf } from '../../replies.ts';
 import { useAsked } from '../../io/requests.ts';
 import { runOne } from '../../io/commands.ts';
 import { Headings, ErrorMessage } from '../../parts/widgets.tsx';
@@ -34,7 +34,7 @@ export function Groups({ located, facts }: GroupsProps) {
               <tr key={name} class={isOpen ? 'open' : ''} onClick={() => choose(isOpen ? undefined : name)}>
                 <td>
                   <button class="key" aria-expanded={isOpen}>
-                    <span>{shownText(name)}</span>
+                    <span>{shownName(name)}</span>
                   </button>
                 </td>
                 <td>{countOf(group, 'consumers')}</td>
@@ -62,7 +62,7 @@ function Consumers({ located: { database, key }, facts, group }: GroupsProps & {
       {infosOf(value).map((consumer, at) => (
         <tr key={at} class="consumer">
           <td class="key" colSpan={2}>
-            <bdi>{shownText(consumer.get('name') ?? '')}</bdi>
+            <bdi>{shownName(consumer.get('name') ?? '')}</bdi>
           </td>
           <td>{countOf(consumer, 'pending')}</td>
           <td colSpan={2}>idle for {durationText(Number(startOf(consumer.get('idle'))))}</td>

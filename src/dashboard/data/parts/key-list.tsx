@@ -16,6 +16,7 @@ import {
   shown,
 } from '../../keys.ts';
 import { Headings, ErrorMessage } from '../../parts/widgets.tsx';
+import { shownText } from '../../replies.ts';
 import { amount, grouped } from '../../state-text.ts';
 import { type Facts, factsOf, findKeys, type FoundKeys, unitsOf } from '../io/keyspace.ts';
 import { Type } from './fields.tsx';
@@ -56,7 +57,7 @@ export function KeyList(props: KeyListProps) {
   const { database, listings, onNew, children } = props;
   const [{ typed, pattern, prefix }, search] = useState(searchFor(''));
   const onFolder = (name: string): void =>
-    search({ typed: shown(name), pattern: prefixPattern(name), prefix: name });
+    search({ typed: shownText(name), pattern: prefixPattern(name), prefix: name });
   const { found, error, more } = useKeys(database, pattern, listings);
   const level = useMemo(
     () => (prefix === undefined ? flatLevel(found?.keys ?? []) : levelOf(found?.keys ?? [], prefix)),
@@ -212,7 +213,7 @@ function Name({ text }: { readonly text: string }) {
     <td title={text.slice(0, START)}>
       <button class="key" aria-label={text.slice(0, START)}>
         <span>{text.slice(0, Math.min(at, START))}</span>
-        {text === '' ? '""' : text.slice(at)}
+        {text.slice(at)}
       </button>
     </td>
   );
