@@ -19,7 +19,7 @@ import { REPLY_COPIES } from '../../../src/gateway/transactions/txn.ts';
 import { PATTERN_BYTES_MAX, WILD_PLACES_MAX } from '../../../src/redis/commands/pattern-limits.ts';
 import { REPEATED_MAX } from '../../../src/redis/datatypes/random-choice.ts';
 import { NAME_BYTES_MAX } from '../../../src/redis/datatypes/stream/layout.ts';
-import { READ_MAX, roomLeft } from '../../../src/redis/datatypes/stream/reading.ts';
+import { READ_MAX } from '../../../src/redis/datatypes/stream/reading.ts';
 import { limitsForMemory, respLimits } from '../../../src/redis/frontend/connections/io/server.ts';
 import { BYTES_MAX as SCRIPT_BYTES_MAX } from '../../../src/redis/frontend/scripting/interpreter.ts';
 import {
@@ -32,7 +32,7 @@ import { BYTES_MAX as ASSEMBLED_BYTES_MAX } from '../../../src/redis/frontend/se
 import { watchedBytesMax, watchWeightOf } from '../../../src/redis/frontend/transactions/client-watches.ts';
 import { TRANSACTION_LIMITS } from '../../../src/redis/frontend/transactions/transaction.ts';
 import { COPIES_BYTES_MAX } from '../../../src/redis/keyspace/locks/steps.ts';
-import { ELEMENT_BYTES, replyBytesMax, ResultBudget } from '../../../src/redis/keyspace/result-budget.ts';
+import { ELEMENT_BYTES, replyBytesMax } from '../../../src/redis/keyspace/result-budget.ts';
 import { TEXT_BYTES_MAX } from '../../../src/redis/lua/script.ts';
 import { REPLY_BYTES_MAX } from '../../../src/redis/resp/scanner.ts';
 import { CACHED_BYTES_MAX } from '../../../src/slave/serving/writes/reply-cache-admission.ts';
@@ -93,8 +93,7 @@ export const replyLimits: Limits = () => [
     `${LIMIT}; use a scan or a range`,
   ],
   ['Random elements with a negative count', count(REPEATED_MAX), LIMIT],
-  ['One `XREAD`', entries(roomLeft(0, new ResultBudget())), 'the reply is shorter; read on from its last id'],
-  ['One stream in `XREADGROUP`', entries(READ_MAX), 'the reply is shorter; read again'],
+  ['One stream in `XREADGROUP` with `>`', entries(READ_MAX), 'the reply is shorter; read again'],
 ];
 
 export const scriptLimits: Limits = () => [

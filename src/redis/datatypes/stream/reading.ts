@@ -1,6 +1,5 @@
 /** Evaluates XREAD and XREADGROUP. They return nil if there are no entries; BLOCK is handled in `blocking.ts`. */
 import { key } from '../../../common/ids.ts';
-import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { Failure, NO_LIST, Pairs, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { read, type Row, write } from '../row.ts';
@@ -8,7 +7,7 @@ import { argument, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
 import { bytesOfItem, listed, partFrom } from '../../keyspace/reply-part.ts';
 import { ResultBudget } from '../../keyspace/result-budget.ts';
-import { checkName, countReply, entryReply, noKeyOrGroup, rowReply } from './replies.ts';
+import { checkName, countReply, noKeyOrGroup, rowReply } from './replies.ts';
 import { groupBlocking, readerBlocking } from './blocking.ts';
 import type { Group } from './group.ts';
 import { type Id, ID_MAX, ID_MIN, idAfter, idBefore, idText, isSign, parseId } from './id.ts';
@@ -20,21 +19,13 @@ import { firstOf } from '../sorted-rows.ts';
 import { Stream } from './stream.ts';
 
 /**
- * The limit on what one XREADGROUP reads from a stream; one entry is always allowed. The limit is low because each
- * delivery is stored, and so is the reply.
+ * The limit on what one XREADGROUP with `>` delivers from a stream; one entry is always allowed. The limit is low because
+ * each delivery is stored, and so is the reply. A consumer repeats that command anyway, and then gets the rest.
  */
 export const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
 
-/**
- * The limits for the next stream of an XREAD. XREAD writes nothing, so its streams share a higher limit, and each gets
- * at least `READ_MAX`.
- */
-export function roomLeft(entries: number, { bytes }: ResultBudget): typeof READ_MAX {
-  return {
-    elements: Math.max(READ_MAX.elements, scaledToMemory(1 << 20) - entries),
-    bytes: Math.max(READ_MAX.bytes, scaledToMemory(128 << 20) - bytes),
-  };
-}
+/** What an entry's reply has besides its fields and values: two lists and the id. */
+const ENTRY_ELEMENTS = 3;
 
 const onlyInGroups = new Failure(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
@@ -52,34 +43,24 @@ type StreamEntries = readonly [key: Buffer, entries: readonly Reply[]];
 const replyOf = (found: readonly StreamEntries[]): Reply =>
   found.length === 0 ? NO_LIST : new Pairs(found, 'nested');
 
-function entriesBehind(
-  stream: Stream,
-  id: Id,
-  { count, room }: { count: number; room: typeof READ_MAX },
-  budget: ResultBudget,
-): readonly StreamRow[] {
-  const range = firstOf({ from: stream.placeBehind(id), to: stream.rows.size }, count);
-  const rows = listed(stream.rows.items, partFrom(0, room), range);
-  for (const row of rows) budget.add(bytesOfItem(row), 1);
-  return rows;
+/** An entry's reply. Each of its fields and values is an object, and so counts as an element. */
+function countedReply(id: Id, encoded: Buffer, budget: ResultBudget): Reply {
+  const fields = decodeFields(encoded);
+  budget.add(encoded.length, ENTRY_ELEMENTS + fields.length);
+  return [idText(id), fields];
 }
 
-/**
- * The maximum number of fields and values in an XREAD reply. Each needs a Buffer object, which takes far more memory
- * than a short string's bytes.
- */
-const TEXTS_MAX = 8 << 20;
+const rangeBehind = (stream: Stream, id: Id, count: number): ReturnType<typeof firstOf> =>
+  firstOf({ from: stream.placeBehind(id), to: stream.rows.size }, count);
 
-/** Builds replies for rows until `texts.left` fields and values are used up, but for at least one row. */
-function repliesWithin(rows: readonly StreamRow[], texts: { left: number }): readonly Reply[] {
-  const replies: Reply[] = [];
-  for (const [row, encoded] of rows) {
-    const fields = decodeFields(encoded);
-    replies.push([idText(idIn(row)), fields]);
-    texts.left -= fields.length;
-    if (texts.left <= 0) break;
+/** The rows of the range, which are loaded in parts, so that a limit ends the command before all are in memory. */
+function* rowsIn(stream: Stream, range: ReturnType<typeof firstOf>): Generator<StreamRow> {
+  let next = 0;
+  while (range.from + next < range.to) {
+    const part = partFrom(next, READ_MAX);
+    yield* listed(stream.rows.items, part, range);
+    ({ next } = part);
   }
-  return replies;
 }
 
 /** The id after which XREAD begins. */
@@ -94,20 +75,13 @@ const xread: Read = (args, data) => {
   if (options instanceof Failure) return options;
   const budget = new ResultBudget();
   const found: StreamEntries[] = [];
-  const texts = { left: scaledToMemory(TEXTS_MAX) };
-  let entries = 0;
   for (const [index, name] of options.keys.entries()) {
     const stream = data.open(key(name), Stream);
     const start = startOf(stream, argument(options.ids, index));
     if (start instanceof Failure) return start;
-    const rows = entriesBehind(
-      stream,
-      start,
-      { count: options.count, room: roomLeft(entries, budget) },
-      budget,
-    );
-    entries += rows.length;
-    if (rows.length > 0) found.push([name, repliesWithin(rows, texts)]);
+    const rows = rowsIn(stream, rangeBehind(stream, start, options.count));
+    const entries = Array.from(rows, ([row, fields]) => countedReply(idIn(row), fields, budget));
+    if (entries.length > 0) found.push([name, entries]);
   }
   if (data.lookups !== undefined)
     data.lookups.wouldBlock = found.length === 0 && options.blockMs !== undefined;
@@ -145,7 +119,8 @@ function deliverNew(
   count: number,
 ): readonly Reply[] {
   const { position } = group;
-  const rows = entriesBehind(stream, position.lastId, { count, room: READ_MAX }, budget);
+  const rows = listed(stream.rows.items, partFrom(0, READ_MAX), rangeBehind(stream, position.lastId, count));
+  for (const row of rows) budget.add(bytesOfItem(row), 1);
   if (rows.length === 0) return [];
   const ids = rows.map(([row]) => idIn(row));
   group.setPosition(advanced(stream.summary, position, ids));
@@ -193,16 +168,14 @@ function deliverAgain(
   { options, now, budget }: Reader,
 ): readonly Reply[] {
   const { consumer, count } = options;
-  const range = firstOf(group.pendingRange({ start, consumer }), Math.min(count, READ_MAX.elements));
-  const bytesMax = budget.bytes + READ_MAX.bytes;
+  const range = firstOf(group.pendingRange({ start, consumer }), count);
   const entries: Reply[] = [];
-  for (const row of stream.rows.slice(range)) {
-    if (budget.bytes >= bytesMax) break;
+  for (const row of rowsIn(stream, range)) {
     const { id, count: before } = group.pendingIn(row);
     const fields = stream.get(id);
-    budget.add(fields?.length ?? 0, 1);
-    if (fields !== undefined) group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(before) });
-    entries.push(fields === undefined ? [idText(id), NO_LIST] : entryReply(id, fields));
+    if (fields === undefined) budget.add(0, ENTRY_ELEMENTS);
+    else group.deliver(id, { consumer, deliveredAt: now, count: countedOnce(before) });
+    entries.push(fields === undefined ? [idText(id), NO_LIST] : countedReply(id, fields, budget));
   }
   return entries;
 }
@@ -244,13 +217,12 @@ export const readingCommands: readonly Row[] = [
   read('xread', xread, 'Read the entries after an id, or block until there are some', {
     blocks: readerBlocking,
     shaped: true,
-    remark: 'a reply ends at a [limit](limits.md#replies)',
   }),
   write('xreadgroup', xreadgroup, 'Read entries for a consumer of a group, or block until there are some', {
     blocks: groupBlocking,
     event: [],
     takes: true,
     shaped: true,
-    remark: 'a reply ends at a [limit](limits.md#replies) for each stream',
+    remark: 'with `>`, a reply ends at a [limit](limits.md#replies) for each stream',
   }),
 ];

@@ -8,8 +8,13 @@ import { keysOf } from '../../../../src/redis/commands/check.ts';
 import { commandOf, type CommandSpec } from '../../../../src/redis/commands/registry.ts';
 import { encodeReply } from '../../../../src/redis/resp/writer.ts';
 import { ENCODING_LIMITS_PRESET } from '../../../../src/redis/keyspace/encoding-limits.ts';
+import { REPLY_TOO_LONG } from '../../../../src/redis/keyspace/result-budget.ts';
 import { argsOf, expectTalk, Model } from '../model.ts';
 import { eventsOf, filled, pagesReadBy } from './streams.ts';
+
+/** How many entries a read of one stream has returned. */
+const entryCountIn = (reply: unknown): number =>
+  (reply as { entries: [Buffer, unknown[]][] }).entries[0][1].length;
 
 describe('XADD', () => {
   it('takes its ids from the wall clock, though the clock of the partition is an hour ahead', () => {
@@ -121,11 +126,22 @@ describe('XREAD', () => {
     expectTalk(`EVAL return(redis.call('xread','streams','s','+')) 1 s → [["s" [["1-0" ["f" "v"]]]]]`, model);
   });
 
-  it('stops at 128 MiB, without an error', () => {
+  it('gives all entries up to the limit of results, and LIMIT beyond it', () => {
     const model = new Model();
     for (const id of [1, 2, 3]) model.answer([...argsOf(`XADD s ${id} f`), Buffer.alloc(65 << 20)]);
-    const { entries } = model.answer(argsOf('XREAD STREAMS s 0')) as { entries: [Buffer, unknown[]][] };
-    expect(entries[0]?.[1].length).to.equal(2);
+    expect(entryCountIn(model.answer(argsOf('XREAD STREAMS s 0')))).to.equal(3);
+    expect(model.answer(argsOf('XREAD STREAMS s s s 0 0 0'))).to.equal(REPLY_TOO_LONG.failure);
+  });
+});
+
+describe("a consumer's backlog", () => {
+  it('is read whole, with or without COUNT, although new entries come in parts', () => {
+    const model = filled(0);
+    model.answer(argsOf('XGROUP CREATE s g 0 MKSTREAM'));
+    for (let id = 1; id <= 200; id += 1) model.answer([...argsOf(`XADD s ${id} f`), Buffer.alloc(100_000)]);
+    const read = (rest: string): number => entryCountIn(model.answer(argsOf(`XREADGROUP GROUP g c ${rest}`)));
+    expect(read('STREAMS s >') + read('STREAMS s >')).to.equal(200);
+    expect([read('STREAMS s 0'), read('COUNT 190 STREAMS s 0')]).to.deep.equal([200, 190]);
   });
 });
 
