@@ -4,6 +4,7 @@ import { Redis } from 'ioredis';
 
 import { checkSwapping } from '../../support/clients/swapping.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
 
 describe('one machine of piazza-server', () => {
   let server: PiazzaServer;
@@ -31,6 +32,22 @@ describe('one machine of piazza-server', () => {
 
   it('has every write on disk', async () => {
     expect(await client.call('WAITAOF', 1, 0, 0)).to.deep.equal([1, 0]);
+  });
+
+  it('lets a client wait for a replica until its timeout, or until it hangs up', async () => {
+    const began = performance.now();
+    expect(await client.wait(1, 300)).to.equal(0);
+    expect(performance.now() - began).to.be.above(290);
+    const untilBlocked = (count: number): Promise<unknown> =>
+      until(`${count} are blocked`, async () =>
+        (await client.info('clients')).includes(`blocked_clients:${count}`),
+      );
+    const waiter = connect();
+    const ended = waiter.wait(1, 0).catch(String);
+    await untilBlocked(1);
+    waiter.disconnect();
+    await untilBlocked(0);
+    expect(await ended).to.include('closed');
   });
 
   it('tells of its memory, also in a transaction and a script', async () => {

@@ -19,11 +19,11 @@ export const cluster: readonly Row[] = [
   }),
   command('cluster', 'keyrange', 'Show which slave owns which slots'),
   command('cluster', 'keyrange_read', 'Show which replicas serve reads for which slots, the owner first'),
-  command('cluster', 'wait', 'Return the number of replicas that have acknowledged every write', {
+  command('cluster', 'wait', 'Wait until enough replicas have every acknowledged write', {
     remark:
-      'returns at once with the number of followers that have every acknowledged write: all, or with `raft` one less than a quorum',
+      'waits until every partition has that many followers, and returns how many have every acknowledged write: all, or with `raft` one less than a quorum',
   }),
-  command('cluster', 'waitaof', 'Return how many replicas have every acknowledged write on disk', {
-    remark: 'returns 1 and the number of `WAIT` at once, if all slaves have `--durability fsync`',
+  command('cluster', 'waitaof', 'Wait until enough replicas have every acknowledged write on disk', {
+    remark: 'like `WAIT`, but counts no disk unless all slaves have `--durability fsync`',
   }),
 ];

@@ -21,7 +21,10 @@ import { RetryingClients } from './retrying-clients.ts';
 import type { Interruption, SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Finding } from '../../datatypes/blocking-rule.ts';
 
-export interface WaitingRequest extends BlockedRequest {
+export interface WaitingRequest extends Pick<
+  BlockedRequest,
+  'client' | 'keys' | 'endsWithKey' | 'timeoutMs' | 'end'
+> {
   readonly suspended: SuspendedCommand;
   /** Whether an owner has run the command and found nothing to return. */
   readonly hasBlocked: boolean;
@@ -30,7 +33,7 @@ export interface WaitingRequest extends BlockedRequest {
   /** Asks the owner to end the current wait, and keeps the request from blocking again. */
   withdraw(): void;
   /** Ends the wait if its user may not run the command any more. */
-  review(): void;
+  review?(): void;
 }
 
 interface Blocked {
@@ -44,11 +47,11 @@ interface Blocked {
 export class BlockedClients {
   /** The clients that block by retrying their command, because no owner can queue their waits. */
   readonly retrying: RetryingClients;
-  readonly #clock: Pick<Clock, 'after'>;
+  readonly clock: Pick<Clock, 'after'>;
   readonly #blocked = new Map<object, Blocked>();
 
   constructor(clock: Pick<Clock, 'after'>) {
-    this.#clock = clock;
+    this.clock = clock;
     this.retrying = new RetryingClients(clock);
   }
 
@@ -81,7 +84,7 @@ export class BlockedClients {
   begin(request: WaitingRequest): void {
     const blocked: Blocked = { request, isWaiting: false, ending: undefined };
     this.#blocked.set(request.client, blocked);
-    if (request.timeoutMs > 0) request.suspended.expireAfter(this.#clock, request.timeoutMs);
+    if (request.timeoutMs > 0) request.suspended.expireAfter(this.clock, request.timeoutMs);
     this.#wait(blocked);
   }
 
@@ -112,7 +115,7 @@ export class BlockedClients {
     if (why === 'deadline') this.unblock(client, false);
     else if (why === 'hang-up' || why === 'closing') this.#dismiss(client);
     else if (why === 'closed') this.#forget(client);
-    else if (why === 'user-changed') this.#blocked.get(client)?.request.review();
+    else if (why === 'user-changed') this.#blocked.get(client)?.request.review?.();
   }
 
   /** Drops a client that has disconnected. An element already popped for it is lost, as in Redis. */
@@ -140,7 +143,7 @@ export class BlockedClients {
     if (finding === 'answer' || finding === 'other-type') this.#leave(blocked, 'answered');
     else if (blocked.ending !== undefined) this.#giveUp(blocked, blocked.ending);
     else if (finding === 'nothing') this.#wait(blocked);
-    else this.#clock.after(PAUSE_MS, () => this.#wait(blocked));
+    else this.clock.after(PAUSE_MS, () => this.#wait(blocked));
   }
 
   #end(blocked: Blocked, ending: Ending): void {

@@ -104,6 +104,18 @@ export function block<C extends { readonly connection: BlockingClient }>(
   return true;
 }
 
+/** Lets a blocked client go on. Its command has given the reply, unless the client is unblocked or dismissed. */
+export function release(
+  { client, suspended }: { readonly client: BlockingClient; readonly suspended: SuspendedCommand },
+  ticket: Ticket,
+  ending: Ending,
+): void {
+  if (ending === 'dismissed') ticket.answerRaw(EMPTY);
+  else if (ending === 'unblocked') ticket.answer(unblocked);
+  suspended.resume();
+  if (ending === 'dismissed') client.closeAfterReplies();
+}
+
 interface Setup {
   readonly spans: boolean;
   readonly suspended: SuspendedCommand;
@@ -115,7 +127,7 @@ interface Setup {
   readonly denial?: ((args: readonly Buffer[]) => Failure | undefined) | undefined;
 }
 
-class BlockingCommand implements WaitingRequest {
+class BlockingCommand implements WaitingRequest, BlockedRequest {
   readonly client: BlockingClient;
   readonly suspended: SuspendedCommand;
   readonly keys: readonly Key[];
@@ -262,10 +274,8 @@ class BlockingCommand implements WaitingRequest {
   end(ending: Ending): void {
     if (ending !== 'answered') this.client.restartClock?.();
     if (ending === 'answered') this.#tell();
-    else if (ending === 'dismissed') this.#ticket.answerRaw(EMPTY);
-    else this.#ticket.answer(ending === 'timeout' ? NO_LIST : unblocked);
-    this.suspended.resume();
-    if (ending === 'dismissed') this.client.closeAfterReplies();
+    else if (ending === 'timeout') this.#ticket.answer(NO_LIST);
+    release(this, this.#ticket, ending);
   }
 
   /**

@@ -1,5 +1,6 @@
 /** Classifies the commands that show or reset server statistics and logs, such as INFO, LATENCY and SLOWLOG. */
 import { EMPTY } from '../../../common/util/empty.ts';
+import { isWait } from '../../commands/cluster/waiting.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Client } from '../session/role.ts';
 import { asksForDump } from '../session/saving.ts';
@@ -50,11 +51,13 @@ const isOwnInfo = (args: readonly Buffer[]): boolean =>
   args.length > 1 && args.slice(1).every((arg) => OWN_SECTIONS.some((one) => isKeyword(arg, one)));
 
 /**
- * Holds back a command that reports or saves state, or changes the functions that earlier commands may call, until the
- * client's earlier commands are answered. Returns true if it did.
+ * Holds back a command that reports or saves state, counts replicas, or changes the functions that earlier commands may
+ * call, until the client's earlier commands are answered. Returns true if it did.
  */
 export function awaitsEarlierCommands({ connection, transaction }: Client, command: Queued): boolean {
-  if (command.spec.kind !== 'server' || transaction.isOpen) return false;
+  if (transaction.isOpen) return false;
+  if (command.spec.kind === 'cluster') return isWait(command.spec) && awaitsReplies(connection);
+  if (command.spec.kind !== 'server') return false;
   const { name } = command.spec;
   const seesThem = asksForDump(name) || name === 'hotkeys' || reportNeededBy(command) !== undefined;
   return (seesThem || isLibrariesChange(command.spec, command.args)) && awaitsReplies(connection);

@@ -31,6 +31,7 @@ import type { ScriptCache } from '../scripting/script-cache.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
 import { Subscribers } from '../pubsub/subscribers.ts';
 import { block } from '../blocking/blocking-command.ts';
+import { takesWait } from '../blocking/replica-wait.ts';
 import { ClientPause } from '../client/client-pause.ts';
 import { OtherClients } from '../client/other-clients.ts';
 import { MonitorFeed } from '../client/monitor-feed.ts';
@@ -417,8 +418,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
       case 'pubsub':
         this.subscribers.take(connection, spec, args);
         return this.#multi.weigh(client);
-      case 'server':
       case 'cluster':
+        if (takesWait(connection, { spec, args }, this.blocked, this.#role)) return;
+        return this.#settle(client, { spec, args });
+      case 'server':
       case 'connection':
       // Unreachable: `#run` has already passed every command of this kind to the transaction.
       case 'transaction':

@@ -6,6 +6,7 @@ import type { Slot, Key } from '../../../common/ids.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';
 import type { CommitGroupLimits } from '../../../common/commit-group.ts';
+import type { View } from '../../../common/view.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import type { Migrating } from '../migrate/migrations.ts';
 import type { ReplyCapture } from '../connections/reply-capture.ts';
@@ -84,6 +85,8 @@ export interface Restated {
  * reply, or hold the client back, that is, pause its connection and retry the command later.
  */
 export interface RoleCommands<C extends Client> extends Router<C> {
+  /** Undefined until the first view arrives. */
+  readonly view?: View | undefined;
   clientOf(connection: C['connection']): C;
   /** How many databases there are (`keyspace/database.ts`); undefined if that is not known yet. */
   databases(): number | undefined;
