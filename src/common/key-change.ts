@@ -2,8 +2,9 @@
  * A change of a key, as reported for keyspace notifications and client-side caching. The same records also report on
  * "marked" commands: commands that a server has tagged so that it can recognize their effects (`mark.ts`).
  */
-import type { Key } from './ids.ts';
+import { type Key, key as keyOf } from './ids.ts';
 import type { Mark } from './mark.ts';
+import { EMPTY } from './util/empty.ts';
 
 export interface KeyChange {
   readonly key: Key;
@@ -28,12 +29,20 @@ export const WAITS: readonly string[] = ['waits'];
 /** A pseudo-event: a marked command has read the key, for a client that uses client-side caching. */
 export const READ: readonly string[] = ['read'];
 
+/** A pseudo-event: the key was changed by an entry of an earlier owner, which alone knows the real events (M12). */
+export const INHERITED: readonly string[] = ['inherited'];
+
+/** Stands for keyspace events that will never be reported, although their writes may take effect (M12). */
+export const LOST_EVENTS: KeyChange = { key: keyOf(EMPTY), events: ['lost'] };
+
+export const isLoss = ({ events: [event] }: KeyChange): boolean => event === LOST_EVENTS.events[0];
+
 /** Whether the change is a `RAN`, `READ` or `WAITS` report. Reports concern only the server that made the mark. */
 export const isReport = ({ events: [event] }: KeyChange): boolean =>
   event === RAN[0] || event === READ[0] || event === WAITS[0];
 
-/** The events that Redis does not count as modifications: changes of consumer groups, and reports of reads. */
-const NO_WRITES = /^(?:xgroup-|xsetid$|keymiss$|ran$|read$|waits$)/;
+/** The events that Redis does not count as modifications: changes of consumer groups, and reports of reads and losses. */
+const NO_WRITES = /^(?:xgroup-|xsetid$|keymiss$|ran$|read$|waits$|lost$)/;
 
 /** Whether caches must drop the key. */
 export const isModification = ({ events }: KeyChange): boolean =>

@@ -9,10 +9,11 @@
  * and when the connection breaks.
  */
 import { databaseOf, type Key, keyBytes, type SlaveId } from '../common/ids.ts';
-import type { KeyChange } from '../common/key-change.ts';
+import { type KeyChange, LOST_EVENTS } from '../common/key-change.ts';
 import { Failure, isList, type Reply, Simple } from '../common/reply.ts';
 import { Deque } from '../common/util/deque.ts';
 import { KeyMap } from '../common/util/key-map.ts';
+import type { View } from '../common/view.ts';
 import { encodeCommand } from '../redis/resp/writer.ts';
 import { changesFrom, weightOfKey } from '../redis/frontend/pubsub/relayed.ts';
 import { CatchUp } from './catch-up.ts';
@@ -75,6 +76,7 @@ export class ChangeFeed implements ChangeRelay {
       ask: (slave, isWanted) =>
         links.send(slave, encodeCommand(['PIAZZA', 'CHANGES', ...(isWanted ? ['ON', name] : ['OFF'])])),
       missed: () => events.missed(),
+      lost: (slave) => events.changed([LOST_EVENTS], slave),
     });
   }
 
@@ -110,6 +112,12 @@ export class ChangeFeed implements ChangeRelay {
     this.#needsAll = false;
     this.#bytesMax = STALE_BYTES_MAX;
     if (this.#keys.size > 0) this.#forget();
+  }
+
+  /** `listed` has the slaves to which the gateway connects in this view. */
+  follow(listed: Pick<ReadonlySet<SlaveId>, 'has'>, { configurations }: View): void {
+    const owners = configurations.flatMap(({ members }) => members.slice(0, 1).map(({ slave }) => slave));
+    this.#changeSubscription.follow(listed, new Set(owners));
   }
 
   opened(slave: SlaveId): void {

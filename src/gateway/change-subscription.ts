@@ -6,7 +6,7 @@
  *
  * The client's subscribing command is answered only once the slaves are reporting, so the client misses no change after
  * the reply. When a slave connects or disconnects, changes may have been missed, so all client-side caches are
- * invalidated.
+ * invalidated. If that slave has been an owner, keyspace events may be lost, too (M12).
  */
 import type { SlaveId } from '../common/ids.ts';
 
@@ -18,12 +18,17 @@ interface ListeningDeps {
   readonly ask: (slave: SlaveId, isWanted: boolean) => void;
   /** Changes may have been missed. */
   readonly missed: () => void;
+  /** Keyspace events of this slave may have been missed. */
+  readonly lost: (slave: SlaveId) => void;
 }
 
 export class ChangeSubscription {
   readonly #deps: ListeningDeps;
   /** The connected slaves, and whether each has confirmed that it reports changes. */
   readonly #slaves = new Map<SlaveId, boolean>();
+  #owners: ReadonlySet<SlaveId> = new Set();
+  /** The slaves that have owned a partition since they last confirmed, and so may have had events to report. */
+  readonly #sources = new Set<SlaveId>();
   #stage: 'off' | 'asking' | 'on' = 'off';
   #waiting: (() => void)[] = [];
 
@@ -62,6 +67,17 @@ export class ChangeSubscription {
     }
   }
 
+  /** Follows a view. `listed` has the slaves to which the gateway connects. */
+  follow(listed: Pick<ReadonlySet<SlaveId>, 'has'>, owners: ReadonlySet<SlaveId>): void {
+    this.#owners = owners;
+    for (const slave of owners) if (listed.has(slave)) this.#sources.add(slave);
+    for (const slave of this.#sources) {
+      if (listed.has(slave)) continue;
+      this.#sources.delete(slave);
+      if (this.isOn) this.#deps.lost(slave);
+    }
+  }
+
   opened(slave: SlaveId): void {
     this.#slaves.set(slave, false);
     if (this.#stage !== 'off') this.#deps.ask(slave, true);
@@ -69,16 +85,18 @@ export class ChangeSubscription {
 
   agreed(slave: SlaveId): void {
     this.#slaves.set(slave, true);
-    this.#notice();
+    this.#notice(slave);
+    if (!this.#owners.has(slave)) this.#sources.delete(slave);
   }
 
   closed(slave: SlaveId): void {
     this.#slaves.delete(slave);
-    this.#notice();
+    this.#notice(slave);
   }
 
-  #notice(): void {
-    if (this.#stage === 'on') this.#deps.missed();
+  #notice(slave: SlaveId): void {
+    if (this.isOn) this.#deps.missed();
+    if (this.isOn && this.#sources.has(slave)) this.#deps.lost(slave);
     this.#look();
   }
 

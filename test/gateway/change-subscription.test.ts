@@ -9,14 +9,16 @@ const [S1, S2] = [slaveId('s1'), slaveId('s2')];
 describe('listening for what becomes of keys', () => {
   let asked: string[];
   let missed: number;
+  let lost: string[];
   let begun: string[];
   let changeSubscription: ChangeSubscription;
 
   beforeEach(() => {
-    [asked, missed, begun] = [[], 0, []];
+    [asked, missed, lost, begun] = [[], 0, [], []];
     changeSubscription = new ChangeSubscription({
       ask: (slave, isWanted) => asked.push(`${slave} ${isWanted ? 'on' : 'off'}`),
       missed: () => (missed += 1),
+      lost: (slave) => lost.push(slave),
     });
     changeSubscription.opened(S1);
     changeSubscription.opened(S2);
@@ -36,6 +38,43 @@ describe('listening for what becomes of keys', () => {
     begin('clara');
     expect(begun).to.include('clara');
     expect(missed).to.equal(0);
+  });
+
+  describe('has lost events', () => {
+    const BOTH = new Set([S1, S2]);
+
+    beforeEach(() => {
+      changeSubscription.follow(BOTH, new Set([S1]));
+      begin('anna');
+      for (const slave of BOTH) changeSubscription.agreed(slave);
+    });
+
+    function breakLink(slave: typeof S1): void {
+      changeSubscription.closed(slave);
+      changeSubscription.opened(slave);
+      changeSubscription.agreed(slave);
+    }
+
+    it("when an owner's link breaks and when it is back, but not a follower's", () => {
+      for (const slave of BOTH) breakLink(slave);
+      expect(lost).to.deep.equal([S1, S1]);
+    });
+
+    it('when the link of a former owner breaks, whose last reports may have been on it', () => {
+      changeSubscription.follow(BOTH, new Set([S2]));
+      expect(lost).to.deep.equal([]);
+      changeSubscription.closed(S1);
+      expect(lost).to.deep.equal([S1]);
+    });
+
+    it('when a slave that became an owner without a link is declared dead, but not when it returns', () => {
+      changeSubscription.closed(S2);
+      changeSubscription.follow(BOTH, new Set([S2]));
+      changeSubscription.follow(new Set([S1]), new Set([S2]));
+      changeSubscription.follow(BOTH, new Set([S1]));
+      breakLink(S2);
+      expect(lost).to.deep.equal([S2]);
+    });
   });
 
   it('does not wait for those who go, nor for ever', () => {

@@ -69,8 +69,8 @@ export interface Data extends Time {
   timer(): () => boolean;
   /** Whether a script has called the command. */
   readonly isInScript: boolean;
-  /** Runs the script command (EVAL, FCALL and the like) in `args`. */
-  script(args: readonly Buffer[]): Reply;
+  /** Runs the script command (EVAL, FCALL and the like) in `args`. `onWrite` aborts it before its first write. */
+  script(args: readonly Buffer[], onWrite?: () => never): Reply;
   /** Runs a search command (`FT.*`). */
   search(args: readonly Buffer[]): Reply;
 }

@@ -33,7 +33,8 @@ export interface Underlying extends Time, Conditions {
 
 /** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
 export interface ScriptRunner<On> {
-  run(args: readonly Buffer[], writeSet: On): Reply;
+  /** With `onWrite`, the script runs as one that only reads. That function must throw, which aborts it. */
+  run(args: readonly Buffer[], writeSet: On, onWrite?: () => never): Reply;
   /** The error for a script's commands that need space, and a runner that has another one. */
   readonly refusalToGrow?: Failure | undefined;
   under?(refusalToGrow: Failure): ScriptRunner<On>;

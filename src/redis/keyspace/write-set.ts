@@ -436,8 +436,8 @@ export class WriteSet implements Data, ReadView {
     (this.#messages ??= []).push(message);
   }
 
-  script(args: readonly Buffer[]): Reply {
-    return this.scripts === undefined ? noScripts : this.scripts.run(args, this);
+  script(args: readonly Buffer[], onWrite?: () => never): Reply {
+    return this.scripts === undefined ? noScripts : this.scripts.run(args, this, onWrite);
   }
 
   search(args: readonly Buffer[], writeSet: WriteSet = this): Reply {

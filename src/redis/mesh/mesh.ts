@@ -69,6 +69,8 @@ interface ChannelGap {
 /** Subscribers that may have missed a message. */
 export type Gap =
   | ChannelGap
+  /** The subscribers of keyspace events. */
+  | { readonly kind: 'events' }
   /** All subscribers whose latest subscription has a sequence number above `number`. */
   | { readonly kind: 'after'; readonly number: number };
 

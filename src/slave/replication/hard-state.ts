@@ -116,6 +116,10 @@ function standStill(replica: Replica, host: Host): void {
   host.released.add(replica);
 }
 
+function noteStepDown({ role, partition }: Replica, host: Host): void {
+  if (role.kind === 'owner') host.notifications?.stepDown(partition);
+}
+
 /** Adopts a configuration that this slave is a member of. */
 export function adopt(replica: Replica, configuration: Configuration, host: Host): void {
   invariant(configuration.epoch >= replica.fence, 'an older configuration is never adopted');
@@ -132,6 +136,7 @@ export function adopt(replica: Replica, configuration: Configuration, host: Host
   replica.former = undefined;
   const { role } = replica;
   const isStillOwner = role.kind === 'owner' && !isAnew && configuration.ownerNonce === host.nonce;
+  if (!(isStillOwner && isOwnerIn(configuration, host))) noteStepDown(replica, host);
   replica.role = isOwnerIn(configuration, host) ? newOwner(isStillOwner ? role : undefined) : newFollower();
   meetPeers(replica, host);
   dropHeld(replica);
@@ -244,6 +249,7 @@ export function release(replica: Replica, number: Epoch, host: Host): void {
   // A new member that has applied no entry yet has a snapshot, but no log position to resume from (G4).
   if (!isWhole || replica.table.applied.seq === 0) startAnew(replica, START, host);
   leaveConfiguration(replica);
+  noteStepDown(replica, host);
   replica.role = { kind: 'absent', retiredAt: host.now };
   persist(replica, host);
 }
@@ -318,6 +324,7 @@ function beLearner(replica: Replica, learning: Learning, host: Host): void {
   leaveConfiguration(replica);
   // Raise the fence, so that a late announcement of an older configuration cannot make this slave a member again (N2).
   if (replica.fence < learning.base) replica.fence = learning.base;
+  noteStepDown(replica, host);
   replica.role = { kind: 'learner', learns: learning.grow, isOnward: learning.isOnward, learning };
   persist(replica, host);
 }

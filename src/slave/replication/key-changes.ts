@@ -5,12 +5,13 @@
  *     command ─► log entry and keyspace events ─► … ─► committed ─► delivered
  *
  * Keyspace events are neither logged nor replicated. A follower reports only that a key has changed, to invalidate its
- * clients' caches. A new owner reports the entries of its predecessor as `set` or `del`.
+ * clients' caches. So does a new owner for the entries of its predecessor. An owner that steps down before its
+ * entries are committed reports that their events are lost (M12).
  */
 import { isSwap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
-import { isHidden, type Partition } from '../../common/ids.ts';
-import { isReport, type KeyChange } from '../../common/key-change.ts';
+import { type Epoch, isHidden, type Partition } from '../../common/ids.ts';
+import { INHERITED, isReport, type KeyChange, LOST_EVENTS } from '../../common/key-change.ts';
 import { effectsOf, type Entry } from '../log/entry.ts';
 import type { LoggedEffect } from '../log/patch.ts';
 import { type Position, samePosition } from '../log/position.ts';
@@ -70,15 +71,22 @@ export class Notifications {
     return last;
   }
 
-  /** Queues the notifications for an entry that has been committed. */
-  settle(entry: Entry, isOwner: boolean, map = UNSWAPPED): void {
+  /** Queues the notifications for an entry that has been committed. `ownedIn` is the present epoch, if this slave is its owner. */
+  settle(entry: Entry, ownedIn: Epoch | undefined, map = UNSWAPPED): void {
+    const isOwner = ownedIn !== undefined;
     const drafted = this.#draftedAt(entry.partition, entry);
     if (!(isOwner && drafted?.isWhole === true) && (isOwner || this.isOfFollowers)) {
       const shown = effectsOf(entry).filter((effect) => !isHidden(effect.key) || isSwap(effect));
-      addAll(this.#told, map.selectedChanges(shown.map((effect) => changeOf(effect, isOwner))));
+      addAll(this.#told, map.selectedChanges(shown.map((effect) => changeOf(effect, entry, ownedIn))));
     }
     if (drafted !== undefined)
       addAll(this.#told, isOwner ? drafted.changes : drafted.changes.filter(isReport));
+  }
+
+  /** This slave is no longer the partition's owner. Another one may still commit its entries. */
+  stepDown(partition: Partition): void {
+    const drafted = this.#drafted.get(partition) ?? [];
+    if (drafted.some(({ changes }) => !changes.every(isReport))) this.#told.push(LOST_EVENTS);
   }
 
   /** Removes and returns the changes noted for this entry. Changes of earlier entries are discarded. */
@@ -112,7 +120,8 @@ export function notificationsFor(
   return notifications;
 }
 
-const changeOf = ({ key, kind }: LoggedEffect, isOwner: boolean): KeyChange => ({
-  key,
-  events: isOwner ? [kind === 'delete' ? 'del' : 'set'] : NOTHING,
-});
+/** The change by an entry without noted events. An own entry has none if it is older than the first listener. */
+function changeOf({ key, kind }: LoggedEffect, { epoch }: Entry, ownedIn: Epoch | undefined): KeyChange {
+  if (ownedIn === undefined) return { key, events: NOTHING };
+  return { key, events: epoch < ownedIn ? INHERITED : [kind === 'delete' ? 'del' : 'set'] };
+}

@@ -37,6 +37,45 @@ export const work: readonly Bug[] = [
     edits: [{ file: 'src/redis/commands/piazza/once.ts', find: 'partitions > 1 &&', replace: 'false &&' }],
   },
   {
+    name: 'deposed-owner-drops-its-events',
+    rule: 'M12',
+    leavesOut: 'An owner steps down with uncommitted entries, and nobody learns that their events are lost.',
+    test: 'test/slave/replication/key-changes.test.ts',
+    edits: [
+      {
+        file: 'src/slave/replication/key-changes.ts',
+        find: 'this.#told.push(LOST_EVENTS)',
+        replace: 'void LOST_EVENTS',
+      },
+    ],
+  },
+  {
+    name: 'broken-link-drops-events',
+    rule: 'M12',
+    leavesOut: "An owner's link for reports breaks, and the subscribers of its events stay connected.",
+    test: 'test/gateway/change-subscription.test.ts',
+    edits: [
+      {
+        file: 'src/gateway/change-subscription.ts',
+        find: 'this.isOn && this.#sources.has(slave)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'transaction-publishes-after-its-commit',
+    rule: 'L12',
+    leavesOut: "The client's server publishes for a transaction that writes, so its death loses the message.",
+    test: 'test/system/server/messages.test.ts',
+    edits: [
+      {
+        file: 'src/redis/frontend/pubsub/transactions.ts',
+        find: "spec.kind === 'write'",
+        replace: 'isScript(spec)',
+      },
+    ],
+  },
+  {
     name: 'imitated-limit-undoes-transaction',
     rule: 'L3',
     leavesOut: "A limit is known by its text, so a script's own error undoes its transaction.",

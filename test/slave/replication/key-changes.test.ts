@@ -72,14 +72,37 @@ describe('news of keys', () => {
     expect(notificationsOf(a)).to.deep.equal([`${K1} expired`]);
   });
 
-  it('are told by a new owner of what it finds, as far as it can', () => {
+  it('are told by a new owner without events, which it does not know', () => {
     a.ask(`INCR ${K1}`);
     a.persist();
     exchange([a, b], (from) => from === 'b');
     b.fence(4);
     b.announce(configuration(4, 'b'));
     b.persist();
-    expect(notificationsOf(b)).to.deep.equal([`${K1} set`]);
+    expect(notificationsOf(b)).to.deep.equal([`${K1} inherited`]);
+  });
+
+  it('are reported as lost by an owner that steps down before its entry is committed, and only then', () => {
+    a.ask(`INCR ${K1}`);
+    a.persist();
+    for (const [epoch, members, told] of [
+      [4, 'ab', []],
+      [5, 'ba', [' lost']],
+    ] as const) {
+      a.fence(epoch);
+      a.announce(configuration(epoch, members));
+      a.persist();
+      expect(notificationsOf(a)).to.deep.equal(told);
+    }
+  });
+
+  it('are not reported as lost by an owner that has told them all', () => {
+    a.ask(`INCR ${K1}`);
+    settle();
+    a.fence(4);
+    a.announce(configuration(4, 'ba'));
+    a.persist();
+    expect(notificationsOf(a)).to.deep.equal([`${K1} incrby`]);
   });
 
   it('cost nothing when nobody wants to hear them', () => {

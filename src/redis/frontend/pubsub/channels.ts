@@ -59,6 +59,9 @@ const NOTHING = new TextSet();
 const KEYSPACE = '__keyspace@';
 const KEYEVENT = '__keyevent@';
 
+/** What a pattern must begin with to get events while `notify-keyspace-events` is not set. */
+const UNASKED = '__key';
+
 /** With those, the beginning of the channels for the fields of hashes (`event-messages.ts`). */
 const BEGINNINGS = [KEYSPACE, KEYEVENT, '__subkey'];
 
@@ -164,6 +167,15 @@ export class Channels<L extends Listener = Listener> {
     return [...new Set([...(this.#listeners[kind].get(name) ?? []), ...byPattern])];
   }
 
+  /** The listeners that may get keyspace events. `areUnasked`: `notify-keyspace-events` is not set, as in `deliver`. */
+  listenersOfEvents(areUnasked: boolean): readonly L[] {
+    const hears = (kind: Listening, names: Names): boolean =>
+      [...names[kind]].some((name) => (!areUnasked || name.startsWith(UNASKED)) && isAboutKeys(kind, name));
+    return [...this.#names.values()].flatMap((names) =>
+      hears('channel', names) || hears('pattern', names) ? [names.listener] : [],
+    );
+  }
+
   /** The listeners whose latest subscription has a sequence number above `number`. */
   listenersAfter(number: number): readonly L[] {
     return [...this.#names.values()].flatMap(({ listener, last }) => (last > number ? [listener] : []));
@@ -178,7 +190,7 @@ export class Channels<L extends Listener = Listener> {
     const name = channel.toString('latin1');
     if (isShard) return send(this.#listeners.shard.get(name), ['smessage', channel, payload]);
     const mayHear = filterOf(name, unasked);
-    const literalMin = unasked === undefined ? 0 : '__key'.length;
+    const literalMin = unasked === undefined ? 0 : UNASKED.length;
     let count = send(this.#listeners.channel.get(name), ['message', channel, payload], mayHear);
     for (const [pattern, listeners] of this.#listeners.pattern.matching(name, literalMin))
       count += send(listeners, ['pmessage', Buffer.from(pattern, 'latin1'), channel, payload], mayHear);

@@ -91,7 +91,7 @@ export class PubSub {
       isBusy,
       after: (ms, then) => options.after(ms, then),
       deliver: (message) => void this.deliver(message),
-      cutOff: (gap) => this.#cutOff(gap),
+      cutOff: (gap) => this.cutOff(gap),
       shared: (item, peer) => this.#onShared(item, peer),
       allShared: () => this.#allShared(),
       met: () => {
@@ -212,9 +212,10 @@ export class PubSub {
     else this.machines.heard({ kind, name, value }, peer);
   }
 
-  #cutOff(gap: Gap): void {
+  /** Disconnects the subscribers that may have missed a message. */
+  cutOff(gap: Gap, dispatchers: Iterable<SubscriberSet> = this.dispatchers): void {
     let count = 0;
-    for (const dispatcher of this.dispatchers) count += dispatcher.cutOff(gap);
+    for (const dispatcher of dispatchers) count += dispatcher.cutOff(gap);
     if (count > 0)
       this.#options.log?.warn(
         `closing ${count} subscribers: they may have missed messages from another server`,

@@ -14,7 +14,7 @@ import { isSwap } from '../../keyspace/database-map.ts';
 import { mayHear } from '../../acl/permission.ts';
 import type { User } from '../../keyspace/rights.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { isReport, type KeyChange } from '../../../common/key-change.ts';
+import { INHERITED, isLoss, isReport, type KeyChange } from '../../../common/key-change.ts';
 import type { Mark } from '../../../common/mark.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, OK, Push, type Reply } from '../../../common/reply.ts';
@@ -30,9 +30,8 @@ import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Gap } from '../../mesh/mesh.ts';
 import { type Publisher, Publishers } from './publishers.ts';
 import type { PubSub, SubscriberSet } from './pubsub.ts';
-import { isPublish, messageIn } from './transactions.ts';
+import { isPublish, mayPublishAtOwner, messageIn, messagesIn } from './transactions.ts';
 import type { Clock } from '../../../common/runner.ts';
-import { isScript } from '../scripting/script-args.ts';
 import { pubsubReply } from './pubsub-command.ts';
 import type { Session, Standing } from '../session/session.ts';
 import { HERE, Tracking } from '../tracking/tracking.ts';
@@ -175,11 +174,7 @@ export class Subscribers implements SubscriberSet {
   ): boolean {
     const { publishers } = this;
     if (publishers.isIdle) return false;
-    if (spec.name === 'exec')
-      return publishers.holds(
-        client,
-        transaction.queued.some((queued) => isScript(queued.spec)),
-      );
+    if (spec.name === 'exec') return publishers.holds(client, mayPublishAtOwner(transaction.queued));
     if (transaction.isOpen || (spec.kind !== 'pubsub' && spec.group !== 'scripting')) return false;
     return publishers.holds(client, !isPublish(spec));
   }
@@ -193,7 +188,7 @@ export class Subscribers implements SubscriberSet {
     all: readonly Queued[],
     answer: (command: Queued) => Reply,
   ): (theirs: Reply) => Reply {
-    const own = all.filter(({ spec }) => isPublish(spec)).map(({ spec, args }) => messageIn(spec, args));
+    const own = messagesIn(all);
     if (own.length === 0) return (theirs) => replyOfAll(all, theirs, answer);
     const publish = this.publishers.reserve(client, own);
     const { pubsub } = this.#deps;
@@ -203,6 +198,21 @@ export class Subscribers implements SubscriberSet {
       );
       publish(isList(theirs));
       return reply;
+    };
+  }
+
+  /**
+   * Announces the messages that this server publishes once an owner has run their transaction (M5). Call the returned
+   * function after they are published, or when they never will be.
+   */
+  announce(all: readonly Queued[]): (mayBeMissed: boolean) => void {
+    const { mesh } = this.#deps.pubsub;
+    const messages = messagesIn(all);
+    const settle = mesh.announce(messages);
+    mesh.flush();
+    return (mayBeMissed) => {
+      if (mayBeMissed) mesh.missed(messages);
+      settle();
     };
   }
 
@@ -225,14 +235,19 @@ export class Subscribers implements SubscriberSet {
   }
 
   cutOff(gap: Gap): number {
-    const channels = this.#channels;
-    const clients =
-      gap.kind === 'after' ? channels.listenersAfter(gap.number) : channels.listenersOf(gap.kind, gap.name);
+    const clients = this.#listenersIn(gap);
     for (const client of clients) {
-      channels.forget(client);
+      this.#channels.forget(client);
       client.closeAfterReplies();
     }
     return clients.length;
+  }
+
+  #listenersIn(gap: Gap): readonly Subscriber[] {
+    if (gap.kind === 'after') return this.#channels.listenersAfter(gap.number);
+    if (gap.kind !== 'events') return this.#channels.listenersOf(gap.kind, gap.name);
+    const set = this.#deps.wantedEvents();
+    return set === '' ? [] : this.#channels.listenersOfEvents(set === undefined);
   }
 
   /** Sends a message to this dispatcher's subscribers, and returns the number of deliveries. */
@@ -258,7 +273,9 @@ export class Subscribers implements SubscriberSet {
     for (const change of changes) {
       noteProgress();
       const unasked = set === undefined ? change.key : undefined;
-      for (const message of messagesOf(change, set ?? UNSET_EVENTS)) this.deliver(message, unasked);
+      if (isLoss(change)) this.#deps.pubsub.cutOff({ kind: 'events' }, [this]);
+      else if (change.events[0] !== INHERITED[0])
+        for (const message of messagesOf(change, set ?? UNSET_EVENTS)) this.deliver(message, unasked);
     }
   }
 

@@ -61,6 +61,8 @@ export interface CallsOptions {
    * `noGoodReplicas`, it applies to every kind of write.
    */
   readonly refusalToGrow: Failure | undefined;
+  /** Called if a read-only script tries to write. It throws, so that not even `pcall` lets the script go on. */
+  readonly onWrite?: (() => never) | undefined;
   /** The keys that the script's command names. */
   readonly named: readonly Buffer[];
   /** Called with the keys of each command before it runs. */
@@ -119,6 +121,7 @@ export class CallRunner {
     if (specIn(spec, args).flags.includes('noscript')) return this.#refuse(args, notAllowed);
     const access = accessOf(spec, args);
     const refusal = this.#refusalOf(spec, args) ?? this.#obstacleTo(spec, args, access);
+    if (refusal === onlyReads) this.#options.onWrite?.();
     if (refusal !== undefined) return this.#refuse(args, refusal);
     const { observer } = this.#options;
     if (observer === undefined) return this.#run(spec, args, access, protocol);

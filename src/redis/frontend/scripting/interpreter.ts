@@ -30,6 +30,7 @@ import type { LibraryFunction } from '../../lua/library.ts';
 import type { Script } from '../../lua/script.ts';
 import type { Ending } from '../../lua/task.ts';
 import { ANYWHERE, CallRunner, type CallsOptions, type Server } from './calls.ts';
+import { PUBLISHING_SHA } from '../pubsub/transactions.ts';
 import { hasOwnError, isKept, killed } from './outcomes.ts';
 import { noLibraries, compiledAgain } from './libraries.ts';
 import { Interruption, LongScripts, type ScriptKind } from './long-scripts.ts';
@@ -63,7 +64,7 @@ export interface InterpreterOptions extends Clocks {
   readonly translates?: boolean;
 }
 
-interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'refusalToGrow'>> {
+interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'onWrite' | 'refusalToGrow'>> {
   readonly timeMs: number;
   readonly errors?: ScriptErrors | undefined;
   /** Called at the time limit. It must throw, which aborts the script. */
@@ -202,10 +203,17 @@ export class Interpreter {
     return {
       refusalToGrow: refusal,
       under: (other) => this.within(timeMs, other, errors),
-      run: (args, writeSet) => {
+      run: (args, writeSet, onWrite) => {
         // `min-replicas-to-write` applies to clients, but not to scripts replayed from a file that is being loaded.
         const refusalToGrow = writeSet.isFromSource && refusal === noGoodReplicas ? undefined : refusal;
-        return this.#run(args, writeSet, { timeMs, refusalToGrow, errors, onEnd: outOfTime });
+        return this.#run(args, writeSet, {
+          timeMs,
+          refusalToGrow,
+          errors,
+          onWrite,
+          onWriter: onWrite,
+          onEnd: outOfTime,
+        });
       },
     };
   }
@@ -304,14 +312,19 @@ export class Interpreter {
     options: RunOptions,
   ): Outcome {
     const { code } = wanted;
-    const { refusalToGrow, onKeys, errors } = options;
+    const { refusalToGrow, onKeys, onWrite, errors } = options;
     own.limitTo(isTimeOver);
-    const observer = this.observerOf(args, writeSet.user, onKeys !== undefined);
+    // The client's server has counted and shown a transaction's PUBLISH already.
+    const observer =
+      nameOf(code) === PUBLISHING_SHA
+        ? undefined
+        : this.observerOf(args, writeSet.user, onKeys !== undefined);
     const calls = new CallRunner(own, {
       observer,
       server: this.server,
       names: this.#namesFor(writeSet),
-      isReadOnly: wanted.isReadOnly,
+      isReadOnly: wanted.isReadOnly || onWrite !== undefined,
+      onWrite,
       named: wanted.keys,
       onKeys,
       refusalToGrow: overrides(code, refusalToGrow) ? undefined : refusalToGrow,

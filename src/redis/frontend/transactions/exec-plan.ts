@@ -71,7 +71,8 @@ export class ExecPlan {
     this.#known = known;
     for (const command of all) {
       noteProgress();
-      const denial = this.#user === user && !known.hasDenied ? undefined : this.#denialOf(command);
+      const denial =
+        this.#user === user && !known.hasDenied ? undefined : this.#denialOf(command.sent ?? command);
       if (denial !== undefined) this.sources.push({ kind: 'known', reply: denial });
       else this.sources.push(isOnKeys(command) ? this.#onKeys(command) : this.#withoutKeys(command));
     }

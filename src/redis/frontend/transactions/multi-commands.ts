@@ -6,7 +6,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { WriteSet } from '../../keyspace/write-set.ts';
 import { nowhere } from '../../commands/empty-view.ts';
 import { type Request, requestOf } from '../../resp/request.ts';
-import { isPublish, withMessagesInOrder } from '../pubsub/transactions.ts';
+import { isPublish, mayPublishAtOwner, withMessagesAtOwner } from '../pubsub/transactions.ts';
 import { isScript } from '../scripting/script-args.ts';
 import { asksForChanges, type Subscribers } from '../pubsub/subscribers.ts';
 import { denialOf } from '../../acl/permission.ts';
@@ -53,9 +53,16 @@ export class MultiCommands<C extends Client> {
 
   /** Postpones an EXEC, and returns true, if one of its keyless commands (such as PUBLISH) cannot run yet. */
   holds(client: C, { name }: CommandSpec): boolean {
-    const { transaction } = client;
+    if (name !== 'exec') return false;
+    const { connection, transaction } = client;
+    const { queued, hasDenied } = transaction;
+    if (hasDenied || needsSteps(queued)) return this.#holdsSteps(client);
+    // An owner may publish the messages, which must not overtake earlier commands in other partitions (M4).
     return (
-      name === 'exec' && (transaction.hasDenied || needsSteps(transaction.queued)) && this.#holdsSteps(client)
+      this.#role.partitions?.() !== 1 &&
+      queued.some(({ spec }) => isPublish(spec)) &&
+      mayPublishAtOwner(queued) &&
+      awaitsReplies(connection)
     );
   }
 
@@ -85,7 +92,7 @@ export class MultiCommands<C extends Client> {
     );
     this.weigh(client);
     if (taken === undefined) return false;
-    const step = withMessagesInOrder(taken, this.#options.accounts.names);
+    const step = withMessagesAtOwner(taken, this.#options.accounts.names);
     if (step.kind === 'reply') {
       connection.reply(step.reply);
       return true;

@@ -34,7 +34,10 @@ import { notInTransaction } from './exec-errors.ts';
 import { packedBytesOf, CommandPacker } from './packed-commands.ts';
 import { ClientWatches, type PlacedWatch } from './client-watches.ts';
 
-export type Queued = Part;
+export interface Queued extends Part {
+  /** What the client has sent, if this command stands in for it. */
+  readonly sent?: Part;
+}
 
 /** An incoming command, before it is queued. */
 interface Taken extends Queued {

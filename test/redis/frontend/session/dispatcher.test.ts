@@ -288,7 +288,7 @@ describe('the dispatcher', () => {
   describe('with a transaction', () => {
     it('gives the owner what is on keys, and answers the rest when that is done', () => {
       const queued = ['+OK', '+QUEUED', '+QUEUED', '+QUEUED'];
-      const lines = ['MULTI', 'SET a 1', 'PUBLISH news x', 'CLUSTER INFO'];
+      const lines = ['MULTI', 'GET a', 'PUBLISH news x', 'CLUSTER INFO'];
       const listener = new DispatcherClient(dispatcher, { id: 8 });
       listener.say('SUBSCRIBE news');
       role.heard();
@@ -303,13 +303,15 @@ describe('the dispatcher', () => {
       expect(listener.heard()).to.deep.equal(['*3 $7 message $4 news $1 x']);
     });
 
-    it('has the owner publish what comes before a script', () => {
-      client.say('MULTI', 'PUBLISH news 1', 'EVAL return 1 k', 'PUBLISH news 2', 'EXEC');
-      const commands = role.step?.kind === 'execute' ? role.step.commands : [];
-      expect(commands.map(({ args }) => [args[0], ...args.slice(3)].join(' '))).to.deep.equal([
-        'EVAL publish news 1',
-        'EVAL k',
-      ]);
+    it('has the owner publish if it writes or has a script, but not between its own subscriptions', () => {
+      const atOwner = (...lines: readonly string[]): string => {
+        new DispatcherClient(dispatcher).say('MULTI', 'PUBLISH c 1', ...lines, 'PUBLISH c 2', 'EXEC');
+        const commands = role.step?.kind === 'execute' ? role.step.commands : [];
+        return commands.map(({ args }) => [args[0], ...args.slice(3)].join(' ')).join();
+      };
+      expect(atOwner('SET k v')).to.equal('EVAL publish c 1,SET,EVAL publish c 2');
+      expect(atOwner('EVAL return 1 k')).to.equal('EVAL publish c 1,EVAL k,EVAL publish c 2');
+      expect(atOwner('EVAL return 1 k', 'UNSUBSCRIBE c')).to.equal('EVAL publish c 1,EVAL k');
     });
 
     it('needs no owner where there are no keys', () => {
