@@ -92,6 +92,8 @@ export interface SlaveRecord {
   readonly pid: number;
   /** The slave's failure zone: slaves in the same zone may fail together. Undefined if no zone is set. */
   readonly zone?: string | undefined;
+  /** The name of the slave's machine, if it is not `host`. Read it with `machineOf`. */
+  readonly machine?: string | undefined;
   /**
    * The slave's rank in the order of starts and rejoins; later is higher, and undefined counts as 0. Used only if every
    * slave is also a gateway.
@@ -122,11 +124,15 @@ export interface ClusterSettings {
   readonly replicas: number;
   readonly minCopies: number;
   /**
-   * The minimum number of members that a partition needs to keep operating (protocol F9). Until the minimum takes
-   * effect, its value is kept in `membersMinDue`.
+   * The minimum number of members that symmetric mode requires. Until the minimum takes effect, its value is kept in
+   * `membersMinDue`. The rule for writes is `membersMinOf`.
    */
   readonly membersMin?: number | undefined;
   readonly membersMinDue?: number | undefined;
+  /** On how many machines a write must be, in any mode. Set once the cluster has had three machines (protocol F9). */
+  readonly machinesMin?: number | undefined;
+  /** Set if `replicas` follows the number of machines, because no operator has chosen it (protocol F12). */
+  readonly followsMachines?: boolean | undefined;
   readonly tokens: number;
   readonly replication: Replication;
   readonly heartbeatMs: number;
@@ -155,11 +161,13 @@ export interface ClusterSettings {
 export const isSymmetric = ({ membersMin }: Pick<ClusterSettings, 'membersMin'>): boolean =>
   membersMin !== undefined;
 
+/** How many members a partition needs to keep operating (protocol F9). */
+export const membersMinOf = ({ membersMin = 1, machinesMin = 1 }: ClusterSettings): number =>
+  Math.max(membersMin, machinesMin);
+
 /** How many members a partition needs to acknowledge a write. `replicasToWrite` is from CONFIG SET, and replaces `minCopies`. */
-export const replicasMinOf = (
-  { minCopies, membersMin = 1 }: ClusterSettings,
-  replicasToWrite?: number,
-): number => Math.max(replicasToWrite === undefined ? minCopies : replicasToWrite + 1, membersMin);
+export const replicasMinOf = (settings: ClusterSettings, replicasToWrite?: number): number =>
+  Math.max(replicasToWrite === undefined ? settings.minCopies : replicasToWrite + 1, membersMinOf(settings));
 
 export interface View {
   readonly clusterId: string;
@@ -191,12 +199,16 @@ export interface WireView {
   readonly configurations: readonly Configuration[];
 }
 
+/** The settings that follow the number of machines. */
+export type Redundancy = Pick<ClusterSettings, 'replicas' | 'machinesMin'>;
+
 /** The differences between a view and a newer one. */
 export interface ViewChange {
   readonly epoch: Epoch;
   readonly level?: number;
-  /** The only setting of a founded cluster that can change while the leader stays the same. */
+  /** The only settings of a founded cluster that can change while the leader stays the same. */
   readonly membersMin?: number | undefined;
+  readonly redundancy?: Redundancy | undefined;
   /** Set if the cluster has given up its slot rules before its founding. */
   readonly dropsSlotRules?: boolean | undefined;
   readonly slaves: readonly SlaveRecord[];
@@ -227,10 +239,19 @@ export function withSlotRules(settings: ClusterSettings, together: SlotRules | u
   return together === undefined ? others : { ...others, together };
 }
 
+const redundancyChangeOf = (
+  before: Redundancy,
+  { replicas, machinesMin }: Redundancy,
+): Pick<ViewChange, 'redundancy'> =>
+  replicas === before.replicas && machinesMin === before.machinesMin
+    ? {}
+    : { redundancy: { replicas, machinesMin } };
+
 export const settingsChangeBetween = (
   before: View,
   after: View,
-): Pick<ViewChange, 'membersMin' | 'dropsSlotRules'> => ({
+): Pick<ViewChange, 'membersMin' | 'redundancy' | 'dropsSlotRules'> => ({
+  ...redundancyChangeOf(before.settings, after.settings),
   ...(after.settings.membersMin && { membersMin: after.settings.membersMin }),
   ...(before.settings.together && after.settings.together === undefined && { dropsSlotRules: true }),
 });
@@ -257,6 +278,7 @@ export function changeView(view: View, change: ViewChange): View {
   for (const { partition, configuration } of change.configurations) configurations[partition] = configuration;
   const { epoch, level, membersMin = view.settings.membersMin } = change;
   const kept = change.dropsSlotRules === true ? withSlotRules(view.settings, undefined) : view.settings;
-  const settings = membersMin === kept.membersMin ? kept : { ...kept, membersMin };
+  const raised = membersMin === kept.membersMin ? kept : { ...kept, membersMin };
+  const settings = change.redundancy ? { ...raised, machinesMin: undefined, ...change.redundancy } : raised;
   return { ...view, epoch, settings, ...(level && { level }), slaves, configurations };
 }

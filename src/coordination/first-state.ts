@@ -78,7 +78,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     unused: new Set(),
     departedLookAt: now,
     startedAt: now,
-    layout: { ring: emptyRing, zones: new Map() },
+    layout: { ring: emptyRing, locations: new Map() },
     planFrom: (now + settings.windowMs) as Instant,
     gatherBy: now,
     mustPlan: true,

@@ -3,6 +3,7 @@ import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { endWith } from '../common/config/io/command-line.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
 import { messageOf } from '../common/util/thrown.ts';
+import { stopMsOf } from '../common/config/slave-settings.ts';
 import { readServerCommandLine } from './config/io/command-line.ts';
 import { DAEMON_ENV, daemonize, takeDaemonMark } from './io/daemon.ts';
 import { logFileComplaint, logOf } from './io/log-file.ts';
@@ -36,7 +37,7 @@ function serve(): void {
   runProgram({
     name,
     log,
-    stopMs: config.drainTimeoutMs,
+    stopMs: stopMsOf(config),
     inheritance: { input, env: isDaemon ? DAEMON_ENV : undefined },
     start: (ending) => {
       if (config.local !== 'no')

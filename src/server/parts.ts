@@ -9,6 +9,7 @@
  * so that two servers can run on adjacent ports, as with Redis.
  */
 import { type Address, dialHost, isLoopback, PORT_MAX } from '../common/address.ts';
+import { MACHINES_SAFE, replicasFor, wantsTwoMachines } from '../common/config/redundancy-settings.ts';
 import { coordinationFindings, type Findings, slaveFindings } from '../common/config/relations.ts';
 import { resolve } from '../common/config/resolve.ts';
 import type { Configs, CoordinationConfig, ServerConfig, SlaveConfig } from '../common/config/schema.ts';
@@ -16,9 +17,6 @@ import { invariant } from '../common/invariant.ts';
 import type { Additions } from './config/setup.ts';
 
 export const DISTANCES = { coordination: 10_000, peers: 10_001, reads: 10_002 };
-
-/** The default number of replicas. With three, two remain after any host fails; more would slow down writes. */
-const COPIES = 3;
 
 /** The facts about this server that are determined at startup. */
 export interface Machine {
@@ -117,8 +115,8 @@ export function findingsOf(config: ServerConfig, { coordination, slave }: Parts)
  * With three or more servers, writes need two replicas by default, so that an acknowledged write survives any one
  * failure.
  */
-const membersMinOf = ({ servers, replicas, minCopies }: ServerConfig): number | undefined =>
-  servers.length >= COPIES && replicas !== 1 && minCopies !== 1 ? 2 : undefined;
+const membersMinOf = (config: ServerConfig): number | undefined =>
+  config.servers.length >= MACHINES_SAFE && wantsTwoMachines(config) ? 2 : undefined;
 
 /** How many replicas there are besides the owner's when all machines are up. */
 export function followersOf(config: ServerConfig): number {
@@ -127,21 +125,16 @@ export function followersOf(config: ServerConfig): number {
   return Math.max(config.minCopies, replicas === 'all' ? machines : Math.min(replicas, machines)) - 1;
 }
 
-/** The options of the coordination server that follow from `min-replicas-to-write`. */
-const copiesOf = (config: ServerConfig): Pick<Parts['coordination'], 'replicas' | 'minCopies'> => ({
-  replicas: replicasOf(config),
-  minCopies: Math.max(1, config.minCopies),
-});
+/** The defaults that follow from the number of machines, which `--servers` tells in advance. */
+function copiesOf(config: ServerConfig): Pick<Parts['coordination'], 'replicas' | 'minCopies'> {
+  const { servers, minCopies } = config;
+  const areFew = servers.length > 0 && servers.length < MACHINES_SAFE;
+  return { replicas: replicasOf(config), minCopies: areFew ? Math.max(1, minCopies) : minCopies };
+}
 
-function replicasOf({
-  replicas,
-  replication,
-  servers,
-  minCopies,
-}: ServerConfig): CoordinationConfig['replicas'] {
-  if (replicas > 0) return replicas;
-  if (replication === 'two-phase') return 'all';
-  return replication === 'raft' ? COPIES : Math.max(1, minCopies, Math.min(COPIES, servers.length));
+function replicasOf(config: ServerConfig): CoordinationConfig['replicas'] {
+  const machines = Math.max(1, config.servers.length);
+  return config.replicas === 0 ? replicasFor(config, machines, machines) || 'all' : config.replicas;
 }
 
 function defaultsOf<Name extends 'coordination-server' | 'slave-server'>(

@@ -3,6 +3,7 @@ import { openMemoryAccount } from '../common/memory/io/process-memory.ts';
 import { packageVersion } from '../common/io/version.ts';
 
 import { loadConfig } from '../common/config/io/command-line.ts';
+import { stopMsOf } from '../common/config/slave-settings.ts';
 import { createLog, writeAll } from '../common/io/log.ts';
 import { runProgram } from '../common/io/process.ts';
 import { downgrade } from './io/downgrade.ts';
@@ -29,7 +30,7 @@ async function main(argv: readonly string[]): Promise<void> {
   runProgram({
     name: 'slave-server',
     log,
-    stopMs: config.drainTimeoutMs,
+    stopMs: stopMsOf(config),
     start: (ending) => startSlave({ config, version: packageVersion(), log, ending }),
   });
 }

@@ -46,6 +46,7 @@ import { LeaderInvariants } from './leader-invariants.ts';
 import { VoteInvariants } from './vote-invariants.ts';
 import type { Place } from './weather.ts';
 import { WriteInvariants } from './write-invariants.ts';
+import { sourceOf } from './machines.ts';
 
 /** What was last seen of a replica. */
 interface Seen {
@@ -292,9 +293,9 @@ export class Invariants {
     }
   }
 
-  /** Copies lie in as many zones as there are. */
+  /** Copies lie in as many zones as there are. A slave without a zone has that of its machine. */
   checkZones(placement: Placement, { slaves }: View): void {
-    const zoneOf = (id: SlaveId): string => slaves.get(id)?.zone ?? id;
+    const zoneOf = (id: SlaveId): string => slaves.get(id)?.zone ?? sourceOf(id);
     const zones = new Set(placement.flat().map(zoneOf)).size;
     for (const members of placement) {
       const theirs = new Set(members.map(zoneOf)).size;

@@ -23,6 +23,9 @@ export const isOneProcess = ({ partitions }: ClusterSettings, arrangement: Arran
 
 export const slaveAt = (place: number): SlaveId => slaveId(`s${place + 1}`);
 
+/** The address from which a slave connects. Slaves named `a.1` and `a.2` share one, and thereby a machine. */
+export const sourceOf = (slave: string): string => slave.replace(/\.\d$/, '');
+
 /** Machines, and slaves without one, are dealt to the zones in turn. */
 export const zoneAt = (place: number, zones: number): string | undefined =>
   zones === 0 ? undefined : `zone${place % zones}`;

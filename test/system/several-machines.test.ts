@@ -104,6 +104,46 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     }
   });
 
+  it('with two slaves on each, any one may die, and no write is acknowledged on a single one', async () => {
+    const cluster = await ThreeMachines.open(README);
+    try {
+      for (const machine of MACHINES) {
+        cluster.start(machine, '--partitions 32');
+        cluster.startSecondSlave(machine);
+      }
+      const isSafe = ({ state, slaves, safety }: Status): boolean =>
+        state === 'healthy' && slaves.length === 6 && safety?.isSafe === true;
+      await cluster.reach('safe', 'two', isSafe);
+      expect((await cluster.status('two'))?.replicas).to.equal(3);
+      const keys = Array.from({ length: 1_000 }, (_, index) => `k${index}`);
+      expect(await cluster.ask('two', `MSET ${keys.join(' v ')} v`)).to.equal('OK\n');
+
+      await cluster.machines.kill('one');
+      const hasFailedOver =
+        (dead: number) =>
+        ({ slaves, waiting }: Status): boolean =>
+          slaves.filter(({ state }) => state === 'dead').length === dead && (waiting?.partitions ?? 0) === 0;
+      await cluster.reach('without one', 'two', hasFailedOver(2));
+      expect(await cluster.ask('two', `MGET ${keys.join(' ')}`)).to.equal('v\n'.repeat(keys.length));
+      expect(await cluster.ask('two', 'SET k1 w')).to.equal('OK\n');
+
+      await cluster.reach('healed on two machines', 'two', ({ state }) => state === 'healthy');
+      const { slaves = [] } = (await cluster.status('two')) ?? {};
+      const pids = slaves.filter(({ id }) => id === 'c' || id === 'three').map(({ pid }) => pid);
+      await cluster.machines.run('three', `kill -9 ${pids.join(' ')}`);
+      await cluster.reach(
+        'with the slaves of one machine',
+        'two',
+        (now) => now.slaves.filter(({ state }) => state === 'dead').length === 4,
+      );
+      // A partition whose owner has died waits for a second machine before it gets another owner.
+      for (const key of keys.slice(0, 3))
+        expect(await cluster.ask('two', `SET ${key} x`)).to.match(/^(NOREPLICAS|CLUSTERDOWN)/);
+    } finally {
+      await cluster.close();
+    }
+  });
+
   afterEach(async () => {
     await machines?.close();
     await Promise.all(started.map(({ ended }) => ended));

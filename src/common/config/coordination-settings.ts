@@ -18,6 +18,8 @@ import { translationSettings } from './translation-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
+import { flushSetting } from './flush-setting.ts';
+import { redundancySettings } from './redundancy-settings.ts';
 import { hostSetting } from './host-setting.ts';
 import { zoneSetting } from './zone-setting.ts';
 
@@ -77,27 +79,7 @@ export const coordinationSettings = {
     what: 'replication protocol (fixed when the cluster is created)',
     why: 'docs/replication.md compares them.',
   },
-  replicas: {
-    kind: 'integer-or-all',
-    option: 'replicas',
-    group: 'Replication',
-    preset: { derive: 'by', of: 'replication', values: { 'two-phase': 'all', raft: 3 }, otherwise: 2 },
-    min: 1,
-    max: 16,
-    what: 'replication factor: how many slaves hold each key, including its owner; or all',
-    why: 'With 2, any one slave may fail without data loss; raft needs 3 for that. With two-phase, every replica serves reads. A write waits for the slowest replica.',
-  },
-  minCopies: {
-    kind: 'integer',
-    option: 'min-replicas',
-    alias: 'min-copies',
-    group: 'Replication',
-    preset: 1,
-    min: 1,
-    max: 16,
-    what: 'replicas that a partition needs to accept writes, including its owner; with fewer, writes get NOREPLICAS',
-    why: "With 1, the last replica keeps accepting writes. Redis' `min-replicas-to-write` is one less.",
-  },
+  ...redundancySettings,
   readFrom: {
     kind: 'choice',
     option: 'read-from',
@@ -112,19 +94,11 @@ export const coordinationSettings = {
     option: 'gateway-mode',
     group: 'Network',
     choices: ['cluster', 'standalone'],
-    preset: 'cluster',
+    preset: { derive: 'by', of: 'partitions', values: { 1: 'standalone' }, otherwise: 'cluster' },
     what: 'whether the gateway presents itself as a Redis Cluster node or as one Redis; standalone needs --partitions 1',
     why: 'Some clients refuse multi-key commands in cluster mode.',
   },
-  allowFlush: {
-    kind: 'choice',
-    option: 'allow-flush',
-    group: 'Advanced',
-    choices: ['no', 'yes'],
-    preset: 'no',
-    what: 'whether FLUSHALL and FLUSHDB are allowed',
-    why: 'Default: One mistyped command would empty the cluster, replicas included.',
-  },
+  allowFlush: flushSetting,
   ...divisionSettings,
   heartbeatMs: {
     kind: 'integer',
@@ -160,17 +134,6 @@ export const coordinationSettings = {
     unit: 'ms',
     what: 'ms that a lease between replicas lasts',
     why: 'A failover may wait this long for an unreachable owner. Leases are renewed every third of this time; a slave whose lease has expired serves nothing until it is renewed.',
-  },
-  rejoinGraceMs: {
-    kind: 'integer',
-    option: 'rejoin-grace',
-    group: 'Replication',
-    preset: 0,
-    min: 0,
-    max: 3_600_000,
-    unit: 'ms',
-    what: 'ms to wait for a dead slave before its replicas are rebuilt elsewhere',
-    why: 'Set it to the duration of a restart to avoid needless rebalancing; partitions have one replica fewer meanwhile.',
   },
   handBackGraceMs: {
     kind: 'integer',

@@ -140,21 +140,22 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'complaint',
-    holds: ({ minCopies, replicas }) => replicas === 'all' || minCopies <= replicas,
+    holds: ({ minCopies, replicas }) => replicas === 'all' || replicas === 0 || minCopies <= replicas,
     otherwise: ({ minCopies, replicas }) =>
       `--min-replicas ${minCopies} is more than --replicas ${replicas}: every write would be refused`,
   },
   {
     kind: 'complaint',
     holds: ({ replication, replicas }) =>
-      !traits[replication].isMajorityEnough || isMajorityPossible(replicas),
+      !traits[replication].isMajorityEnough || replicas === 0 || isMajorityPossible(replicas),
     otherwise: ({ replication, replicas }) =>
       `--replication ${replication} does not work with --replicas ${replicas}: a quorum must survive the loss of a replica: ` +
       `choose from ${REPLICAS.least} to ${REPLICAS.most}`,
   },
   {
     kind: 'warning',
-    holds: ({ replication, replicas }) => !traits[replication].isMajorityEnough || Number(replicas) % 2 === 1,
+    holds: ({ replication, replicas }) =>
+      !traits[replication].isMajorityEnough || replicas === 0 || Number(replicas) % 2 === 1,
     otherwise: ({ replicas }) =>
       `--replicas ${replicas} survives no more failures than ${Number(replicas) - 1} replicas, since a quorum is a majority`,
   },

@@ -279,7 +279,7 @@ function derived(preset: Derived, values: ReadonlyMap<string, Value>): Value | u
       invariant(typeof base === 'string', () => `a folder is named by a text: ${preset.of}`);
       return `${preset.folder}/${base}`;
     case 'by':
-      return (typeof base === 'string' ? preset.values[base] : undefined) ?? preset.otherwise;
+      return (typeof base === 'object' ? undefined : preset.values[`${base}`]) ?? preset.otherwise;
     default:
       return unreachable(preset);
   }

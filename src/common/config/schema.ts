@@ -16,7 +16,7 @@ export type ServerConfig = ConfigOf<typeof serverSettings>;
 
 /** Settings that have no option, because `piazza-server` derives them from its own. */
 interface Derived {
-  /** The minimum number of members of a partition (protocol F9). */
+  /** The minimum number of members of a partition in symmetric mode (protocol F9). */
   readonly membersMin?: number | undefined;
   /** The option that error messages name for the peer and read ports, if these have no options of their own. */
   readonly portsOption?: string;

@@ -9,6 +9,7 @@ import { dashboardSettings } from './dashboard-settings.ts';
 import { divisionSettings } from './division-settings.ts';
 import { logSettings } from './log-settings.ts';
 import { maxmemorySettings } from './maxmemory-settings.ts';
+import { redundancySettings } from './redundancy-settings.ts';
 import { secretSettings } from './secret-settings.ts';
 import { sentinelPortSetting, sentinelSettings } from './sentinel-settings.ts';
 import type { Settings } from './setting.ts';
@@ -19,7 +20,7 @@ import { socketsSettings } from './sockets-settings.ts';
 import { tlsSettings } from './tls-settings.ts';
 import { usersSettings } from './users-settings.ts';
 
-const { httpPort, replication, minCopies, allowFlush, rejoinGraceMs } = coordinationSettings;
+const { httpPort, replication, allowFlush } = coordinationSettings;
 const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
 const { scriptErrors, redisVersion } = coordinationSettings;
 const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage } = slaveSettings;
@@ -108,24 +109,8 @@ export const serverSettings = {
   },
   together: divisionSettings.together,
   togetherDatabase: divisionSettings.togetherDatabase,
-  replicas: {
-    kind: 'integer',
-    option: 'replicas',
-    group: 'Replication',
-    preset: 0,
-    min: 0,
-    max: 16,
-    what: 'replication factor: how many machines hold each key; 0: all, but three at most',
-    why: 'A write waits for the slowest replica.',
-  },
+  ...redundancySettings,
   replication,
-  minCopies: {
-    ...minCopies,
-    preset: 0,
-    min: 0,
-    why: 'With 0, a write needs two replicas if there are three machines or more, until force-quorum; otherwise one.',
-  },
-  rejoinGraceMs: { ...rejoinGraceMs, preset: 60_000, why: 'Default: Long enough for a restart.' },
   copyRate,
   heartbeatMs,
   windowMs,
@@ -136,7 +121,7 @@ export const serverSettings = {
   redisVersion,
   drainTimeoutMs,
   databases: divisionSettings.databases,
-  allowFlush: { ...allowFlush, preset: 'yes', why: 'Default: Both commands are allowed, as in Redis.' },
+  allowFlush,
   scrubIntervalMs,
   salvage,
   compact,

@@ -17,7 +17,7 @@ export const NO_DEFAULT = 'none';
 
 /** The default as users see it: `7000`, `port + 10000`, `./piazza-data/ID`. */
 export function presetText({ preset, ...setting }: Setting): string {
-  if (preset === undefined) return 'shownPreset' in setting ? setting.shownPreset : NO_DEFAULT;
+  if (preset === undefined) return setting.shownPreset ?? NO_DEFAULT;
   if (typeof preset !== 'object') return `${preset}${unitOf(setting)}`;
   return isDerived(preset) ? derivedText(preset) : preset.join(', ') || NO_DEFAULT;
 }
@@ -38,7 +38,7 @@ function derivedText(preset: Derived): string {
     case 'by':
       return [
         preset.otherwise,
-        ...Object.entries(preset.values).map(([of, value]) => `${value} with ${of}`),
+        ...Object.entries(preset.values).map(([of, value]) => `${value} with --${preset.of} ${of}`),
       ].join(', ');
     default:
       return unreachable(preset);

@@ -32,8 +32,8 @@ export type Derived =
   | {
       readonly derive: 'by';
       readonly of: string;
-      readonly values: Readonly<Record<string, number | 'all'>>;
-      readonly otherwise: number;
+      readonly values: Readonly<Record<string, string>>;
+      readonly otherwise: string;
     };
 
 interface Common {
@@ -46,6 +46,8 @@ interface Common {
   readonly what: string;
   /** The reasons for its default and limits: a sentence or two for docs/settings.md. */
   readonly why: string;
+  /** The default that users are shown, if the program applies one itself. */
+  readonly shownPreset?: string;
 }
 
 export interface IntegerSetting extends Common {
@@ -63,7 +65,7 @@ export interface IntegerSetting extends Common {
 
 export interface IntegerOrAllSetting extends Common {
   readonly kind: 'integer-or-all';
-  readonly preset: number | 'all' | Extract<Derived, { derive: 'by' }>;
+  readonly preset: number | 'all';
   readonly min: number;
   readonly max: number;
 }
@@ -82,7 +84,7 @@ export type TextForm = 'host' | 'bind' | 'path' | 'name' | 'ports' | 'redis-vers
 export interface ChoiceSetting extends Common {
   readonly kind: 'choice';
   readonly choices: readonly string[];
-  readonly preset: string;
+  readonly preset: string | Extract<Derived, { derive: 'by' }>;
 }
 
 export interface FlagSetting extends Common {
@@ -122,8 +124,6 @@ interface WordsSetting extends Common {
   readonly syntax: RegExp;
   /** What one word looks like, as in "must be …". */
   readonly wanted: string;
-  /** The default that users are shown, if the program applies one itself. */
-  readonly shownPreset?: string;
 }
 
 /** Settings that may be given several times. */

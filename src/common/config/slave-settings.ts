@@ -9,8 +9,18 @@ import { translationSettings } from './translation-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
+import { flushSetting } from './flush-setting.ts';
 import { hostSetting } from './host-setting.ts';
 import { zoneSetting } from './zone-setting.ts';
+
+/** How long a stopping slave may take to transfer ownership, unless `--drain-timeout` is given. */
+const STEP_DOWN_MS = 5_000;
+
+export const stopMsOf = ({
+  drainTimeoutMs = STEP_DOWN_MS,
+}: {
+  readonly drainTimeoutMs: number | undefined;
+}): number => drainTimeoutMs;
 
 export const slaveSettings = {
   id: {
@@ -83,15 +93,7 @@ export const slaveSettings = {
     what: 'directory for the data of this slave',
     why: 'Never restore an old version of it: the cluster would take it for current.',
   },
-  allowFlush: {
-    kind: 'choice',
-    option: 'allow-flush',
-    group: 'Advanced',
-    choices: ['no', 'yes'],
-    preset: 'no',
-    what: 'whether FLUSHALL and FLUSHDB are allowed, for the keys that this slave owns',
-    why: "Slaves of --with-slaves use the coordination server's setting.",
-  },
+  allowFlush: flushSetting,
   copyRate: {
     kind: 'integer',
     option: 'sync-rate',
@@ -107,12 +109,12 @@ export const slaveSettings = {
     kind: 'integer',
     option: 'drain-timeout',
     group: 'Liveness',
-    preset: 5_000,
+    isOptional: true,
     min: 0,
     max: 86_400_000,
     unit: 'ms',
     what: 'ms that a stopping slave may take to move its data to others; 0: it stops at once, and the cluster fails over',
-    why: 'Raise it for more than a few hundred megabytes.',
+    why: 'Without it, a stopping slave keeps its data, and transfers ownership within 5 s. `piazza-server` always keeps its data, and takes this as the limit for the transfer.',
   },
   durability: {
     kind: 'choice',
@@ -166,10 +168,10 @@ export const slaveSettings = {
     kind: 'choice',
     option: 'compact',
     group: 'Advanced',
-    choices: ['no', 'yes'],
-    preset: 'no',
-    what: 'whether to compact the store at startup if half of it is unused',
-    why: 'That rewrites the file.',
+    choices: ['no', 'small', 'yes'],
+    preset: 'small',
+    what: 'whether to compact the store at startup if half of it is unused; small: only up to 256 MiB of data',
+    why: 'Default: Rewriting a large file would delay the start by minutes, and its unused space is reused anyway.',
   },
   logKeepBytes: {
     kind: 'integer',

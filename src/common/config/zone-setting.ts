@@ -9,5 +9,5 @@ export const zoneSetting = {
   alias: 'availability-zone',
   group: 'Network',
   what: 'failure zone of this server: its rack, room or data centre',
-  why: 'Replicas of a key, and voters of the metadata log, go to different zones if possible. A server without one is a zone by itself.',
+  why: "Replicas of a key, and voters of the metadata log, go to different zones if possible. Without one, a server's zone is its machine.",
 } as const satisfies Setting;

@@ -36,7 +36,15 @@ import {
   union,
 } from '../wire/shape.ts';
 import { isSound, MEMBERS_MAX } from '../wire/configuration-check.ts';
-import type { Boot, ClusterSettings, Configuration, Member, SlaveRecord, WireView } from '../view.ts';
+import type {
+  Boot,
+  ClusterSettings,
+  Configuration,
+  Member,
+  Redundancy,
+  SlaveRecord,
+  WireView,
+} from '../view.ts';
 import { epochHistory, move } from './value-shapes.ts';
 import { writeTimes } from './trace.ts';
 import { databaseCounts, databaseSettings } from './database-count.ts';
@@ -141,6 +149,7 @@ const slaveRecord = record<SlaveRecord>({
   readPort: optional(port),
   pid: count,
   zone,
+  machine: optional(phrase),
   arrival: optional(count),
   durability: optional(oneOf('fsync', 'os', 'memory')),
   stage: oneOf('joining', 'alive', 'suspect', 'dead', 'draining'),
@@ -158,6 +167,8 @@ const settings = record<ClusterSettings>({
   minCopies: integer(0, MEMBERS_MAX),
   membersMin,
   membersMinDue: membersMin,
+  machinesMin: membersMin,
+  followsMachines: optional(flag),
   tokens: count,
   replication: oneOf(...REPLICATIONS),
   heartbeatMs: ms,
@@ -296,6 +307,7 @@ const fromSlave = union<FromSlave>({
     ownPartitions: count,
     ownBytes: optional(count),
     previousPartitions: count,
+    previousBytes: optional(count),
     outOfSync: optional(count),
     isStopping: optional(flag),
     isLowOnSpace: flag,
@@ -368,6 +380,7 @@ const toSlave = union<ToSlave>({
     epoch,
     level,
     membersMin,
+    redundancy: optional(record<Redundancy>({ replicas: integer(0, MEMBERS_MAX), machinesMin: membersMin })),
     dropsSlotRules: optional(flag),
     slaves: perSlave(slaveRecord),
     gone: perSlave(slave),

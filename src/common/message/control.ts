@@ -201,6 +201,8 @@ export interface SlaveReport {
   /** The approximate size of the owned partitions. Omitted by earlier versions. */
   readonly ownBytes?: number | undefined;
   readonly previousPartitions: number;
+  /** The approximate size of the followed partitions. Omitted by earlier versions. */
+  readonly previousBytes?: number | undefined;
   /** How many of the slave's replicas are not in sync with their owners. Omitted if there are none. */
   readonly outOfSync?: number | undefined;
   /** Set if the slave's process has been told to stop. */

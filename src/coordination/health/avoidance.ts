@@ -6,6 +6,7 @@
  *
  * With quorum replication (`raft`), a slow follower does not delay writes, so it is not removed.
  */
+import { copyCountOf } from '../../common/failure-domains.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { isSlowing } from '../../common/message/health.ts';
 import { traits } from '../../common/replication.ts';
@@ -32,7 +33,10 @@ export function avoidedIn({
       stage !== 'dead' && stage !== 'draining' && !stopping.has(id) && !isSlowing(sick),
   );
   return new Set(
-    sound.length < soundMinOf(view, replicasToWrite)
+    copyCountOf(
+      view,
+      sound.map(({ id }) => id),
+    ) < soundMinOf(view, replicasToWrite)
       ? []
       : slaves.flatMap(({ id, sick }) => (isSlowing(sick) ? id : [])),
   );

@@ -209,12 +209,12 @@ export function declareDead(state: State, slave: SlaveId, { why, cause, silentMs
   changeStage(state, slave, 'died');
   stepTally(state.tally, { kind: 'withdrawn', slave });
   sendTo(state, slave, { kind: 'buried' });
-  const link = state.sessions.get(slave)?.link;
+  const { link, report } = state.sessions.get(slave) ?? {};
   if (link !== undefined) state.links.delete(link);
   state.sessions.delete(slave);
   const stopping = state.stopping.get(slave);
   state.stopping.delete(slave);
-  (stopping === undefined ? noteDeath : noteStop)(state.grace, slave, state.now);
+  (stopping === undefined ? noteDeath : noteStop)(state.grace, slave, state.now, report);
   if (stopping === 'released') return;
   note(state, 'declared-dead', phrase`${named(slave)} declared dead: ${why}`, {
     level: stopping === undefined ? 'warn' : 'info',

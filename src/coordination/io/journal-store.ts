@@ -31,6 +31,7 @@ import { LaterFormat } from '../../storage/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
+import { replicasFor, wantsTwoMachines } from '../../common/config/redundancy-settings.ts';
 import { type ClusterSettings, isSymmetric, withSlotRules } from '../../common/view.ts';
 import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import {
@@ -161,9 +162,40 @@ export function journalOfStart(
   const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const ruled = withSlotRules(current.settings, slotRulesOfStart(current, config, warn));
-  const settings = withMembersMin({ ...ruled, replicas }, { wanted: config.membersMin, isMet });
+  const stored = known?.settings;
+  const replicated = withReplicas({ ...ruled, replicas }, stored, config);
+  const redundant = withMachinesMin(replicated, stored, { config, isForced });
+  const settings = withMembersMin(redundant, { wanted: config.membersMin, isMet });
   const started = startedAt(isForced ? beyondLostEpochs(current, wallNow()) : current, wallNow());
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
+}
+
+/** Without `--replicas`, a new cluster follows its machines. Any other keeps its `stored` number, unless that is 1 (F12). */
+function withReplicas(
+  { followsMachines: _, ...settings }: ClusterSettings,
+  stored: ClusterSettings | undefined,
+  config: CoordinationConfig,
+): ClusterSettings {
+  const follows = stored?.followsMachines === true;
+  // `--replicas 2` has the same hash as the default, so it must take effect without counting as an edit.
+  if (config.replicas !== 0)
+    return follows ? { ...settings, replicas: clusterSettingsOf(config).replicas } : settings;
+  if (stored === undefined || (stored.replicas === 1 && settings.replicas !== 1))
+    return { ...settings, replicas: replicasFor(settings, 1), followsMachines: true };
+  const replicas = stored.replicas === 0 ? 0 : Math.max(stored.replicas, settings.minCopies);
+  return { ...settings, replicas, ...(follows && { followsMachines: true }) };
+}
+
+/** Writes that needed two machines still do, unless the options say otherwise, or the quorum was forced (F9). */
+function withMachinesMin(
+  { machinesMin: _, ...settings }: ClusterSettings,
+  stored: ClusterSettings | undefined,
+  { config, isForced }: { readonly config: CoordinationConfig; readonly isForced: boolean },
+): ClusterSettings {
+  const isKept = wantsTwoMachines(config) && !isForced;
+  return isKept && stored?.machinesMin !== undefined
+    ? { ...settings, machinesMin: stored.machinesMin }
+    : settings;
 }
 
 /** The old default of `--script-time-limit`, and the feature version that changed the default. */
@@ -311,8 +343,8 @@ function replicationOf({ replication }: CoordinationConfig): Replication {
 /** The cluster-wide settings among this server's options. */
 const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   partitions: config.partitions,
-  replicas: config.replicas === 'all' ? 0 : config.replicas,
-  minCopies: config.minCopies,
+  replicas: config.replicas === 'all' ? 0 : config.replicas || replicasFor(config, 1),
+  minCopies: Math.max(1, config.minCopies),
   tokens: config.tokens,
   replication: replicationOf(config),
   heartbeatMs: config.heartbeatMs,

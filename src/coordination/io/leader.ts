@@ -344,6 +344,7 @@ export class Leader {
       const registration = withoutDivergedVoter(message, this.#history);
       this.#leadership.registered(link, { registration, machine }, now());
       this.#sendElsewhere();
+      return this.#runner?.feed({ kind: 'message', link, message, source: machine });
     }
     this.#runner?.feed({ kind: 'message', link, message });
   }
@@ -492,6 +493,6 @@ export class Leader {
     this.#noteAbsent();
     this.#noteServers();
     for (const [link, message] of this.#leadership.registrations)
-      runner.feed({ kind: 'message', link, message });
+      runner.feed({ kind: 'message', link, message, source: this.#options.links().machineOf(link) });
   }
 }

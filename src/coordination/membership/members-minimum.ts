@@ -7,7 +7,8 @@
  * "Due" means that the minimum is wanted but not enforced yet, so writes continue with fewer members. The minimum also
  * starts as due when a cluster grows from one machine or is upgraded.
  */
-import type { ClusterSettings, Member } from '../../common/view.ts';
+import { copyCountOf } from '../../common/failure-domains.ts';
+import type { ClusterSettings, Member, View } from '../../common/view.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import { settingsOf, type State } from '../state.ts';
 
@@ -29,16 +30,21 @@ export function withMembersMin(settings: ClusterSettings, { wanted, isMet }: Sta
 
 export function enforceMembersMin(state: State): void {
   const { membersMinDue: wanted } = settingsOf(state);
-  // Count only registered slaves: a new leader at first assumes that every slave is alive, even those that are gone.
-  const isHere = ({ slave, store }: Member): boolean => state.sessions.get(slave)?.store === store;
-  if (wanted === undefined || isAnyShort(state, wanted, isHere)) return;
+  if (wanted === undefined || isAnyShort(state.view, wanted, (member) => isRegistered(state, member))) return;
   state.view = { ...state.view, settings: withMembersMin(settingsOf(state), { wanted, isMet: true }) };
   state.changes.push(headChangeOf(state));
 }
 
+/** Only registered slaves count: a new leader at first assumes that every slave is alive, even those that are gone. */
+export const isRegistered = ({ sessions }: State, { slave, store }: Member): boolean =>
+  sessions.get(slave)?.store === store;
+
 /** Whether any partition has fewer than `membersMin` members for which `counts` is true. */
-export const isAnyShort = (
-  { view }: State,
-  membersMin: number,
-  counts: (member: Member) => boolean,
-): boolean => view.configurations.some(({ members }) => members.filter(counts).length < membersMin);
+export const isAnyShort = (view: View, membersMin: number, counts: (member: Member) => boolean): boolean =>
+  view.configurations.some(
+    ({ members }) =>
+      copyCountOf(
+        view,
+        members.filter(counts).map(({ slave }) => slave),
+      ) < membersMin,
+  );

@@ -28,9 +28,12 @@ interface Unheard {
   refusedAt: Instant | undefined;
 }
 
+/** A registration, and the source address of its link if that is known. */
+export type HeardRegistration = Registration & { readonly source?: string | undefined };
+
 export interface Newcomers {
   /** Registrations that wait until the ports have been dialled, by link. They are removed when the link closes. */
-  readonly dialled: Map<number, Registration>;
+  readonly dialled: Map<number, HeardRegistration>;
   /** Slave processes that have registered but not sent a heartbeat yet. */
   readonly unheard: Map<SlaveId, Unheard>;
   /** Why each slave was last refused. The reason is reported once, however often the slave tries. */

@@ -17,6 +17,7 @@ import { loadAfter } from '../../common/dump-load.ts';
 import { type Partition, partition as partitionAt, type SlaveId } from '../../common/ids.ts';
 import { namedIn } from '../reconfiguration/holders.ts';
 import { unreachable } from '../../common/invariant.ts';
+import { copyCountOf } from '../../common/failure-domains.ts';
 import { replicasMinOf, type SlaveRecord } from '../../common/view.ts';
 import { forfeit } from '../reconfiguration/director.ts';
 import { endGrace, forgetGrace } from './grace.ts';
@@ -36,6 +37,7 @@ import {
   traitsOf,
   changeStage,
 } from '../state.ts';
+import { lowerRedundancy } from './redundancy.ts';
 import { orderTransfer } from './transfer.ts';
 import { finishUpgrade } from './upgrade.ts';
 import { noteRefusedLogin } from '../settings/users.ts';
@@ -156,12 +158,19 @@ function refusalToDrain(state: State, { id, stage }: SlaveRecord): Phrase | unde
     return phrase`${named(id)} may hold the last replica of ${partitionsPhrase(lost)}: bring back the other slaves that held them first`;
   const staying = [...state.view.slaves.values()].filter(
     (other) => other.id !== id && other.stage !== 'dead' && other.stage !== 'draining',
-  ).length;
-  if (staying === 0)
+  );
+  if (staying.length === 0)
     return phrase`${named(id)} is the only slave left: there is no other to move its data to`;
   const minCopies = replicasMinOf(settingsOf(state), state.replicasToWrite);
-  if (staying < minCopies)
-    return phrase`--min-replicas ${minCopies} needs ${minCopies} slaves for every write, and without ${named(id)} only ${staying} would be left`;
+  if (staying.length < minCopies)
+    return phrase`--min-replicas ${minCopies} needs ${minCopies} slaves for every write, and without ${named(id)} only ${staying.length} would be left`;
+  if (
+    copyCountOf(
+      state.view,
+      staying.map((other) => other.id),
+    ) < minCopies
+  )
+    return phrase`every write needs two machines, and without ${named(id)} only one would be left`;
   return undefined;
 }
 
@@ -180,6 +189,7 @@ const heldBy = ({ view }: State, id: SlaveId): number =>
  */
 export function partIfEmpty(state: State, { id }: SlaveRecord): void {
   if (state.parting.has(id) || holdersNow(state).has(id)) return;
+  lowerRedundancy(state, id);
   part(state, id, () => {
     sendTo(state, id, { kind: 'drained' });
     note(state, 'drained', phrase`${named(id)} is drained and has left`, { slave: id });

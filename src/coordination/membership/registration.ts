@@ -40,7 +40,8 @@ import { type RegistrationRefusal, refusalOfIdentity } from './identities.ts';
 import { next } from './stages.ts';
 import { endGraces, noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
-import { expectBeat, isMute, isNews, isUnreached } from './newcomers.ts';
+import { machineNameOf, originOf } from './machine-names.ts';
+import { expectBeat, type HeardRegistration, isMute, isNews, isUnreached } from './newcomers.ts';
 import { transferLeadership } from './operator.ts';
 import { tellSettings } from '../settings/shared-record.ts';
 import { strangenessOf } from './versions.ts';
@@ -67,7 +68,7 @@ import { named, phrase, variants } from '../../common/text/phrase.ts';
 /** After the first slave has registered, wait at most this many failure timeouts for others. */
 const GATHERING_TIMEOUTS_MAX = 5;
 
-export function onRegister(state: State, link: LinkId, message: Registration): void {
+export function onRegister(state: State, link: LinkId, message: HeardRegistration): void {
   const isAhead = message.clusterId === state.view.clusterId && message.epoch > state.lastNumber;
   // Check for a diverged history first, since its higher epochs do not prove that our metadata log is outdated.
   const ofHistory = refusalOfLostEpoch(state, message) ?? refusalOfHistory(state, message, isAhead);
@@ -83,7 +84,7 @@ export function onRegister(state: State, link: LinkId, message: Registration): v
   accept(state, link, message);
 }
 
-function accept(state: State, link: LinkId, message: Registration): void {
+function accept(state: State, link: LinkId, message: HeardRegistration): void {
   const refusal = refusalOf(state, message);
   if (refusal !== undefined) return refuse(state, link, message, refusal);
   // The slave had handed everything over and was removed, but has not been told yet.
@@ -171,7 +172,7 @@ const isOldCopy = (state: State, { adopted }: Registration): boolean =>
   adopted.some(({ partition }) => configurationAt(state, partition).epoch === 0);
 
 /** Has the slave's ports dialled, once per link, even if it registers again meanwhile. */
-function dial(state: State, link: LinkId, message: Registration): void {
+function dial(state: State, link: LinkId, message: HeardRegistration): void {
   const { dialled } = state.newcomers;
   const others = [...state.view.slaves.values()].filter(
     ({ id, stage }) => id !== message.slave && stage !== 'dead',
@@ -197,7 +198,7 @@ export function onDialled(state: State, { link, trouble }: Input & { kind: 'dial
   else refuse(state, link, message, refusal);
 }
 
-function admit(state: State, link: LinkId, message: Registration): void {
+function admit(state: State, link: LinkId, message: HeardRegistration): void {
   const record = recordOf(state, message);
   const before = state.view.slaves.get(message.slave);
   const isStart = before?.boot.nonce !== message.boot.nonce;
@@ -333,7 +334,7 @@ function refusalOfAnother({ view }: State): RegistrationRefusal | undefined {
   };
 }
 
-function recordOf(state: State, message: Registration): SlaveRecord {
+function recordOf(state: State, message: HeardRegistration): SlaveRecord {
   const { slave: id, boot, host, port, peerPort, readPort, pid, zone, durability } = message;
   const known = state.view.slaves.get(id);
   const isReconnection = known?.boot.nonce === boot.nonce && known.stage !== 'dead';
@@ -353,6 +354,7 @@ function recordOf(state: State, message: Registration): SlaveRecord {
     readPort,
     pid,
     zone,
+    ...machineNameOf(state, message),
     durability,
     ...(traitsOf(state).isServedAnywhere && { arrival: isReconnection ? known.arrival : nextArrival(state) }),
     stage: stage === 'gone' ? 'joining' : stage,
@@ -374,7 +376,7 @@ const sicknessIn = (known: SlaveRecord | undefined, { store }: Registration): Pi
 const nextArrival = ({ view }: State): number =>
   1 + Math.max(0, ...[...view.slaves.values()].map(({ arrival = 0 }) => arrival));
 
-function open(state: State, link: LinkId, message: Registration, isStart: boolean): void {
+function open(state: State, link: LinkId, message: HeardRegistration, isStart: boolean): void {
   const { slave, store, boot, program } = message;
   const before = state.sessions.get(slave);
   if (before?.link !== undefined && before.link !== link) {
@@ -386,6 +388,7 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
     slave,
     store: store as StoreId, // Validated by the codec.
     nonce: boot.nonce,
+    origin: originOf(message),
     program,
     claims: [...message.adopted, ...(message.former ?? [])],
     keepsAll: message.durability === 'fsync' && message.isSalvaged !== true,

@@ -11,7 +11,8 @@
  * machine has a replica, any majority of the machines includes a member, even if all are told to stop at once.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
-import type { Configuration, SlaveRecord } from '../../common/view.ts';
+import { copyCountOf } from '../../common/failure-domains.ts';
+import { type Configuration, membersMinOf, type SlaveRecord } from '../../common/view.ts';
 import { slaveChange } from '../journal.ts';
 import type { Placement } from '../placement/placement.ts';
 import { dropGrow } from '../reconfiguration/director.ts';
@@ -71,11 +72,15 @@ function sparesFor(
   staying: readonly SlaveId[],
   preferred: readonly SlaveId[],
 ): readonly SlaveId[] {
-  const lacking = (settingsOf(state).membersMin ?? 0) - staying.length;
+  const { view } = state;
+  const needed = membersMinOf(view.settings);
+  const copies = copyCountOf(view, staying);
+  if (needed === 1 || copies >= needed) return [];
   const unable = unableToLearn(state);
   return [...new Set([...preferred, ...state.sessions.keys()])]
     .filter((slave) => !staying.includes(slave) && !state.stopping.has(slave) && !unable.has(slave))
-    .slice(0, Math.max(0, lacking));
+    .filter((slave) => copyCountOf(view, [...staying, slave]) > copies)
+    .slice(0, needed - copies);
 }
 
 function membersMin(state: State): number {

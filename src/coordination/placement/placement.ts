@@ -14,27 +14,26 @@
  * With one token for each slave there is no limit. This is the textbook ring: a slave's replicas are of what its
  * predecessor owns, and when a slave dies, its successor takes over the whole arc.
  *
- * Slaves in one zone may fail together, so a partition's replicas are spread over as many zones as possible, and evenly
- * if there are more replicas than zones. The owner is chosen by the ring alone. Each slave without a zone counts as a
- * zone of its own. (If such slaves shared a default zone, the first slave with a named zone would have to hold a
- * replica of everything.) Where zone separation conflicts with the load limit, zones win: an uneven cluster is slower,
- * but loses no key when a zone fails. See `zoned-replicas.ts`.
+ * Slaves on one machine or in one zone may fail together, so a partition's replicas are spread over as many machines
+ * and zones as possible, and evenly if there are more replicas than those. The owner is chosen by the ring alone. Where
+ * this conflicts with the load limit, separation wins: an uneven cluster is slower, but loses no key when a machine or
+ * a zone fails. See `zoned-replicas.ts`.
  *
- * This is a pure function of ring, settings and zones, so the same ring always gives the same placement.
+ * This is a pure function of ring, settings and locations, so the same ring always gives the same placement.
  *
  * Invariants
  *   1. Every partition has min(replicas, slaves) members, all different; with replicas 0, all slaves.
  *   2. With two tokens or more no slave owns more than `ownMax`.
  *   3. Followers are limited in the same way, but a replica on a full slave is better than none.
- *   4. The members of a partition lie in as many zones as possible: min(members, zones).
- *   5. If no two slaves share a zone, the placement is the same as without zones.
+ *   4. The members of a partition lie on as many machines as possible, and within that in as many zones.
+ *   5. If all slaves are together, or all are apart, the placement is the same as without locations.
  */
 import { hash32 } from '../../common/util/hash.ts';
 import { SLOTS, type SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type Circle, circleOf, type Load } from './circle.ts';
 import { POINTS, type Ring, slavesOf } from './ring.ts';
-import { replicasAcross, type Zones, zonesOf } from './zoned-replicas.ts';
+import { areUneven, type Domains, domainsOf, type Locations, replicasAcross } from './zoned-replicas.ts';
 
 /** The settings of the cluster on which the placement depends. */
 export interface PlacementSettings {
@@ -62,7 +61,7 @@ export const pointOf = (partition: number, partitions: number): number =>
 export function placementOf(
   ring: Ring,
   settings: PlacementSettings,
-  zoneOf: ReadonlyMap<SlaveId, string> = new Map(),
+  locations: Locations = new Map(),
 ): Placement {
   const { partitions, replicas } = settings;
   invariant(
@@ -77,15 +76,16 @@ export function placementOf(
   if (slaves.length === 0) return Array.from({ length: partitions }, () => []);
 
   const wanted = replicas === 0 ? slaves.length : Math.min(replicas, slaves.length);
+  const all = domainsOf(slaves, locations);
   // If every slave holds everything, there is nothing to choose.
-  const zones = wanted < slaves.length ? zonesOf(slaves, zoneOf) : undefined;
+  const domains = wanted < slaves.length && areUneven(all) ? all : undefined;
   const circle = circleOf(ring, slaves);
   const starts = startsOf(circle, partitions);
   const load = loadOf(slaves.length, wanted, settings);
 
   const placement: SlaveId[][] = Array.from({ length: partitions }, () => []);
   for (const partition of shuffled(partitions)) {
-    const members = place(circle, load, { start: starts[partition] ?? 0, wanted, zones });
+    const members = place(circle, load, { start: starts[partition] ?? 0, wanted, domains });
     placement[partition] = members.map((index) => slaves[index] as SlaveId); // A valid index into `slaves`.
   }
   return placement;
@@ -95,8 +95,8 @@ interface Want {
   /** The virtual node at which to begin. */
   readonly start: number;
   readonly wanted: number;
-  /** Undefined if no two slaves share a zone. */
-  readonly zones: Zones | undefined;
+  /** Undefined if machines and zones make no difference. */
+  readonly domains: Domains | undefined;
 }
 
 /**
@@ -141,9 +141,9 @@ function place(circle: Circle, load: Load, want: Want): readonly number[] {
 
   const from = { ...want, start: vnode };
   const replicas =
-    want.zones === undefined
+    want.domains === undefined
       ? replicasAfter(circle, load, from)
-      : replicasAcross(circle, load, { ...from, zones: want.zones });
+      : replicasAcross(circle, load, { ...from, domains: want.domains });
   for (const slave of replicas) load.followed[slave] = (load.followed[slave] ?? 0) + 1;
   return [owner, ...replicas];
 }

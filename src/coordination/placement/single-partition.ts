@@ -5,17 +5,18 @@
  *     members ─► the previous placement ─► the ring's choice ─► the rest        (live slaves first in each group)
  *
  * Invariants
- *   1. The result has as many slaves as the ring's placement, and covers as many zones.
+ *   1. The result has as many slaves as the ring's placement, and covers as many machines and zones.
  *   2. The owner stays the owner while it is alive and among the slaves.
- *   3. A live member loses its place only to a slave of a zone with fewer members, or if there are too many members.
+ *   3. A live member loses its place only to a slave of a machine or zone with fewer, or if there are too many.
  */
 import type { SlaveId } from '../../common/ids.ts';
+import { chooseApart, domainsOf, type Locations } from './zoned-replicas.ts';
 
 export interface SinglePartition {
   /** The slaves that may hold a replica, including dead slaves that are still within their grace period to rejoin. */
   readonly slaves: readonly SlaveId[];
   readonly dead: ReadonlySet<SlaveId>;
-  readonly zones: ReadonlyMap<SlaveId, string>;
+  readonly locations: Locations;
   /** The present members, the owner first. */
   readonly members: readonly SlaveId[];
   /** The slaves of the previous placement, including learners, and members that are expected back. */
@@ -26,23 +27,16 @@ export interface SinglePartition {
 
 /** Which slaves should hold the partition, the owner first. */
 export function singlePlacementOf(partition: SinglePartition): readonly SlaveId[] {
-  const { slaves, dead, zones, members, placed, ring } = partition;
+  const { slaves, dead, locations, members, placed, ring } = partition;
   const liveFirst = (group: readonly SlaveId[]): readonly SlaveId[] =>
     [...group].sort((a, b) => Number(dead.has(a)) - Number(dead.has(b)));
   const ranked = new Set([members, placed, [...ring, ...slaves]].flatMap(liveFirst));
   const eligible = [...ranked].filter((slave) => slaves.includes(slave));
-  const chosen = acrossZones(eligible, zones).slice(0, ring.length);
-  return eligible.filter((slave) => chosen.includes(slave));
-}
-
-/** The first slave of each zone, then the second of each, and so on. A slave without a zone is a zone of its own. */
-function acrossZones(slaves: readonly SlaveId[], zones: SinglePartition['zones']): readonly SlaveId[] {
-  const counts = new Map<string, number>();
-  const rounds = slaves.map((slave) => {
-    const zone = zones.get(slave);
-    const round = zone === undefined ? 0 : (counts.get(zone) ?? 0);
-    if (zone !== undefined) counts.set(zone, round + 1);
-    return { slave, round };
-  });
-  return rounds.sort((a, b) => a.round - b.round).map(({ slave }) => slave);
+  const indices = [...eligible.keys()];
+  const chosen = chooseApart(
+    domainsOf(eligible, locations),
+    { first: 0, wanted: ring.length },
+    (isFarthest) => indices.findIndex(isFarthest),
+  );
+  return eligible.filter((_, index) => chosen.includes(index));
 }

@@ -1,104 +1,88 @@
 /**
- * Chooses the slaves for a partition's replicas if some slaves share an availability zone. In this example, a1 is the
- * first slave of zone a, and the slaves are in their order on the hash ring:
+ * Chooses the slaves for a partition's replicas if some slaves share a machine or a zone. In this example, a1 is the
+ * first slave of machine a, and the slaves are in their order on the hash ring:
  *
- *     owner in a │ walk on:  a1  a2  b1  a3  c1  b2 …      two replicas: b1, c1
- *                │                   └───────┴── the first of each zone that holds nothing yet
+ *     owner on a │ walk on:  a1  a2  b1  a3  c1  b2 …      two replicas: b1, c1
+ *                │                   └───────┴── the first of each machine that holds nothing yet
  *
- * Replicas are chosen in rounds: a zone gets a second member only when every zone has one, and so on. Each round walks
- * the ring, and picks the next slave below its load limit from each eligible zone. If a zone has only full slaves, the
- * least loaded is picked, with ties broken by ring order. Loads are rounded to quarters of the limit for this: finer
- * steps would balance better, but a join would move more data.
+ * Each replica goes to a machine with the fewest members so far, and among those to a zone with the fewest. Of such
+ * slaves, the next one on the ring that is below its load limit is picked. If all are full, the least loaded is picked,
+ * with ties broken by ring order. Loads are rounded to quarters of the limit for this: finer steps would balance
+ * better, but a join would move more data.
  */
+import type { Location } from '../../common/failure-domains.ts';
 import type { SlaveId } from '../../common/ids.ts';
-import type { SlaveRecord } from '../../common/view.ts';
 import type { Circle, Load } from './circle.ts';
 
-/** Slaves and zones as indices. */
-export interface Zones {
-  /** The zone of each slave. */
+export type Locations = ReadonlyMap<SlaveId, Location>;
+
+/** The machine and the zone of each slave, all as indices. */
+export interface Domains {
+  readonly machineOf: Int32Array;
   readonly zoneOf: Int32Array;
-  /** The number of slaves in each zone. */
-  readonly sizes: Int32Array;
 }
 
-/** Each slave's zone name. Slaves without a zone are omitted. */
-export const zoneNames = (slaves: Iterable<SlaveRecord>): ReadonlyMap<SlaveId, string> =>
-  new Map([...slaves].flatMap(({ id, zone }) => (zone === undefined ? [] : [[id, zone] as const])));
-
-/** Numbers the slaves' zones. Returns undefined if no two slaves share a zone. */
-export function zonesOf(slaves: readonly SlaveId[], names: ReadonlyMap<SlaveId, string>): Zones | undefined {
-  const indices = new Map<string, number>();
-  const zoneOf = Int32Array.from(slaves, (slave) => {
-    const name = names.get(slave);
-    // A slave without a zone gets a zone of its own. The leading space avoids a clash with real zone names.
-    const own = name ?? ` ${slave}`;
-    const index = indices.get(own) ?? indices.size;
-    indices.set(own, index);
-    return index;
-  });
-  if (indices.size === slaves.length) return undefined;
-  const sizes = new Int32Array(indices.size);
-  for (const zone of zoneOf) sizes[zone] = (sizes[zone] ?? 0) + 1;
-  return { zoneOf, sizes };
+/** Numbers the slaves' machines and zones. A slave without a location shares neither. */
+export function domainsOf(slaves: readonly SlaveId[], locations: Locations): Domains {
+  const indicesOf = (level: keyof Location): Int32Array => {
+    const names = slaves.map((slave) => locations.get(slave)?.[level]);
+    return Int32Array.from(names, (name, index) => (name === undefined ? index : names.indexOf(name)));
+  };
+  return { machineOf: indicesOf('machine'), zoneOf: indicesOf('zone') };
 }
 
-/** The members of a partition so far, and how many of them are in each zone. */
-interface Choice {
-  readonly members: number[];
-  readonly byZone: Int32Array;
-  readonly wanted: number;
+/** Whether the choice of slaves matters. It does not if all are together, or if all are apart. */
+export const areUneven = ({ machineOf, zoneOf }: Domains): boolean =>
+  [machineOf, zoneOf].some((domains) => ![1, domains.length].includes(new Set(domains).size));
+
+/**
+ * Chooses `wanted` slaves that are as far apart as possible, beginning with slave `first`. `pick` decides among the
+ * slaves that are equally far from those chosen so far.
+ */
+export function chooseApart(
+  { machineOf, zoneOf }: Domains,
+  { first, wanted }: { readonly first: number; readonly wanted: number },
+  pick: (isFarthest: (slave: number) => boolean) => number,
+): readonly number[] {
+  const members = [first];
+  // One member on a slave's machine outweighs all members in its zone.
+  const closeness = new Float64Array(machineOf.length);
+  for (let last = first; members.length < wanted; members.push(last)) {
+    closeness[last] = Infinity;
+    let least = Infinity;
+    for (let slave = 0; slave < closeness.length; slave += 1) {
+      const shared =
+        (machineOf[slave] === machineOf[last] ? wanted : 0) + (zoneOf[slave] === zoneOf[last] ? 1 : 0);
+      least = Math.min(least, (closeness[slave] = (closeness[slave] ?? 0) + shared));
+    }
+    last = pick((slave) => closeness[slave] === least);
+  }
+  return members;
 }
 
 export function replicasAcross(
   circle: Circle,
   load: Load,
-  { start, wanted, zones }: { readonly start: number; readonly wanted: number; readonly zones: Zones },
+  { start, wanted, domains }: { readonly start: number; readonly wanted: number; readonly domains: Domains },
 ): readonly number[] {
-  const choice: Choice = { members: [], byZone: new Int32Array(zones.sizes.length), wanted };
-  choose(choice, zones, circle.vnodeSlaves[start] ?? 0);
-  for (let round = 0; choice.members.length < wanted; round += 1) {
-    const at = { choice, zones, start, round };
-    chooseCrowded(load, at, walkRound(circle, load, at));
+  const first = circle.vnodeSlaves[start] ?? 0;
+  return chooseApart(domains, { first, wanted }, (isFarthest) =>
+    leastLoaded(slavesAfter(circle, load, start), load, isFarthest),
+  ).slice(1);
+}
+
+/** The first eligible slave that is below its load limit, or else the least loaded. */
+function leastLoaded(slaves: Iterable<number>, load: Load, isEligible: (slave: number) => boolean): number {
+  const quarter = Math.max(1, load.replicasMax / 4);
+  let best = { slave: 0, quarters: Infinity };
+  for (const slave of slaves) {
+    if (!isEligible(slave)) continue;
+    const followed = load.followed[slave] ?? 0;
+    if (followed < load.replicasMax) return slave;
+    const quarters = Math.floor(followed / quarter);
+    if (quarters < best.quarters) best = { slave, quarters };
   }
-  return choice.members.slice(1);
-}
-
-interface Round {
-  readonly choice: Choice;
-  readonly zones: Zones;
-  readonly start: number;
-  /** Only zones with exactly this many members may get another in this round. */
-  readonly round: number;
-}
-
-function choose({ members, byZone }: Choice, { zoneOf }: Zones, slave: number): void {
-  members.push(slave);
-  const zone = zoneOf[slave] ?? 0;
-  byZone[zone] = (byZone[zone] ?? 0) + 1;
-}
-
-const isDue = ({ choice, round }: Round, zone: number): boolean => choice.byZone[zone] === round;
-
-/**
- * Picks the next slave with spare capacity from each zone that is due in this round. If some zone has no such slave,
- * returns the full slaves that were skipped.
- */
-function walkRound(circle: Circle, load: Load, at: Round): readonly number[] {
-  const { choice, zones, round } = at;
-  const crowded: number[] = [];
-  let due = zones.sizes.reduce((count, size, zone) => count + Number(size > round && isDue(at, zone)), 0);
-  for (const slave of slavesAfter(circle, load, at.start)) {
-    if (!isDue(at, zones.zoneOf[slave] ?? 0) || choice.members.includes(slave)) continue;
-    if ((load.followed[slave] ?? 0) >= load.replicasMax) {
-      crowded.push(slave);
-      continue;
-    }
-    choose(choice, zones, slave);
-    due -= 1;
-    if (due === 0 || choice.members.length === choice.wanted) return [];
-  }
-  return crowded;
+  return best.slave;
 }
 
 /** Every slave once, in the order of the walk from this virtual node. */
@@ -110,16 +94,5 @@ function* slavesAfter({ vnodeSlaves, slaves }: Circle, load: Load, start: number
     load.met[slave] = mark;
     met += 1;
     yield slave;
-  }
-}
-
-function chooseCrowded(load: Load, at: Round, crowded: readonly number[]): void {
-  const { choice, zones } = at;
-  const quarter = Math.max(1, load.replicasMax / 4);
-  const crowd = (slave: number): number => Math.floor((load.followed[slave] ?? 0) / quarter);
-  // The sort is stable, so equal slaves stay in the order of the walk.
-  for (const slave of [...crowded].sort((a, b) => crowd(a) - crowd(b))) {
-    if (choice.members.length === choice.wanted) return;
-    if (isDue(at, zones.zoneOf[slave] ?? 0)) choose(choice, zones, slave);
   }
 }

@@ -7,7 +7,15 @@
  */
 import { type Hold, HOLDS_MAX } from '../../common/message/holds.ts';
 import { after } from '../../common/time.ts';
-import { type Configuration, hasMember, type Member, sameMember, isSymmetric } from '../../common/view.ts';
+import { copyCountOf } from '../../common/failure-domains.ts';
+import {
+  type Configuration,
+  hasMember,
+  type Member,
+  membersMinOf,
+  sameMember,
+  isSymmetric,
+} from '../../common/view.ts';
 import { type FenceRound, isAlive, isAvailable, settingsOf, type State } from '../state.ts';
 import { unableToLearn } from './learners.ts';
 
@@ -60,12 +68,15 @@ const removedBy = (
 /** Whether the partition would have too few members to accept writes, and no spare slave could be added (F9). */
 export function isTooFew(state: State, round: FenceRound, result: Configuration): boolean {
   const { intention, replies } = round;
-  if (result.members.length >= (settingsOf(state).membersMin ?? 1)) return false;
+  const left = result.members.map(({ slave }) => slave);
+  const copies = copyCountOf(state.view, left);
+  if (copies >= membersMinOf(settingsOf(state))) return false;
   const unable = unableToLearn(state);
   const isSpare = ({ slave, store }: Member): boolean =>
     isAvailable(state, slave) &&
     !unable.has(slave) &&
     !hasMember(result, { slave, store }) &&
+    copyCountOf(state.view, [...left, slave]) > copies &&
     (replies.has(slave) || !intention.ask.some((member) => sameMember(member, { slave, store })));
   return removedBy(state, round, result).length > 0 && ![...state.sessions.values()].some(isSpare);
 }

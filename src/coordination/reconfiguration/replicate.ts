@@ -12,6 +12,7 @@
  *
  * Replacing a lost owner has priority over restoring missing replicas, which has priority over rebalancing.
  */
+import { copyCountOf } from '../../common/failure-domains.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { traits } from '../../common/replication.ts';
 import { type Configuration, type Member, sameMember } from '../../common/view.ts';
@@ -78,7 +79,12 @@ function excluded(situation: Situation, partition: Partition, live: readonly Mem
   const gone = new Set(slaves.filter((slave) => unfit?.has(slave)));
   const { view, avoided, replicasToWrite } = situation;
   const sound =
-    avoided.size === 0 ? 0 : slaves.filter((slave) => !gone.has(slave) && !avoided.has(slave)).length;
+    avoided.size === 0
+      ? 0
+      : copyCountOf(
+          view,
+          slaves.filter((slave) => !gone.has(slave) && !avoided.has(slave)),
+        );
   // A member that is merely slow stays until enough others have the partition (U4).
   for (const slave of sound === 0 ? [] : slaves.filter((one) => avoided.has(one)))
     if (sound >= soundMinOf(view, replicasToWrite) || isBlocking(view.slaves.get(slave)?.sick))

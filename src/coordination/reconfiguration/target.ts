@@ -12,7 +12,8 @@
  * the ring incrementally, and a slave that only becomes suspect causes no new placement.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
-import { isFounded } from '../../common/view.ts';
+import { locationsIn } from '../../common/failure-domains.ts';
+import { isFounded, membersMinOf } from '../../common/view.ts';
 import { bent, endGraces, isAwaitedBack, nextEnd } from '../membership/grace.ts';
 import { isOnTrial } from '../membership/newcomers.ts';
 import { withoutStopping } from '../membership/stepping-down.ts';
@@ -20,7 +21,6 @@ import { transferDeadlineOf, withTransfer } from '../membership/transfer.ts';
 import { type Placement, placementOf } from '../placement/placement.ts';
 import { updatedRing } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
-import { zoneNames } from '../placement/zoned-replicas.ts';
 import { configurationAt, isAlive, type RingLayout, settingsOf, type State } from '../state.ts';
 import { avoidedIn, soundFirst } from '../health/avoidance.ts';
 import { isAnyShort } from '../membership/members-minimum.ts';
@@ -52,11 +52,11 @@ export function retarget(state: State): void {
  * slaves are then replaced at once (F9).
  */
 function giveUpDead(state: State): void {
-  const { membersMin } = settingsOf(state);
+  const membersMin = membersMinOf(settingsOf(state));
   if (
-    membersMin !== undefined &&
+    membersMin > 1 &&
     state.now >= state.planFrom &&
-    isAnyShort(state, membersMin, (member) => isAwaited(state, member))
+    isAnyShort(state.view, membersMin, (member) => isAwaited(state, member))
   )
     endGraces(state.grace);
 }
@@ -76,15 +76,18 @@ function aimAt(state: State, slaves: readonly SlaveId[]): void {
   const settings = settingsOf(state);
   const { layout } = state;
   const ring = updatedRing(layout.ring, new Set(slaves), settings.tokens);
-  const zones = zoneNames(state.view.slaves.values());
-  const isSame = ring === layout.ring && areSame(zones, layout.zones);
+  const locations = locationsIn(state.view);
+  const isSame = ring === layout.ring && areSame(locations, layout.locations);
   if (isSame && state.placement.length > 0) return;
-  state.layout = { ring, zones };
-  state.placement = placementOf(ring, settings, zones);
+  state.layout = { ring, locations };
+  state.placement = placementOf(ring, settings, locations);
 }
 
-const areSame = (a: RingLayout['zones'], b: RingLayout['zones']): boolean =>
-  a.size === b.size && [...a].every(([slave, zone]) => b.get(slave) === zone);
+const areSame = (a: RingLayout['locations'], b: RingLayout['locations']): boolean =>
+  a.size === b.size &&
+  [...a].every(
+    ([slave, { machine, zone }]) => b.get(slave)?.machine === machine && b.get(slave)?.zone === zone,
+  );
 
 const ONLY = 0 as Partition; // Every cluster has partition 0.
 
@@ -101,7 +104,7 @@ function placeSingle(state: State, slaves: readonly SlaveId[]): Placement {
     members: inOrderOfSuccession(state, members),
     placed,
     ring,
-    zones: layout.zones,
+    locations: layout.locations,
   });
   state.placed = [...new Set([...wanted, ...placed.filter((slave) => dead.has(slave))])];
   return [wanted];

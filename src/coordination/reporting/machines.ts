@@ -2,8 +2,9 @@
  * Groups coordination servers and slaves into machines: sets of processes that fail together.
  *
  *     piazza-server         each process is one machine, even if several share a host
- *     separate programs     grouped by source address, together with a piazza-server at that address
+ *     separate programs     slaves by their machine (`failure-domains.ts`), each server with a slave at its source address
  */
+import { machineOf } from '../../common/failure-domains.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { List } from '../../common/journal/votes.ts';
 import type { MachineStatus, ServerStatus } from '../../common/message/admin.ts';
@@ -12,7 +13,7 @@ import type { View } from '../../common/view.ts';
 
 /** What a coordination server knows about one process: itself, another coordination server, or a slave. */
 export interface Contact {
-  /** Identifies the machine: all programs at one address have the same value. */
+  /** The source address: all programs at one address have the same value. */
   readonly host: string;
   /** The process's id as a voter (replica) of the metadata log, whether or not it currently has a vote. */
   readonly voter: StoreId | undefined;
@@ -46,7 +47,22 @@ export interface Machine {
 /** Sorts s2 before s10. */
 export const compareNames = new Intl.Collator('en', { numeric: true }).compare;
 
-export function machinesOf(view: View, { servers, slaves }: Contacts): readonly Machine[] {
+/** Replaces the source addresses by the names of the slaves' machines. */
+function byMachine(view: View, { servers, slaves }: Contacts): Pick<Contacts, 'servers' | 'slaves'> {
+  const names = new Map<string, string>();
+  const named = [...slaves].map(([slave, contact]) => {
+    const host = machineOf(view.slaves.get(slave) ?? contact);
+    names.set(contact.host, host);
+    return [slave, { ...contact, host }] as const;
+  });
+  return {
+    servers: servers.map((server) => ({ ...server, host: names.get(server.host) ?? server.host })),
+    slaves: new Map(named),
+  };
+}
+
+export function machinesOf(view: View, contacts: Contacts): readonly Machine[] {
+  const { servers, slaves } = byMachine(view, contacts);
   const machines: Machine[] = [];
   const byHost = new Map<string, Machine>();
   const add = (host: string, machine: Machine): Machine => {

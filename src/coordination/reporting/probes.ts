@@ -10,6 +10,7 @@
  * have responded.
  */
 import { isLoading } from '../../common/dump-load.ts';
+import { copyCountOf } from '../../common/failure-domains.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { isBlocking } from '../../common/message/health.ts';
 import { counted } from '../../common/text/amounts.ts';
@@ -302,13 +303,16 @@ function lackOfSlaves(state: State, { slaves }: FailureDomain): Phrase | undefin
   const left = [...state.view.slaves.keys()].filter(
     (slave) => isAlive(state, slave) && !slaves.includes(slave),
   );
-  return left.length < replicasMinOf(settingsOf(state), state.replicasToWrite)
+  return copyCountOf(state.view, left) < replicasMinOf(settingsOf(state), state.replicasToWrite)
     ? 'too few slaves would be left for --min-replicas'
     : undefined;
 }
 
 function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain): Phrase | undefined {
-  const others = servers.filter((server) => server.isHeard && !lost.servers.includes(server));
+  const others = servers.filter(
+    ({ isHeard, address, voter }) =>
+      isHeard && !lost.servers.some((one) => one.address === address && one.voter === voter),
+  );
   if (others.length === 0) return 'no coordination server would be left';
   const left = [...slaves].flatMap(([slave, contact]) => (lost.slaves.includes(slave) ? [] : [contact]));
   const voters = votersAmong([...others, ...left].filter(({ isHeard, isUpToDate }) => isHeard && isUpToDate));

@@ -4,6 +4,7 @@
  * Everything here is computed on request, and nothing is kept. `healthy` is strict: every partition is served by its
  * owner, and held by exactly the slaves that the target placement names.
  */
+import { copyCountOf } from '../../common/failure-domains.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type {
   ClusterState,
@@ -177,7 +178,13 @@ function lossyLinksOf({ sicknesses, view }: State): Pick<Status, 'lossyLinks'> {
 function withoutWritesOf({ view, closed, replicasToWrite }: State): Pick<Status, 'withoutWrites'> {
   const needed = replicasMinOf(view.settings, replicasToWrite);
   const { length } = view.configurations.filter(
-    ({ members }, index) => members.length > 0 && members.length < needed && !closed.has(partitionAt(index)),
+    ({ members }, index) =>
+      members.length > 0 &&
+      copyCountOf(
+        view,
+        members.map(({ slave }) => slave),
+      ) < needed &&
+      !closed.has(partitionAt(index)),
   );
   return length === 0 ? {} : { withoutWrites: length };
 }

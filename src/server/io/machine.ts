@@ -9,6 +9,7 @@
 
 import { join } from 'node:path';
 
+import { stopMsOf } from '../../common/config/slave-settings.ts';
 import { dialHost } from '../../common/address.ts';
 import { isLoadingAt } from '../../common/dump-load.ts';
 import type { Findings } from '../../common/config/relations.ts';
@@ -121,7 +122,7 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
       stopping.abort();
       service.stopping();
       saves.saver.stop();
-      await stopMachine({ coordination, slave, boundMs: config.drainTimeoutMs, log, saves }, why);
+      await stopMachine({ coordination, slave, boundMs: stopMsOf(config), log, saves }, why);
       await noteStop(home, log);
     },
   };

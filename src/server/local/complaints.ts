@@ -43,7 +43,7 @@ const clashesOf = ({ config, redis }: Setup, hasFile: boolean): Record<string, R
     '--partitions or --cluster-enabled': config.partitions > 1,
   },
   'writes must go on when any one machine dies': {
-    '--replicas other than 3': ![0, 3].includes(config.replicas),
+    '--replicas other than 3': config.replicas !== 0 && config.replicas !== 3,
     '--min-replicas above 2': config.minCopies > 2,
     '--replication two-phase': config.replication === 'two-phase',
   },

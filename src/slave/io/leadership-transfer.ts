@@ -1,52 +1,68 @@
 /**
- * Graceful shutdown: a slave that is to stop asks to be drained, and waits for that for a limited time.
+ * Graceful shutdown: a slave that is to stop asks the others to take over, and waits for that for a limited time. It
+ * steps down and keeps its data (protocol F8), or is drained if it has `--drain-timeout`.
  *
- *     stop ─► ask ─► drained ─► end         no replica needs rebuilding
+ *     stop ─► ask ─► stepped down, or drained ─► end
  *                └─► refused, timed out, or no server reachable ─► end; the cluster recovers as after a crash
  *
  * Clients are served meanwhile, and the coordination leader may change. This file only waits, and decides nothing.
  */
+import { stopMsOf } from '../../common/config/slave-settings.ts';
 import type { Log } from '../../common/io/log.ts';
 
 export interface LeadershipTransferOptions {
-  /** The longest time to wait for the drain. With 0, no drain is requested. */
-  readonly boundMs: number;
-  readonly ask: () => void;
+  /** The longest time to wait for a drain. With 0, nothing is requested. If undefined, the slave steps down instead. */
+  readonly drainTimeoutMs: number | undefined;
+  readonly ask: (kind: 'leave' | 'step-down') => void;
   /** Whether there is a coordination server to ask. */
   readonly mayAsk: () => boolean;
   readonly log: Log;
 }
 
 export class LeadershipTransfer {
+  /** Whether the slave has stepped down, or is drained. */
+  isComplete = false;
   readonly #options: LeadershipTransferOptions;
+  readonly #name: string;
   #isDrained = false;
   #settle: (() => void) | undefined;
 
   constructor(options: LeadershipTransferOptions) {
     this.#options = options;
+    this.#name = options.drainTimeoutMs === undefined ? 'leadership transfer' : 'drain';
   }
 
-  /** Requests the drain and waits for it. Returns whether all data was handed over. */
+  /** Makes the request and waits for it. Returns whether all data was handed over. */
   async finish(): Promise<boolean> {
-    const { boundMs, ask, mayAsk, log } = this.#options;
-    if (this.#isDrained || boundMs === 0 || !mayAsk()) return this.#isDrained;
-    log.info(`draining before stopping: moving all data to other slaves, for at most ${boundMs} ms`);
+    const { drainTimeoutMs, ask, mayAsk, log } = this.#options;
+    const boundMs = stopMsOf(this.#options);
+    if (this.isComplete || boundMs === 0 || !mayAsk()) return this.#isDrained;
+    if (drainTimeoutMs !== undefined)
+      log.info(`draining before stopping: moving all data to other slaves, for at most ${boundMs} ms`);
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(() => this.#giveUp(`the drain took longer than ${boundMs} ms`), boundMs);
+      const timer = setTimeout(
+        () => this.#giveUp(`the ${this.#name} took longer than ${boundMs} ms`),
+        boundMs,
+      );
       this.#settle = () => {
         // Disable `#giveUp`: from now on a closing link is part of the shutdown, and needs no warning.
         this.#settle = undefined;
         clearTimeout(timer);
         resolve();
       };
-      ask();
+      ask(drainTimeoutMs === undefined ? 'step-down' : 'leave');
     });
     return this.#isDrained;
   }
 
+  steppedDown(): void {
+    this.isComplete = true;
+    this.#settle?.();
+  }
+
   drained(): void {
     this.#isDrained = true;
-    this.#settle?.();
+    this.steppedDown();
   }
 
   /** The coordination server refuses to drain this slave. */
@@ -54,7 +70,7 @@ export class LeadershipTransfer {
     this.#giveUp(why);
   }
 
-  /** Gives up the drain, because no coordination server can be reached. */
+  /** Gives up, because no coordination server can be reached. */
   alone(): void {
     this.#giveUp('the coordination server cannot be reached');
   }
@@ -62,7 +78,7 @@ export class LeadershipTransfer {
   #giveUp(why: string): void {
     if (this.#settle === undefined) return;
     this.#options.log.warn(
-      `stopping before the drain is complete; the data stays in this slave's directory: ${why}`,
+      `stopping before the ${this.#name} is complete; the data stays in this slave's directory: ${why}`,
     );
     this.#settle();
   }

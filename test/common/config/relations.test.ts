@@ -43,7 +43,10 @@ describe('relations', () => {
 
   it('want no more live copies than there are copies', () => {
     expect(coordination({ 'min-copies': '2' })).to.deep.equal([]);
-    expect(coordination({ 'min-copies': '3' })[0]).to.match(/^--min-replicas 3 is more than --replicas 2/);
+    expect(coordination({ 'min-copies': '3' }), 'the default gives way').to.deep.equal([]);
+    expect(coordination({ 'min-copies': '3', replicas: '2' })[0]).to.match(
+      /^--min-replicas 3 is more than --replicas 2/,
+    );
     expect(coordination({ 'min-copies': '3', replicas: 'all' })).to.deep.equal([]);
   });
 

@@ -34,7 +34,7 @@ describe('a value', () => {
   it('is, of replicas, a number or all', () => {
     expect(valueOf(coordinationSettings.replicas, 'all')).to.equal('all');
     expect(valueOf(coordinationSettings.replicas, '16')).to.equal(16);
-    refuses(coordinationSettings.replicas, '0', '17', 'ALL', 'every');
+    refuses(coordinationSettings.replicas, '-1', '17', 'ALL', 'every');
   });
 
   it('is, of a choice, one of those named', () => {

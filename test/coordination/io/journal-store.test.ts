@@ -36,6 +36,33 @@ describe('a server that takes over', () => {
     expect(journalOfStart(known, config, TAKEOVER).lastNumber).to.equal(0);
   });
 
+  it('keeps the replicas of a ring that does not follow its machines, also after an edit', () => {
+    const edit = { ...TAKEOVER, areOptionsNew: true };
+    for (const replicas of [2, 5]) {
+      const { settings } = journalOfStart(
+        journalOfStart(undefined, { ...config, replicas }, edit),
+        config,
+        edit,
+      );
+      expect([settings.replicas, settings.followsMachines]).to.deep.equal([replicas, undefined]);
+    }
+  });
+
+  it('keeps what three machines have raised, unless an option or a forced quorum says otherwise', () => {
+    const created = journalOfStart(undefined, config, TAKEOVER);
+    expect(created.settings).to.include({ replicas: 2, followsMachines: true });
+    const raised = { ...created, settings: { ...created.settings, replicas: 3, machinesMin: 2 } };
+    const after = (options: object, start = {}) => {
+      const { settings } = journalOfStart(raised, { ...config, ...options }, { ...TAKEOVER, ...start });
+      return [settings.replicas, settings.followsMachines, settings.machinesMin];
+    };
+    expect(after({})).to.deep.equal([3, true, 2]);
+    expect(after({ heartbeatMs: 100 }, { areOptionsNew: true })).to.deep.equal([3, true, 2]);
+    expect(after({ replicas: 2 })).to.deep.equal([2, undefined, 2]);
+    expect(after({ minCopies: 1 })).to.deep.equal([3, true, undefined]);
+    expect(after({}, { isForced: true })).to.deep.equal([3, true, undefined]);
+  });
+
   it('changes no other number of replicas', () => {
     expect(settingsAfter(2, { replicas: 3, membersMin: 2 }).replicas).to.equal(2);
     expect(settingsAfter(1, { replicas: 3 }).replicas).to.equal(1);

@@ -13,6 +13,7 @@ import {
   nextEnd,
   noteDeath,
   noteReturn,
+  rejoinLeftMs,
 } from '../../../src/coordination/membership/grace.ts';
 import { CoordinatorBench, obey, running } from '../../support/fakes/coordinator-bench.ts';
 import type { Cast } from '../../support/fakes/coordinator-scenes.ts';
@@ -206,5 +207,31 @@ describe('in a ring', () => {
     obey(bench, 1_000);
     expect(bench.members).to.have.length(2);
     expect(bench.members).not.to.contain(copy);
+  });
+});
+
+describe('the default rejoin grace', () => {
+  const policy = { rejoinGraceMs: undefined, handBackGraceMs: 0 };
+
+  function graceMsOf(sizes: Parameters<typeof noteDeath>[3], rejoinGraceMs?: number): number {
+    const kept = newGrace({ ...policy, rejoinGraceMs });
+    noteDeath(kept, slaveId('a'), instant(0), sizes);
+    return rejoinLeftMs(kept, slaveId('a'), instant(0));
+  }
+
+  it('is the time of a restart and of a copy, and a minute at most', () => {
+    expect(graceMsOf({ ownBytes: 0, previousBytes: 0 })).to.equal(2_000);
+    expect(graceMsOf({ ownBytes: 100e6, previousBytes: 240e6 })).to.equal(12_000);
+    expect(graceMsOf({ ownBytes: 100e9, previousBytes: 0 })).to.equal(60_000);
+  });
+
+  it('is a minute for a slave of unknown size', () => {
+    expect([graceMsOf(undefined), graceMsOf({ ownBytes: 0 })]).to.deep.equal([60_000, 60_000]);
+  });
+
+  it('gives way to --rejoin-grace', () => {
+    expect([graceMsOf(undefined, 0), graceMsOf({ ownBytes: 0, previousBytes: 0 }, 90_000)]).to.deep.equal([
+      0, 90_000,
+    ]);
   });
 });

@@ -7,6 +7,7 @@ import { QUIET_POLICY } from '../../../src/coordination/membership/grace.ts';
 import { singlePlacementOf } from '../../../src/coordination/placement/single-partition.ts';
 import { type CoordinatorBench, obey, running, start } from '../../support/fakes/coordinator-bench.ts';
 import { SETTINGS } from '../../support/fakes/slave-bench.ts';
+import { inZones } from '../../support/fakes/locations.ts';
 
 const settings = { ...SETTINGS, partitions: 1, replicas: 3 };
 const NAMES = 'abcdefgh'.split('').map(slaveId);
@@ -28,7 +29,12 @@ describe('the placement of a single partition', () => {
       zones: fc.array(fc.tuple(fc.constantFrom(...NAMES), fc.constantFrom('east', 'west', 'north'))),
       replicas: fc.integer({ min: 1, max: 5 }),
     })
-    .map((one) => ({ ...one, zones: new Map(one.zones), ring: one.slaves.slice(-one.replicas) }));
+    .map((one) => ({
+      ...one,
+      zones: new Map(one.zones),
+      locations: inZones(new Map(one.zones)),
+      ring: one.slaves.slice(-one.replicas),
+    }));
 
   it('has as many places as that of the ring, in as many zones as possible', () => {
     fc.assert(
@@ -50,7 +56,7 @@ describe('the placement of a single partition', () => {
         const live = members.filter((one) => slaves.includes(one) && !dead.has(one)).slice(0, ring.length);
         fc.pre(live.length > 0);
         expect(singlePlacementOf(partition)[0]).to.equal(live[0]);
-        expect(singlePlacementOf({ ...partition, zones: new Map() }).slice(0, live.length)).to.deep.equal(
+        expect(singlePlacementOf({ ...partition, locations: new Map() }).slice(0, live.length)).to.deep.equal(
           live,
         );
       }),

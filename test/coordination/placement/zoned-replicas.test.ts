@@ -2,13 +2,22 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
+import { locationOf } from '../../../src/common/failure-domains.ts';
 import { type SlaveId, slaveId } from '../../../src/common/ids.ts';
-import { ownMax, type Placement, placementOf } from '../../../src/coordination/placement/placement.ts';
-import { join, ringOf } from '../../../src/coordination/placement/ring.ts';
-import { zoneNames } from '../../../src/coordination/placement/zoned-replicas.ts';
+import {
+  ownMax,
+  type Placement,
+  type PlacementSettings,
+  placementOf as placementAt,
+} from '../../../src/coordination/placement/placement.ts';
+import { join, type Ring, ringOf } from '../../../src/coordination/placement/ring.ts';
+import { inZones } from '../../support/fakes/locations.ts';
 import { configuration, wireView } from '../../support/fakes/slave-bench.ts';
 
 type Zoned = ReadonlyMap<SlaveId, string>;
+
+const placementOf = (ring: Ring, settings: PlacementSettings, zones: Zoned = new Map()): Placement =>
+  placementAt(ring, settings, inZones(zones));
 
 /** Slaves of some zones and of none, from rings of one to more zones than slaves. */
 const cluster = fc.record({
@@ -159,9 +168,10 @@ describe('copies across zones', () => {
   });
 
   it('know a zone from the record of its slave', () => {
-    const [one, ...others] = wireView(configuration(0, '')).slaves;
-    expect(one && [...zoneNames([...others, { ...one, zone: 'rack-1' }])]).to.deep.equal([
-      [one?.id, 'rack-1'],
-    ]);
+    const { slaves } = wireView(configuration(0, ''));
+    const zonesAt = (more: object) =>
+      new Set(slaves.map((one) => locationOf({ ...one, host: 'h', ...more }).zone));
+    expect([...zonesAt({ zone: 'rack-1' })]).to.deep.equal(['rack-1']);
+    expect([...zonesAt({})], 'its machine, without one').to.deep.equal(['machine h']);
   });
 });

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { placementOf } from '../../../src/coordination/placement/placement.ts';
 import { ringOf } from '../../../src/coordination/placement/ring.ts';
 import { slaveId } from '../../../src/common/ids.ts';
-import { zoneNames } from '../../../src/coordination/placement/zoned-replicas.ts';
+import { locationsIn } from '../../../src/common/failure-domains.ts';
 import { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
 import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
@@ -45,8 +45,8 @@ describe('the target', () => {
       bench.register(name, { zone: name < 'c' ? 'east' : 'west' });
     }
     const { target, view } = bench.state;
-    const zones = zoneNames(view.slaves.values());
-    expect(zones.size).to.equal(4);
+    const zones = locationsIn(view);
+    expect([...zones.values()].map(({ zone }) => zone)).to.deep.equal(['east', 'east', 'west', 'west']);
     expect(target).to.deep.equal(placementOf(ringOf(idsOf('abcd'), settings.tokens), settings, zones));
   });
 });

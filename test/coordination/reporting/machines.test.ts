@@ -26,7 +26,11 @@ function table(
   const { bench, roles } = founded('xy');
   const slaves = new Map(roles.map((name, at) => [slaveId(name), { host: hosts[at], ...HEARD }]));
   const contacts = { servers: serversOf(roles[0], roles[1]), slaves, lists: [] };
-  const machines = machinesOf(bench.state.view, contacts).map(machineStatusOf);
+  const { view } = bench.state;
+  const records = [...view.slaves].map(
+    ([id, one]) => [id, { ...one, machine: slaves.get(id)?.host }] as const,
+  );
+  const machines = machinesOf({ ...view, slaves: new Map(records) }, contacts).map(machineStatusOf);
   return machines.map(({ address, servers, slaves: ids }) => {
     const names = ids.map((id) => (id === roles[0] ? 'o' : 'c')).sort();
     return [address, servers.map(({ state }) => state).join() || '-', names.join() || '-'].join(' | ');

@@ -45,6 +45,10 @@ function contactsOf({ state }: CoordinatorBench, circumstances: Circumstances): 
     hostOf,
     zones = '',
   } = circumstances;
+  if (hostOf !== undefined) {
+    const slaves = [...state.view.slaves].map(([id, one]) => [id, { ...one, host: hostOf(id) }] as const);
+    state.view = { ...state.view, slaves: new Map(slaves) };
+  }
   const contactOf = (name: string) => ({
     host: hostOf?.(name.toLowerCase()) ?? 'host',
     voter: storeOf(name),

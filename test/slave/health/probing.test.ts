@@ -63,6 +63,11 @@ describe('a write that is under way when the last follower leaves', () => {
     expect([a?.replies.get(ticket), a?.run(`SET ${K1} y`)]).to.deep.equal([undefined, 'NOREPLICAS']);
   });
 
+  it('is not acknowledged on one machine, if writes need two', () => {
+    const [a] = cluster(configuration(1, 'ab'), { settings: { ...SETTINGS, machinesMin: 2 } });
+    expect(a?.run(`SET ${K1} y`), 'all slaves of a bench have one host').to.equal('NOREPLICAS');
+  });
+
   for (const [before, after, reply] of [
     [1, 1, undefined],
     [1, 0, 'OK'],

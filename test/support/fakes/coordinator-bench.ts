@@ -158,7 +158,7 @@ export class CoordinatorBench {
   }
 
   /** Over a new link. It is welcome when the journal is durable. */
-  register(name: string, more: Partial<Registration> = {}): number {
+  register(name: string, more: Partial<Registration> = {}, source?: string): number {
     const link = this.#nextLink;
     this.#nextLink += 1;
     this.links.set(name, link);
@@ -181,7 +181,7 @@ export class CoordinatorBench {
       adopted: [],
       ...more,
     };
-    this.feed({ kind: 'message', link, message });
+    this.feed({ kind: 'message', link, message, ...(source !== undefined && { source }) });
     return link;
   }
 

@@ -42,15 +42,26 @@ export class ThreeMachines {
 
   /** Both lines, as they are typed on this machine. */
   start(machine: MachineName, more = ''): void {
-    const { servers, coordination, slave } = this.#lines;
+    const { coordination, slave } = this.#lines;
     const id = String.fromCharCode('a'.charCodeAt(0) + MACHINES.indexOf(machine));
-    for (const line of [`${coordination} ${more}`, slave.replace('--id a', `--id ${id}`)]) {
-      // All machines of a room have the same disk.
-      const here = line
-        .replaceAll(ADDRESSES.one, ADDRESSES[machine])
-        .replace(/--dir \/var\/lib\/piazza\/\w+/, (dir) => `${dir}-${machine}`);
-      this.#started.push(this.machines.type(machine, `env ${servers.replace('export ', '')} ${here}`));
-    }
+    for (const line of [`${coordination} ${more}`, slave.replace('--id a', `--id ${id}`)])
+      this.#type(machine, line);
+  }
+
+  /** A further slave on this machine, named after it. */
+  startSecondSlave(machine: MachineName): void {
+    const line = this.#lines.slave.replace('--id a', `--id ${machine}`).replace('--port 7001', '--port 7002');
+    this.#type(machine, line.replace('piazza/a', 'piazza/second'));
+  }
+
+  #type(machine: MachineName, line: string): void {
+    // All machines of a room have the same disk.
+    const here = line
+      .replaceAll(ADDRESSES.one, ADDRESSES[machine])
+      .replace(/--dir \/var\/lib\/piazza\/\w+/, (dir) => `${dir}-${machine}`);
+    this.#started.push(
+      this.machines.type(machine, `env ${this.#lines.servers.replace('export ', '')} ${here}`),
+    );
   }
 
   /** Raises counters through the gateways of these machines, preferring the first. */

@@ -81,8 +81,8 @@ describe('habits of Redis', function () {
   before(async () => {
     cluster = await ClusterProcesses.start({
       slaves: 3,
-      coordination: ['--allow-flush', 'yes', '--partitions', '32', ...PATIENT],
-      slaveOf: (id) => ['--durability', 'os', ...(id === 's4' ? [] : ['--allow-flush', 'yes'])],
+      coordination: ['--partitions', '32', ...PATIENT],
+      slaveOf: (id) => ['--durability', 'os', ...(id === 's4' ? ['--allow-flush', 'no'] : [])],
     });
   });
 
@@ -164,9 +164,11 @@ describe('habits of Redis', function () {
 
   // Last, since the new slave takes over some of the keys.
   describe('at a new slave', () => {
-    it('are refused where they would cost everything, unless that is allowed', async () => {
+    it('are refused where they would cost everything, if that is forbidden', async () => {
       const stranger = dial(cluster.location(await cluster.addSlave()).port);
-      expect(await stranger.say('FLUSHALL', '\r\n')).to.match(/^-ERR this would delete .* --allow-flush yes/);
+      expect(await stranger.say('FLUSHALL', '\r\n')).to.match(
+        /^-ERR FLUSHALL and FLUSHDB are disabled: .* --allow-flush yes/,
+      );
     });
   });
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { compact, removeUnfinishedCopy } from '../../../src/storage/lmdb/io/compaction.ts';
+import { compact, isQuickToCompact, removeUnfinishedCopy } from '../../../src/storage/lmdb/io/compaction.ts';
 import type { DiskStore } from '../../../src/storage/io/disk-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
 import { openAt } from '../../support/damaged-stores.ts';
@@ -50,6 +50,12 @@ describe('compaction', () => {
     expect(statSync(path).size).to.be.below(size / 5);
     expect(await change([])).to.deep.equal(records);
     expect(await change([{ kind: 'put', key: keyAt(600), value: valueAt(600) }])).to.have.length(1_001);
+  });
+
+  it('is due by default once a small file is mostly unused', async () => {
+    expect(isQuickToCompact(dir)).to.equal(false);
+    await emptyMost();
+    expect(isQuickToCompact(dir)).to.equal(true);
   });
 
   it('leaves a file whose first transaction may free many pages', async () => {

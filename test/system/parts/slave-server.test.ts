@@ -298,8 +298,18 @@ describe('a slave server', function () {
     expect(slave.errors.join()).to.contain('the coordination server cannot be reached');
   });
 
+  it('steps down without --drain-timeout, and ends with 0', async () => {
+    const { slave } = await lonely();
+    slave.kill('SIGTERM');
+    await scene.coordination.message('s1', 'step-down');
+    scene.coordination.tell('s1', { kind: 'stepped-down' });
+    await scene.coordination.message('s1', 'leaving');
+    expect(await slave.ended).to.deep.equal({ status: 0, signal: undefined });
+    expect(slave.errors.join()).not.to.match(/drain|stopping before/);
+  });
+
   it('leaves in good order: answers, says so, and ends with 0', async () => {
-    const { slave, port } = await lonely();
+    const { slave, port } = await lonely('--drain-timeout', '5000');
     await wire(port).ask('SET a 1');
     slave.kill('SIGTERM');
     await scene.coordination.message('s1', 'hand-over');

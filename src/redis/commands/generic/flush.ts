@@ -22,19 +22,15 @@ import { writeMap } from './swap.ts';
 import { flushCatalog } from '../../search/catalog.ts';
 
 export const flushNotAllowed = new Failure(
-  'ERR this would delete every key of the cluster: to allow it, start this server with --allow-flush yes',
+  'ERR FLUSHALL and FLUSHDB are disabled: to allow them, start this server with --allow-flush yes',
 );
 
 /** Why `FLUSHALL [ASYNC | SYNC]` or FLUSHDB is refused; undefined if it may run. ASYNC and SYNC make no difference. */
-export function flushRefusal(
-  [, arg, ...more]: readonly Buffer[],
-  isAllowed: boolean,
-  notAllowed = flushNotAllowed,
-): Failure | undefined {
+export function flushRefusal([, arg, ...more]: readonly Buffer[], isAllowed: boolean): Failure | undefined {
   const isKnown =
     more.length === 0 && (arg === undefined || isKeyword(arg, 'async') || isKeyword(arg, 'sync'));
   if (!isKnown) return syntaxError;
-  return isAllowed ? undefined : notAllowed;
+  return isAllowed ? undefined : flushNotAllowed;
 }
 
 export const isFlush = ({ name }: { readonly name: string }): boolean =>

@@ -35,13 +35,13 @@ export const ring: readonly Row[] = [
   flush(
     'flushall',
     flushall,
-    'Remove all keys; refused unless --allow-flush says yes',
+    'Remove all keys',
     '`--allow-flush` decides whether it is allowed, see below. At the gateway it deletes all keys, at a slave those that it owns, in a ring not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
   ),
   flush(
     'flushdb',
     flushdb,
-    'Remove all keys of the selected database; refused unless --allow-flush says yes',
+    'Remove all keys of the selected database',
     'as `FLUSHALL`. With `--partitions 1` it is atomic, unless `--databases` is 16384. If other databases have keys, flushing over 10,000 keys of database 0 swaps it with an empty one, which slows its reads as `SWAPDB` does',
   ),
   write('swapdb', swapdb, 'Swap two databases', {

@@ -7,7 +7,7 @@
  *                                      ├─► the only server: refuse, since no replica could refill an empty store
  *                                      └─► otherwise: set the files aside, and join with an empty store
  */
-import { compact, removeUnfinishedCopy } from '../../../storage/lmdb/io/compaction.ts';
+import { compact, isQuickToCompact, removeUnfinishedCopy } from '../../../storage/lmdb/io/compaction.ts';
 import type { DurableStore } from '../../../storage/io/durable-store.ts';
 import { finishSettingAside, isDamage, setAside } from '../../../storage/integrity/io/set-aside.ts';
 import { openingFailureOf } from '../../../storage/store-failures.ts';
@@ -80,12 +80,15 @@ function cleanUp({ config: { dir }, log }: SlaveOptions): void {
 
 /** A failure is only logged: any problem with the store shows up again when it is opened. */
 async function compactIfAsked({ config, log }: SlaveOptions): Promise<void> {
-  if (config.compact === 'no') return;
-  log.info(`compacting ${config.dir}`);
-  await compact(config.dir).then(
-    (said) => log.info(said),
-    (error: unknown) => log.warn(`${config.dir} is not compacted: ${messageOf(error)}`),
-  );
+  const { compact: which, dir } = config;
+  if (which === 'no' || (which === 'small' && config.salvage === 'yes')) return;
+  try {
+    if (which === 'small' && !isQuickToCompact(dir)) return;
+    log.info(`compacting ${dir}`);
+    log.info(await compact(dir));
+  } catch (error) {
+    log[which === 'yes' ? 'warn' : 'info'](`${dir} is not compacted: ${messageOf(error)}`);
+  }
 }
 
 async function salvage(options: SlaveOptions, opening: Opening, why: string): Promise<Opened> {

@@ -9,10 +9,11 @@
  *     its members in sync                     came, confirms that there is no other owner (P7)
  *     it does not own it                      it redirects to the owner
  */
+import { copyCountOf } from '../../../common/failure-domains.ts';
 import type { Partition } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import type { Instant } from '../../../common/time.ts';
-import { ownerOf } from '../../../common/view.ts';
+import { membersMinOf, ownerOf } from '../../../common/view.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../../replication/history.ts';
 import {
   hasLapsed,
@@ -82,9 +83,14 @@ export function isWorthAsking(state: State, index: Partition, access: Access, no
 
 /** Whether this slave owns a partition that stays fenced until a dead member returns or is replaced (F9). */
 export function lacksMembers({ view }: State, { role, configuration }: Replica): boolean {
-  if (role.kind !== 'owner' || view?.settings.membersMin === undefined) return false;
+  if (role.kind !== 'owner' || view === undefined || membersMinOf(view.settings) === 1) return false;
   const alive = configuration.members.filter(({ slave }) => view.slaves.get(slave)?.stage !== 'dead');
-  return alive.length < view.settings.membersMin;
+  return (
+    copyCountOf(
+      view,
+      alive.map(({ slave }) => slave),
+    ) < membersMinOf(view.settings)
+  );
 }
 
 export function redirect(state: State, place: KeyLocation): Failure {

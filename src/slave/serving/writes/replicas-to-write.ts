@@ -3,6 +3,7 @@
  * while read-only scripts and transactions still run. A value from a config file or `--min-replicas` makes writes wait
  * instead (`isShort`).
  */
+import { copyCountOf } from '../../../common/failure-domains.ts';
 import { fault, noGoodReplicas } from '../../../common/fault.ts';
 import { supports } from '../../../common/feature-version.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -26,6 +27,10 @@ const noGoodReplicasInExec = new Failure(
 export function noteMinCopies({ host, view }: State): void {
   if (view === undefined) return;
   host.minCopies = Math.min(replicasMinOf(view.settings), replicasMinOf(view.settings, host.replicasToWrite));
+  const neighbours = [...view.slaves.keys()].filter(
+    (slave) => copyCountOf(view, [host.self.slave, slave]) === 1,
+  );
+  host.neighbours = neighbours.length > 1 ? new Set(neighbours) : undefined;
 }
 
 /** Whether the partition has fewer followers than `min-replicas-to-write`. As in Redis, the owner does not count. */

@@ -43,6 +43,21 @@ const UNUSED_BYTES_MIN = 1 << 20;
 /** The free space that is needed beyond the copy, since other programs may write to the disk meanwhile. */
 const SPARE_BYTES = 128 << 20;
 
+/** This much data is copied and checked within a few seconds. */
+const QUICK_BYTES_MAX = 256 << 20;
+
+const isHalfUnused = (size: number, tablesBytes: number): boolean =>
+  size - tablesBytes >= Math.max(UNUSED_BYTES_MIN, tablesBytes);
+
+/** Whether compaction is worthwhile, and would hardly delay a start. Throws if the file is damaged or in use. */
+export function isQuickToCompact(dir: string): boolean {
+  const size = statSync(join(dir, DATA_FILE), { throwIfNoEntry: false })?.size ?? 0;
+  if (size < UNUSED_BYTES_MIN || hasCheckMark(filesIn(dir))) return false;
+  checkDirectory(dir);
+  const tablesBytes = reading(dir, (file) => file.tablesBytes);
+  return tablesBytes <= QUICK_BYTES_MAX && isHalfUnused(size, tablesBytes);
+}
+
 /** To be called at each start, since a crash may have left a copy. */
 export function removeUnfinishedCopy(dir: string): void {
   if (!existsSync(join(dir, FOLDER))) return;
@@ -58,7 +73,7 @@ export async function compact(dir: string): Promise<string> {
   const { size } = statSync(path);
   const tablesBytes = reading(dir, (file) => file.tablesBytes);
   const unusedBytes = size - tablesBytes;
-  if (unusedBytes < Math.max(UNUSED_BYTES_MIN, tablesBytes))
+  if (!isHalfUnused(size, tablesBytes))
     return `${DATA_FILE} is left as it is, since only ${bytesText(unusedBytes)} of ${bytesText(size)} are unused; flushed keys count until lazyfree_pending_objects is 0`;
   if (hasCheckMark(filesIn(dir))) throw new Error('its records must be checked first: restart it once more');
   if (spaceOf(statfsSync(dir)).freeBytes < tablesBytes + SPARE_BYTES)
