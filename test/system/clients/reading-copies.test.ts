@@ -90,6 +90,11 @@ describe('reads from copies', function () {
       if (location.id === stranger) expect(read).to.match(moved);
       else expect(read).to.equal(name);
       expect(await client.set(name, 'other').catch(String), location.id).to.match(moved);
+      const scripted = await client.eval("return redis.call('GET', KEYS[1])", 1, name).catch(String);
+      expect(scripted, location.id).to.equal(read);
+      expect(await client.eval("redis.pcall('DEL', KEYS[1])", 1, name).catch(String), location.id).to.match(
+        moved,
+      );
       const transaction = client.multi().set(name, 'other').exec();
       expect(await transaction.catch(String), location.id).to.match(/EXECABORT/);
     }

@@ -20,6 +20,7 @@ import type { Suspendable } from '../../resp/suspension/suspended-command.ts';
 export interface Answering {
   /** Whether the client has sent READONLY. */
   readonly readOnly: boolean;
+  readonly isForReads?: boolean;
   /** The database in which the client's commands run. */
   readonly database: number;
   /** The client's user; undefined if it may do everything. */

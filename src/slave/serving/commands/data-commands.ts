@@ -17,28 +17,19 @@ import type { KeyChange } from '../../../common/key-change.ts';
 import { totalLength } from '../../../common/util/slices.ts';
 import { LargeKeys } from '../../../redis/frontend/connections/large-keys.ts';
 import { scaledToMemory } from '../../../common/memory/limits.ts';
-import { keysOf, slotOfKeys } from '../../../redis/commands/check.ts';
-import { type CommandSpec, type Run, runOf, isOnOnlyPartition } from '../../../redis/commands/registry.ts';
+import { type CommandSpec, type Run, runOf } from '../../../redis/commands/registry.ts';
 import { afterReceipt } from '../../../redis/mesh/receipt.ts';
-import { ANYWHERE } from '../../../redis/frontend/scripting/calls.ts';
 import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
 import type { Finish } from '../../../redis/frontend/session/dispatcher.ts';
 import { causeOf, fault, type Uncertainty, uncertain } from '../../../common/fault.ts';
-import { type Partition, keysIn } from '../../../common/ids.ts';
+import { type Partition } from '../../../common/ids.ts';
 import { SequenceBuffer } from '../../../common/util/sequence-buffer.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { partitionOf, slotsOf } from '../../../common/slot.ts';
 import { after, type Instant, type Stamp } from '../../../common/time.ts';
 import { awaitsRoom, isCopyOf, unsure } from '../reads/reply-checks.ts';
-import {
-  isWorthAsking,
-  mayReadHere,
-  movedToOwner,
-  readRefusalOf,
-  refusalOf,
-  WRITE,
-} from '../requests/authority.ts';
+import { isWorthAsking, mayReadHere, readRefusalOf, refusalOf, WRITE } from '../requests/authority.ts';
 import { Client, type InFlight, isBehind, nobody, refuse, whenIdle } from '../links/client.ts';
 import { CommandKeys, slotFor } from './command-keys.ts';
 import { isRefusal, type LinkLane, type Sender } from '../links/link-order.ts';
@@ -58,6 +49,7 @@ import {
 import { readingOf, readUnlessInterrupted } from '../reads/committed-reads.ts';
 import type { ScriptMessages } from '../notifications/script-messages.ts';
 import type { State } from '../../state.ts';
+import { untilWrite } from './read-port.ts';
 import { reporting } from './traces.ts';
 import type { CommitGroupOptions } from '../../../common/commit-group.ts';
 import { CommandBatches, type BatchHost } from '../fast-path/batches.ts';
@@ -148,16 +140,6 @@ export class DataCommands {
     return pending.total === 0 && !this.#isStopping && order?.hasRefused !== true;
   }
 
-  /** The reply to a write on the read-only port: a redirect to the owner's main port. */
-  writeRefusalOf(spec: CommandSpec, args: readonly Buffer[], database: number): Failure {
-    const { view } = this.#state;
-    const keys = isOnOnlyPartition(spec) ? [ANYWHERE] : keysIn(database, keysOf(spec, args));
-    const slot = view && slotOfKeys(keys, view.settings);
-    if (slot === undefined || view === undefined) return CLUSTERDOWN;
-    if (slot instanceof Failure) return slot;
-    return movedToOwner(this.#state, { partition: partitionOf(slot, view.settings.partitions), slot, keys });
-  }
-
   /** Answers a command of kind `read` or `write` that has passed `checkCommand`, now or later. */
   take(
     client: Client,
@@ -175,7 +157,8 @@ export class DataCommands {
     const slot = slotFor(keys, view.settings);
     if (slot instanceof Failure) return refuse(client, slot, given);
     const partition = partitionOf(slot, view.settings.partitions);
-    const run = runOf(spec);
+    const isTried = spec.kind === 'write' && client.connection.isForReads === true;
+    const run = isTried ? untilWrite(this.#state, { partition, slot, keys }) : runOf(spec);
     invariant(run !== undefined, 'a command on keys reads or writes');
     const trace = isTraced ? { since: this.#host.now(), marks: [] } : undefined;
     const finish = trace ? reporting(this.#state, trace, partition, () => this.#host.now()) : given;
