@@ -287,6 +287,13 @@ describe('the house', () => {
       expect(linesThat(others, (line) => /\.role = /.test(line))).to.deep.equal([]);
     });
 
+    // The compiler sees to it that strings are charged, as long as no other file claims so.
+    it('make the strings and tables of scripts only where they are charged', () => {
+      const others = sources.filter((file) => !/^src\/redis\/lua\/(lua-string|allocation)\.ts$/.test(file));
+      const ofLua = others.filter((file) => file.startsWith('src/redis/lua/'));
+      expect(linesThat(ofLua, (line) => /\bas LuaString\b|\bnew Table\(/.test(line))).to.deep.equal([]);
+    });
+
     it('suspend a connection only through SuspendedCommand', () => {
       const others = sources.filter((file) => !file.endsWith('/suspended-command.ts'));
       const byHand = /(connection|client|reader)\.(suspend|resume)\(/;

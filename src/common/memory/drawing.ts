@@ -139,3 +139,9 @@ export const hasRoot = (): boolean => root !== undefined;
 
 /** The memory in use, including garbage. Only meaningful with a root. */
 export const usedBytes = (): number => root?.gauge.read().bytes ?? 0;
+
+/** Like `usedBytes`, after a collection of garbage, which takes long. */
+export function liveBytes(): number {
+  root?.gauge.collectGarbage();
+  return usedBytes();
+}

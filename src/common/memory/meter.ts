@@ -15,7 +15,7 @@ export type Excess = 'time' | 'steps' | 'memory';
 export interface MeterLimits {
   readonly bytes: number;
   /** Called when `bytes` are used up; returns how many more the work may take. By default it gets no more. */
-  readonly moreBytes?: (() => number) | undefined;
+  readonly moreBytes?: ((lackingBytes: number) => number) | undefined;
   /** The maximum length of a string. */
   readonly stringBytes?: number;
   /** The maximum number of steps, which ends the work even if the clock stands still, as in the simulation. */
@@ -70,7 +70,8 @@ export class Meter {
   /** Counts objects or strings, and `bufferBytes` outside the heap. Large ones must be counted before they are made. */
   take(heapBytes: number, bufferBytes = 0): void {
     this.#bytes += heapBytes + bufferBytes;
-    if (this.#bytes > this.#bytesMax) this.#bytesMax += this.#limits.moreBytes?.() ?? 0;
+    if (this.#bytes > this.#bytesMax)
+      this.#bytesMax += this.#limits.moreBytes?.(this.#bytes - this.#bytesMax) ?? 0;
     if (this.#bytes > this.#bytesMax) throw this.#limits.errorOf('memory');
     draw(bufferBytes, heapBytes);
     this.read(heapBytes + bufferBytes);

@@ -24,6 +24,6 @@ export function assign<T>(run: Run, box: Box<T>, value: T): void {
 function save<T>(run: Run, box: Box<T>): void {
   const { value } = box;
   run.meter.take(SAVED_BYTES);
-  run.host.onUndo?.(() => void (box.value = value));
+  run.noteChange(() => void (box.value = value));
   box.runNumber = run.number;
 }

@@ -2,8 +2,8 @@
  * Converts Lua strings to command arguments and back. This conversion is a large part of a short script's run time.
  * Scripts often pass their `KEYS` and `ARGV` on to commands, so the original buffers are reused for those strings.
  */
-import { noteWork } from '../../common/memory/drawing.ts';
 import { bytesOfText } from '../../common/util/short-copy.ts';
+import { type LuaString, type Payer, stringOfArgument } from './lua-string.ts';
 
 /**
  * The maximum number of keys and arguments whose buffers are remembered. Searching a longer list would take as long as
@@ -16,11 +16,10 @@ export class ArgConverter {
   readonly #known: Buffer[] = [];
 
   /** Converts `KEYS` or `ARGV` to Lua strings, and remembers their buffers. */
-  textsOf(args: readonly Buffer[]): string[] {
-    const texts: string[] = [];
+  textsOf(run: Payer, args: readonly Buffer[]): LuaString[] {
+    const texts: LuaString[] = [];
     for (const arg of args) {
-      noteWork();
-      const text = arg.toString('latin1');
+      const text = stringOfArgument(run, arg);
       texts.push(text);
       if (this.#known.length === KNOWN_MAX) continue;
       this.#texts.push(text);

@@ -19,6 +19,7 @@ import { strings } from './libraries/strings.ts';
 import { struct } from './libraries/struct.ts';
 import { tables } from './libraries/tables.ts';
 import { SyntaxFaultError } from './syntax/tokens.ts';
+import { type Fields, shared, tableOf } from './allocation.ts';
 import {
   type Chunk,
   fail,
@@ -26,11 +27,10 @@ import {
   type LuaFunction,
   type Result,
   type Run,
-  shared,
   Table,
-  tableOf,
   type Value,
 } from './values.ts';
+import { literal, newString, StringBuilder } from './lua-string.ts';
 
 const missing: LuaFunction = (run, _table, name) => {
   // Make the error report the script's source position, rather than this built-in function.
@@ -47,7 +47,7 @@ const getmetatable: LuaFunction = (run, ...args) => {
   return found?.get('__metatable') ?? found;
 };
 
-const fixed: Readonly<Record<string, Value>> = {
+const fixed: Fields = {
   ...basics,
   _VERSION: 'Lua 5.1',
   bit: shared(bits),
@@ -71,20 +71,23 @@ const common = tableOf(fixed);
 common.meta = meta;
 shared(common);
 
+const GLOBALS_BYTES = 2_048;
+
 /** The `_G` table of one script execution. It is built lazily, because few scripts use it. */
 function tableOfGlobals(run: Run): Table {
   if (run.globals !== undefined) return run.globals;
+  run.meter.take(GLOBALS_BYTES);
   const redis = redisLibraryOf(run);
   const table = tableOf({ ...fixed, redis, server: redis, KEYS: run.keys, ARGV: run.args });
-  table.define('_G', table);
+  table.define(literal('_G'), table);
   table.meta = meta;
   run.globals = shared(table);
   return table;
 }
 
 const OF_RUN: Readonly<Record<string, (run: Run) => Value>> = {
-  ARGV: (run) => run.args ?? index(run, common, 'ARGV'),
-  KEYS: (run) => run.keys ?? index(run, common, 'KEYS'),
+  ARGV: (run) => run.args ?? index(run, common, literal('ARGV')),
+  KEYS: (run) => run.keys ?? index(run, common, literal('KEYS')),
   _G: tableOfGlobals,
   redis: redisLibraryOf,
   server: redisLibraryOf,
@@ -110,7 +113,7 @@ export const libraryGlobals: Globals = {
     const ofRun = globals.ofRun(name);
     const value = common.get(name);
     return (run) => {
-      if (run.registered !== undefined) return index(run, loading, name);
+      if (run.isLoading) return index(run, loading, name);
       return ofRun?.(run) ?? value ?? index(run, common, name);
     };
   },
@@ -123,6 +126,9 @@ const LOADED_BYTES_MAX = 32 * 1024;
 const COMPILED_BYTES_A_BYTE = 50;
 const COMPILED_STEPS_A_BYTE = 5;
 
+/** A loaded function keeps its chunk's name, which must fit in what is reckoned for its code. */
+const CHUNK_NAME_BYTES_MAX = 4_096;
+
 /** The name of a loaded chunk in error messages. As in Lua, an unnamed chunk is identified by its first line. */
 function chunkOf(source: string): Chunk {
   if (/^[=@]/.test(source)) return { name: source.slice(1, 60), source };
@@ -132,14 +138,14 @@ function chunkOf(source: string): Chunk {
 }
 
 function loaded(run: Run, text: string, name: string): Result {
-  if (text.length > LOADED_BYTES_MAX) return [undefined, 'chunk is too long'];
+  if (text.length > LOADED_BYTES_MAX) return [undefined, literal('chunk is too long')];
   run.meter.take(text.length * COMPILED_BYTES_A_BYTE);
   run.meter.spend(text.length * COMPILED_STEPS_A_BYTE);
-  const chunk = chunkOf(name);
+  const chunk = chunkOf(name === text ? text : newString(run, name.slice(0, CHUNK_NAME_BYTES_MAX)));
   try {
     return withinStack(run, () => programOf(text, chunk, globals)).main(run);
   } catch (error) {
-    if (error instanceof SyntaxFaultError) return [undefined, error.message];
+    if (error instanceof SyntaxFaultError) return [undefined, newString(run, error.message)];
     throw error;
   }
 }
@@ -147,15 +153,14 @@ function loaded(run: Run, text: string, name: string): Result {
 /** Lua's `load`, which calls a reader function repeatedly to get the source text. */
 function load(run: Run, args: readonly Value[]): Result {
   const next = functionAt(run, args, 1);
-  const parts: string[] = [];
+  const text = new StringBuilder(run);
   for (
     let part = first(invoke(run, next));
     part !== undefined && part !== '';
     part = first(invoke(run, next))
   ) {
-    if (typeof part !== 'string') return [undefined, 'reader function must return a string'];
-    run.meter.take(part.length + 16);
-    parts.push(part);
+    if (typeof part !== 'string') return [undefined, literal('reader function must return a string')];
+    text.add(part);
   }
-  return loaded(run, parts.join(''), args[1] === undefined ? '=(load)' : textAt(run, args, 2));
+  return loaded(run, text.end(), args[1] === undefined ? '=(load)' : textAt(run, args, 2));
 }

@@ -110,7 +110,9 @@ export class TableLayout {
   #free = 0;
   /** Whether any key has been set to nil since the last rehash. */
   #hasNil = false;
-  #addresses: Map<unknown, number> | undefined;
+  /** Made-up addresses, which must not keep a removed key alive. */
+  #addresses: WeakMap<object, number> | undefined;
+  #addressCount = 0;
 
   constructor(arraySize: number, hashSize: number, has: (key: unknown) => boolean) {
     this.arraySize = arraySize;
@@ -122,6 +124,11 @@ export class TableLayout {
   add(key: unknown, meter: Meter): void {
     if (isIndex(key, this.arraySize) || this.#hasNode(key, meter)) return;
     while (!isIndex(key, this.arraySize) && !this.#place(key, meter)) this.#rehash(key, meter);
+  }
+
+  /** The key of each node. It may have been removed from the table. */
+  get keys(): readonly unknown[] {
+    return this.#keys;
   }
 
   /** Must be called after a key has been assigned nil. */
@@ -145,9 +152,10 @@ export class TableLayout {
     if (typeof key === 'number') return hashOfNumber(key) % (mask | 1);
     if (typeof key === 'string') return hashOfText(key) & mask;
     if (typeof key === 'boolean') return Number(key) & mask;
-    const addresses = (this.#addresses ??= new Map<unknown, number>());
-    const address = addresses.get(key) ?? addresses.size;
-    addresses.set(key, address);
+    const object = key as object; // Every other key of Lua is an object.
+    const addresses = (this.#addresses ??= new WeakMap<object, number>());
+    const address = addresses.get(object) ?? (this.#addressCount += 1) - 1;
+    addresses.set(object, address);
     return address & mask;
   }
 

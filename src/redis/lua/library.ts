@@ -5,18 +5,22 @@
  *     functionsIn(text) ─► register_function … ─► functions ─► run({ keys, args, meter, call … }) ─► reply
  *
  * Each call has its own execution state, but the library's local variables persist, and are shared by its functions.
- * A call that is discarded leaves them as it found them (`Host.onUndo`).
+ * A call that is discarded leaves them as it found them (`Host.onUndo`). The host may bound what they keep
+ * (`Task.onGrowth`).
  */
+import { draw, MEASURED_BYTES } from '../../common/memory/drawing.ts';
 import { Failure } from '../../common/reply.ts';
 import { Exhausted, scriptMeterOf } from './limits.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
 import { type Program, programOf } from './compiler/program.ts';
 import { failureOf } from './replies.ts';
-import { type Ending, endingOf, listOfTexts, messageOf, runOf, type Task } from './task.ts';
+import { type Ending, endingAfter, endingOf, messageOf, runOf, type Task } from './task.ts';
 import { SyntaxFaultError } from './syntax/tokens.ts';
 import { Heat } from './translator/translate.ts';
-import { type Chunk, type Host, LuaError, type LuaFunction, type Registered } from './values.ts';
+import { tableOfArguments } from './allocation.ts';
+import { type Chunk, type Host, LuaError, type LuaFunction, type Registered, type Run } from './values.ts';
+import { bytesKeptBy } from './kept-bytes.ts';
 
 const CHUNK: Chunk = { name: 'user_function', source: '@user_function' };
 
@@ -40,55 +44,104 @@ const NOBODY: Host = {
   processorMs: () => 0,
 };
 
+/** V8 takes up to about this many times what the meter charges for small tables and functions. */
+const REAL_BYTES_A_BYTE = 5;
+
+/** The most by which a run can have increased what its library keeps. */
+const growthOf = ({ meter, unmeteredBytes }: Run): number => REAL_BYTES_A_BYTE * meter.bytes + unmeteredBytes;
+
+/** The memory is measured after a library's text has made more than this. All libraries together then have 64 MB. */
+const UNMEASURED_BYTES_MAX = 64 << 10;
+
 /** What the functions of one library share. */
-interface Loaded {
-  readonly heat: Heat;
-  calls: number;
+export class LibraryState {
+  /** Whether a call has changed the variables since the library's text has run. */
+  hasChanged = false;
+  readonly #program: Program;
+  readonly #heat: Heat;
+  #calls = 0;
+  /** The registered functions, through which alone the variables can be reached. Undefined after `forget`. */
+  #callbacks: readonly LuaFunction[] | undefined;
+  #loadedBytes = 0;
+
+  constructor(program: Program) {
+    this.#program = program;
+    this.#heat = new Heat(program.source, CHUNK, libraryGlobals);
+  }
+
+  /** Runs the library's text, which registers the same functions each time. */
+  load(): readonly Registered[] {
+    const run = runOf({ ...NOBODY, meter: scriptMeterOf(LIMITS), seed: 0 }, CHUNK);
+    run.sizeMeter = scriptMeterOf(SIZE_LIMITS);
+    run.registered = new Map();
+    invoke(run, this.#program.main(run));
+    const registered = [...run.registered.values()];
+    const callbacks = registered.map(({ callback }) => callback);
+    this.#loadedBytes = bytesKeptBy(callbacks);
+    if (growthOf(run) + run.sizeMeter.bytes > UNMEASURED_BYTES_MAX) draw(0, MEASURED_BYTES);
+    this.#callbacks = callbacks;
+    return registered;
+  }
+
+  /** Drops the variables. The next call loads the library anew. */
+  forget(): void {
+    this.#callbacks = undefined;
+    this.hasChanged = false;
+  }
+
+  /** The memory that calls have added to the variables. A result above `bytesMax` may be too low. */
+  keptBytes(bytesMax: number): number {
+    const bytes = bytesKeptBy(this.#callbacks ?? [], this.#loadedBytes + bytesMax);
+    return Math.max(0, bytes - this.#loadedBytes);
+  }
+
+  /** Calls the function that was registered at `place`. */
+  call(place: number, name: string, task: Task): Ending {
+    if (this.#callbacks === undefined) this.load();
+    const callback = this.#callbacks?.[place];
+    this.#heat.noteRun(task.hotRun);
+    this.#calls += 1;
+    const run = runOf(task, CHUNK);
+    run.number = this.#calls;
+    const ending = endingOf(run, name, () =>
+      callback?.(run, tableOfArguments(run, task.keys), tableOfArguments(run, task.args)),
+    );
+    if (!run.hasChangedLibrary || ending.cause === 'limit') return ending;
+    this.hasChanged = true;
+    try {
+      task.onGrowth?.(this, growthOf(run));
+      return ending;
+    } catch (error) {
+      return endingAfter(run, name, error);
+    }
+  }
 }
 
 export class LibraryFunction {
   readonly name: string;
   readonly description: string | undefined;
   readonly flags: readonly string[];
-  readonly #callback: LuaFunction;
-  readonly #library: Loaded;
+  readonly state: LibraryState;
+  readonly #place: number;
 
-  constructor({ name, description, flags, callback }: Registered, library: Loaded) {
+  constructor({ name, description, flags }: Registered, place: number, state: LibraryState) {
     this.name = name;
     this.description = description;
     this.flags = flags;
-    this.#callback = callback;
-    this.#library = library;
+    this.state = state;
+    this.#place = place;
   }
 
   run(task: Task): Ending {
-    const library = this.#library;
-    library.heat.noteRun(task.hotRun);
-    library.calls += 1;
-    const run = runOf(task, CHUNK);
-    run.number = library.calls;
-    return endingOf(run, this.name, () =>
-      this.#callback(run, listOfTexts(run, task.keys), listOfTexts(run, task.args)),
-    );
+    return this.state.call(this.#place, this.name, task);
   }
-}
-
-function registeredBy(program: Program): ReadonlyMap<string, Registered> {
-  const run = runOf({ ...NOBODY, meter: scriptMeterOf(LIMITS), seed: 0 }, CHUNK);
-  run.sizeMeter = scriptMeterOf(SIZE_LIMITS);
-  const registered = new Map<string, Registered>();
-  run.registered = registered;
-  invoke(run, program.main(run));
-  return registered;
 }
 
 /** The functions that a library registers, or why it cannot be loaded. */
 export function functionsIn(text: string): readonly LibraryFunction[] | Failure {
   try {
-    const program = programOf(text, CHUNK, libraryGlobals);
-    const heat = new Heat(program.source, CHUNK, libraryGlobals);
-    const library: Loaded = { heat, calls: 0 };
-    return Array.from(registeredBy(program).values(), (one) => new LibraryFunction(one, library));
+    const state = new LibraryState(programOf(text, CHUNK, libraryGlobals));
+    return state.load().map((one, place) => new LibraryFunction(one, place, state));
   } catch (error) {
     if (error instanceof SyntaxFaultError) return failureOf(`ERR Error compiling function: ${error.message}`);
     return failureOf(`ERR Error registering functions: ${whyNot(error)}`);

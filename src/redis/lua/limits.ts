@@ -5,7 +5,6 @@
  * checked often, whatever the script does. Memory is counted when it is allocated. The count ignores garbage
  * collection, so a caller that can measure the heap may grant more. The clock is also the caller's.
  */
-import { draw } from '../../common/memory/drawing.ts';
 import { type Excess, Meter, type MeterLimits } from '../../common/memory/meter.ts';
 
 /** Thrown when a script has reached a limit. The script itself cannot catch this. */
@@ -29,17 +28,3 @@ const errorOf = (excess: Excess): Error => new Exhausted(excess === 'memory' ? '
 
 export const scriptMeterOf = (limits: Limits): Meter =>
   new Meter({ bytesAStep: BYTES_A_STEP, errorOf, ...limits });
-
-/** A shorter string takes about as much memory when it is flat as before. */
-const LAZY_BYTES_MIN = 32;
-
-/**
- * Has V8 allocate a string's bytes now, if they fit in memory. V8 concatenates lazily, so they would otherwise be
- * allocated unmeasured, by the first read. Nothing tells whether a string is flat already.
- * @throws OutOfMemory
- */
-export function flatten(text: string): void {
-  if (text.length < LAZY_BYTES_MIN) return;
-  draw(0, text.length);
-  /^[^]/.test(text);
-}

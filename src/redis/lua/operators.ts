@@ -12,10 +12,7 @@ import {
   typeOf,
   type Value,
 } from './values.ts';
-import { flatten } from './limits.ts';
-
-/** The size of the node that V8 allocates to concatenate two strings. */
-const JOINT_BYTES = 32;
+import { concatenationOf, flatten, type LuaString, newString } from './lua-string.ts';
 
 export const isTrue = (value: Value): boolean => value !== undefined && value !== false;
 
@@ -29,18 +26,30 @@ export function numberOf(value: Value): number | undefined {
 const DIGITS = 14;
 
 /** Like `textOf`, for code that does not read the string's bytes. */
-export function lazyTextOf(value: Value): string | undefined {
+function lazyTextOf(value: Value): string | undefined {
   if (typeof value === 'string') return value;
   return typeof value === 'number' ? general(value, DIGITS) : undefined;
 }
 
 /**
- * A string, or a number as a string.
+ * A string, or a number as a string, for reading.
  * @throws OutOfMemory
  */
 export function textOf(value: Value): string | undefined {
   if (typeof value === 'string') flatten(value);
   return lazyTextOf(value);
+}
+
+/** A built-in function may scan such a string without counting steps, so the clock is checked each time. */
+const LONG_BYTES_MIN = 1 << 16;
+
+/** Like `textOf`, for the arguments of built-in functions, which may hand the string or a piece of it to the script. */
+export function stringOf(run: Run, value: Value): LuaString | undefined {
+  if (typeof value === 'number') return newString(run, general(value, DIGITS));
+  if (typeof value !== 'string') return undefined;
+  if (value.length >= LONG_BYTES_MIN) run.meter.lookAtClock();
+  flatten(value);
+  return value;
 }
 
 /** Describes a value for an error message. `what` names the variable or the field that it came from. */
@@ -186,12 +195,7 @@ export function negated(run: Run, value: Value, what?: string): Value {
 export function concat(run: Run, { left, right, whats }: Pair): Value {
   const a = lazyTextOf(left);
   const b = lazyTextOf(right);
-  if (a !== undefined && b !== undefined) {
-    // V8 concatenates lazily: the longer string is copied only when the result is read.
-    run.meter.takeString(a.length + b.length, JOINT_BYTES + Math.min(a.length, b.length));
-    run.meter.read(a.length + b.length);
-    return a + b;
-  }
+  if (a !== undefined && b !== undefined) return concatenationOf(run, a, b);
   const handler = metaOf(left, '__concat') ?? metaOf(right, '__concat');
   if (handler !== undefined) return first(invoke(run, handler, left, right));
   const which = a === undefined ? 0 : 1;

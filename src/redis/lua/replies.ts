@@ -28,16 +28,14 @@ import {
 } from '../../common/reply.ts';
 import { wholeOf } from './libraries/arguments.ts';
 import { doubleText } from '../../common/libc/numbers.ts';
-import { newTable, type Run, Table, tableOf, type Value } from './values.ts';
-import { flatten } from './limits.ts';
+import { newRecord, newTable } from './allocation.ts';
+import { type Run, Table, type Value } from './values.ts';
+import { flatten, literal, type LuaString, newString, StringBuilder, stringOfBytes } from './lua-string.ts';
 
-export const errorTable = (text: string): Table => tableOf({ err: text });
+export const errorTable = (run: Run, text: string): Table =>
+  newRecord(run, literal('err'), newString(run, text));
 
-export function statusTable(text: string): Table {
-  const table = new Table();
-  table.define('ok', text);
-  return table;
-}
+export const statusTable = (run: Run, text: LuaString): Table => newRecord(run, literal('ok'), text);
 
 /** The JavaScript stack usage of each nested reply, in the units of `Run.levels`. */
 const LEVELS_A_REPLY = 3;
@@ -49,12 +47,10 @@ export function valueOf(run: Run, reply: Reply): Value {
   run.meter.spend(1);
   if (typeof reply === 'number') return reply;
   if (reply === undefined || reply === NO_LIST) return run.protocol === 3 ? undefined : false;
-  if (Buffer.isBuffer(reply)) {
-    run.meter.takeString(reply.length);
-    return reply.toString('latin1');
-  }
-  if (reply instanceof Simple) return statusTable(reply === OK ? OK.text : bytesOf(reply.text));
-  if (reply instanceof Failure) return errorTable(bytesOf(reply.text));
+  if (Buffer.isBuffer(reply)) return stringOfBytes(run, reply);
+  if (reply instanceof Simple)
+    return statusTable(run, reply === OK ? literal('OK') : newString(run, bytesOf(reply.text)));
+  if (reply instanceof Failure) return errorTable(run, bytesOf(reply.text));
   return valueOfRare(run, reply);
 }
 
@@ -81,13 +77,13 @@ function valueOfRare(run: Run, reply: Rare): Value {
   return valueOfList(run, isList(reply) ? reply : reply.elements);
 }
 
-const valueOfDouble = ({ protocol }: Run, { value, text }: Double): Value =>
-  protocol === 3 ? tableOf({ double: value }) : (text ?? doubleText(value));
+const valueOfDouble = (run: Run, { value, text }: Double): Value =>
+  run.protocol === 3 ? newRecord(run, literal('double'), value) : newString(run, text ?? doubleText(value));
 
 function valueOfSet(run: Run, { elements }: Members): Table {
   const set = newTable(run);
   for (const member of elements) set.set(run, valueOf(run, member), true);
-  return tableOf({ set });
+  return newRecord(run, literal('set'), set);
 }
 
 function valueOfList(run: Run, replies: readonly Reply[]): Table {
@@ -107,14 +103,14 @@ function valueOfPairs(run: Run, { entries, isNested }: Pairs): Table {
   if (run.protocol === 2) return valueOfList(run, isNested ? named : flat<Reply>(named));
   const map = newTable(run);
   for (const [name, reply] of named) map.set(run, valueOf(run, name), valueOf(run, reply));
-  return tableOf({ map });
+  return newRecord(run, literal('map'), map);
 }
 
 /**
  * The maximum length of a status or error line. A gateway (proxy) treats a line above 64 KiB as a broken connection,
  * and each byte that is not valid UTF-8 becomes a three-byte replacement character.
  */
-const LINE_CHARACTERS_MAX = 21_000;
+export const LINE_CHARACTERS_MAX = 21_000;
 
 /** Prepares a status or error line: truncates it, and replaces line breaks, which would end the reply early. */
 const line = (text: string): string =>
@@ -142,8 +138,10 @@ const FALSE = inThree('#f', 0);
  * A RESP3 big number. Anything but digits becomes a bulk string, because clients and gateways would treat it as a
  * protocol error.
  */
-function bigNumberOf(text: string): Reply {
-  const plain = Buffer.from(text.replace(/[\r\n]/g, ' '), 'latin1');
+function bigNumberOf(run: Run, text: string): Reply {
+  const output = new StringBuilder(run);
+  output.addChanged(text, (slice) => slice.replace(/[\r\n]/g, ' '));
+  const plain = Buffer.from(output.end(), 'latin1');
   return text.length <= LINE_CHARACTERS_MAX && /^[+-]?\d+$/.test(text) ? inThree(`(${text}`, plain) : plain;
 }
 
@@ -173,12 +171,15 @@ function integerOf(value: number): Reply {
   return Number.isSafeInteger(whole) ? whole : BigInt(whole);
 }
 
+/** A reply may repeat one error or status any number of times, and each gets a copy. */
+const chargedLine = (run: Run, text: string): string => newString(run, text.slice(0, LINE_CHARACTERS_MAX));
+
 function replyOfTable(run: Run, table: Table, depth: number): Reply {
   const error = fieldOf(table, 'err');
   const status = fieldOf(table, 'ok');
   const double = table.get('double');
-  if (typeof error === 'string') return failureOf(error);
-  if (typeof status === 'string') return new Simple(line(status));
+  if (typeof error === 'string') return failureOf(chargedLine(run, error));
+  if (typeof status === 'string') return new Simple(line(chargedLine(run, status)));
   if (typeof double === 'number') return new Double(double);
   const map = table.get('map');
   const set = table.get('set');
@@ -187,7 +188,7 @@ function replyOfTable(run: Run, table: Table, depth: number): Reply {
     return new Members([...set.entries(run)].map(([member]) => replyOf(run, member, depth)));
   const large = fieldOf(table, 'big_number');
   const verbatim = table.get('verbatim_string');
-  if (typeof large === 'string') return bigNumberOf(large);
+  if (typeof large === 'string') return bigNumberOf(run, large);
   const [format, text] =
     verbatim instanceof Table ? [fieldOf(verbatim, 'format'), fieldOf(verbatim, 'string')] : [];
   const isVerbatim = typeof format === 'string' && typeof text === 'string';

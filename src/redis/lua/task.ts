@@ -3,7 +3,7 @@ import type { Meter } from '../../common/memory/meter.ts';
 import type { Reply } from '../../common/reply.ts';
 import { Exhausted } from './limits.ts';
 import { textOf } from './operators.ts';
-import { failureOf, replyOf } from './replies.ts';
+import { failureOf, LINE_CHARACTERS_MAX, replyOf } from './replies.ts';
 import { strings } from './libraries/strings.ts';
 import {
   type Chunk,
@@ -25,6 +25,11 @@ export interface Task extends Host {
   readonly seed: number;
   /** The number of the run at which a script is translated (`translator/translate.ts`). By default it never is. */
   readonly hotRun?: number | undefined;
+  /**
+   * Called at the end of a call that has changed its library's variables, which have grown by at most `bytes`.
+   * @throws Exhausted, to refuse the call.
+   */
+  readonly onGrowth?: ((library: { readonly hasChanged: boolean }, bytes: number) => void) | undefined;
 }
 
 export interface Ending {
@@ -34,12 +39,6 @@ export interface Ending {
    * memory.
    */
   readonly cause: 'return' | 'error' | 'limit';
-}
-
-export function listOfTexts(run: Run, args: readonly Buffer[]): Table {
-  const table = new Table(run.argConverter.textsOf(args), args.length);
-  table.runNumber = run.number;
-  return table;
 }
 
 export const runOf = (host: Host & Pick<Task, 'meter' | 'seed'>, chunk: Chunk): Run =>
@@ -53,20 +52,26 @@ export function endingOf(run: Run, name: string, action: () => Result): Ending {
   try {
     return { reply: replyOf(run, first(action())), cause: 'return' };
   } catch (error) {
-    const { line, chunk } = run.site;
-    const place = ` script: ${name}, on ${chunk.source}:${line}.`;
-    if (error instanceof Exhausted && error.what === 'memory')
-      return { reply: failureOf(`LIMIT ${error.message}${place}`, 'limit'), cause: 'limit' };
-    if (error instanceof Exhausted)
-      return { reply: failureOf(`ERR ${error.message}${place}`), cause: 'limit' };
-    if (!(error instanceof LuaError)) throw error;
-    return { reply: failureOf(`${messageOf(error.value)}${place}`), cause: 'error' };
+    return endingAfter(run, name, error);
   }
 }
 
+/** The reply for an error of the script, or for a limit. Any other error is thrown again. */
+export function endingAfter({ site: { line, chunk } }: Run, name: string, error: unknown): Ending {
+  const place = ` script: ${name}, on ${chunk.source}:${line}.`;
+  if (error instanceof Exhausted && error.what === 'memory')
+    return { reply: failureOf(`LIMIT ${error.message}${place}`, 'limit'), cause: 'limit' };
+  if (error instanceof Exhausted) return { reply: failureOf(`ERR ${error.message}${place}`), cause: 'limit' };
+  if (!(error instanceof LuaError)) throw error;
+  return { reply: failureOf(`${messageOf(error.value)}${place}`), cause: 'error' };
+}
+
+/** As much of a text as an error reply can have. */
+const lineOf = (value: Value): string | undefined => textOf(value)?.slice(0, LINE_CHARACTERS_MAX);
+
 /** The text of an error, with its code. */
 export function messageOf(value: Value): string {
-  if (value instanceof Table) return textOf(value.get('err')) ?? 'ERR unknown error';
-  const text = typeof value === 'boolean' ? String(value) : textOf(value);
+  if (value instanceof Table) return lineOf(value.get('err')) ?? 'ERR unknown error';
+  const text = typeof value === 'boolean' ? String(value) : lineOf(value);
   return `ERR ${text ?? typeOf(value)}`;
 }

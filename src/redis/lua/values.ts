@@ -1,7 +1,7 @@
 /**
  * How Lua values are represented in JavaScript, and the state of one execution of a script (a run).
  *
- *     nil: undefined · boolean · number: a double · string: one character per byte · Table · function · Coroutine
+ *     nil: undefined · boolean · number: a double · string: `lua-string.ts` · Table · function · Coroutine
  *
  * Everything that a script can change is in its `Run`, or in tables that were created in this run. Tables that all
  * scripts share are read-only, which `Table.set` enforces. So no state leaks from one script to the next.
@@ -17,11 +17,21 @@ import { borderOf, grownSizeOf, isIndex, TableLayout } from './layout.ts';
 import { ArgConverter } from './command-args.ts';
 import { SavedSlots } from './saved-slots.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
-import { flatten } from './limits.ts';
+import { flatten, type LuaString, newString } from './lua-string.ts';
+import type { JsonSettings } from './json-settings.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
 export class Null {
   readonly kind = 'null';
+}
+
+/** Adds up the memory that values keep (`kept-bytes.ts`). */
+export interface Counter {
+  bytes: number;
+  /** Counts a value and all that it leads to, apart from the slot that holds it. */
+  count(value: Value): void;
+  /** Whether this is the first time that the counter is asked about an object. */
+  isNew(object: object): boolean;
 }
 
 /** The call stack of a coroutine (`compiler/deep-calls.ts`). */
@@ -31,6 +41,7 @@ export interface Resumable {
   resume(run: Run, args: Value[]): Result;
   /** Copies the suspended calls, and returns a function that puts them back. */
   save(run: Run): () => void;
+  countIn(counter: Counter): void;
 }
 
 export class Coroutine {
@@ -46,7 +57,10 @@ export class Coroutine {
   }
 }
 
-export type Value = undefined | boolean | number | string | Table | LuaFunction | Coroutine | Null;
+export type Value = undefined | boolean | number | LuaString | Table | LuaFunction | Coroutine | Null;
+
+/** What a table can be asked for. A text that is only looked up need not be charged. */
+type Key = Value | string;
 
 /**
  * A function's results: a single value as itself, or any number of values as an immutable array. A Lua value is never
@@ -119,21 +133,6 @@ export interface Host {
   readonly onUndo?: (undo: () => void) => void;
 }
 
-/** The settings of `cjson`, which a script may change for itself. */
-export interface JsonSettings {
-  isSparseAllowed: boolean;
-  sparseRatio: number;
-  sparseSafe: number;
-  encodeDepth: number;
-  decodeDepth: number;
-  digits: number;
-  isInvalidEncoded: boolean | 'null';
-  isInvalidDecoded: boolean;
-  isBufferKept: boolean;
-  /** Whether decoded arrays get a metatable, by which an empty one is encoded as an array again. */
-  marksArrays: boolean;
-}
-
 /** A function that a library has registered. */
 export interface Registered {
   readonly name: string;
@@ -153,8 +152,14 @@ export class Run {
   /** Counts the calls of a library's functions. It is 0 while the library is being loaded, and for scripts. */
   number = 0;
   readonly meter: Meter;
-  /** Counts long lists and large frames (`compiler/sizes.ts`). It is `meter`, except while a library is being loaded. */
+  /**
+   * Counts long lists and large frames (`compiler/sizes.ts`), and short strings. It is `meter`, except while a library
+   * is being loaded.
+   */
   sizeMeter: Meter;
+  unmeteredBytes = 0;
+  /** Whether the run has changed anything that its library has kept from earlier runs. */
+  hasChangedLibrary = false;
   readonly host: Host;
   /** `KEYS` and `ARGV`, which functions of libraries do not have. */
   keys: Table | undefined;
@@ -183,7 +188,7 @@ export class Run {
   /** `_G`, once the script has asked for it. */
   globals: Table | undefined;
   /** The made-up addresses that `tostring` has given to tables and functions. */
-  addresses: Map<Value, string> | undefined;
+  addresses: Map<Value, LuaString> | undefined;
   /** The tables of earlier runs that this run has changed. */
   savedTables: Map<Table, SavedTable> | undefined;
 
@@ -197,6 +202,16 @@ export class Run {
     this.seed = of.seed;
   }
 
+  get isLoading(): boolean {
+    return this.registered !== undefined;
+  }
+
+  /** Must be called before the first change to anything of an earlier run, with a function that puts it back. */
+  noteChange(undo: () => void): void {
+    this.hasChangedLibrary = true;
+    this.host.onUndo?.(undo);
+  }
+
   /**
    * Adds to the stack depth. The caller must subtract the levels again, except after an error, when `pcall` restores
    * the depth.
@@ -207,16 +222,12 @@ export class Run {
   }
 }
 
-/** Prefixes an error message with its source position, if there is one. */
-export const placed = ({ chunk, line, isInside }: Site, text: string): string =>
-  isInside === true || line === 0 ? text : `${chunk.name}:${line}: ${text}`;
-
-/** A longer error message is charged as memory. It may quote a name of any length, and the script may keep it. */
-const FREE_MESSAGE_BYTES_MAX = 1_024;
+/** An error whose message is prefixed with its source position, if there is one. */
+export const errorAt = (run: Run, { chunk, line, isInside }: Site, text: string): LuaError =>
+  new LuaError(newString(run, isInside === true || line === 0 ? text : `${chunk.name}:${line}: ${text}`));
 
 export function fail(run: Run, text: string): never {
-  if (text.length > FREE_MESSAGE_BYTES_MAX) run.meter.take(text.length);
-  throw new LuaError(placed(run.site, text));
+  throw errorAt(run, run.site, text);
 }
 
 /**
@@ -229,10 +240,12 @@ export function failInside(run: Run, text: string): never {
 
 export const READ_ONLY = 'Attempt to modify a readonly table';
 
-const TABLE_BYTES = 64;
-const ITEM_BYTES = 16;
-const FIELD_BYTES = 48;
+export const ITEM_BYTES = 16;
+export const FIELD_BYTES = 48;
 const LAYOUT_BYTES = 128;
+
+/** What V8 takes for the parts of a table. An array has room for 16 more values than it was asked for, and half again. */
+const KEPT_BYTES = { table: 200, array: 140, slot: 12, place: 40, layout: 250, node: 16 };
 
 /** The memory for undoing the changes of one table, apart from its overwritten values. */
 const SAVED_TABLE_BYTES = 600;
@@ -240,7 +253,7 @@ const SAVED_TABLE_BYTES = 600;
 const GAPS = -1;
 
 /** The `runNumber` of read-only tables, which no run has. */
-const SHARED = -1;
+export const SHARED = -1;
 
 interface SavedTable {
   readonly items: SavedSlots<Value>;
@@ -267,7 +280,7 @@ export class Table {
    * Maps each key that is not in `items` to its index in `#names` and `#fields`. Removed keys stay, so that an
    * iteration can continue from them. A table with a few short keys has no map, and `#names` is searched instead.
    */
-  #places: Map<Value, number> | undefined;
+  #places: Map<Key, number> | undefined;
   #names: Value[] = [];
   #fields: Value[] = [];
   #removed = 0;
@@ -296,7 +309,7 @@ export class Table {
     return this.runNumber === SHARED;
   }
 
-  get(key: Value): Value {
+  get(key: Key): Value {
     if (typeof key === 'number') {
       const item = this.items[key - 1];
       if (item !== undefined) return item;
@@ -305,9 +318,10 @@ export class Table {
     return place === undefined ? undefined : this.#fields[place];
   }
 
-  #placeOf(key: Value): number | undefined {
+  #placeOf(key: Key): number | undefined {
     if (this.#places !== undefined) return this.#places.get(key);
-    const place = this.#names.indexOf(key);
+    const names: readonly Key[] = this.#names;
+    const place = names.indexOf(key);
     return place === -1 ? undefined : place;
   }
 
@@ -338,7 +352,7 @@ export class Table {
     if (known !== undefined) return known;
     run.meter.take(SAVED_TABLE_BYTES);
     const saved = { items: new SavedSlots(this.items), fields: new SavedSlots(this.#fields) };
-    run.host.onUndo?.(this.#undoOf(saved));
+    run.noteChange(this.#undoOf(saved));
     (run.savedTables ??= new Map()).set(this, saved);
     return saved;
   }
@@ -357,6 +371,8 @@ export class Table {
         noteProgress();
         const name = names.pop();
         places?.delete(name);
+        // The layout would keep the key, and what a discarded run has made is not counted for its library.
+        if (!isSmall(name)) this.#layout = undefined;
       }
       items.restore();
       this.#fields = fields.restore();
@@ -378,9 +394,24 @@ export class Table {
     else this.#dense = key === this.#dense + 1 ? key : GAPS;
   }
 
-  /** Sets a field without checks, and without charging the meter. Only for built-in tables that no script has seen. */
-  define(name: string, value: Value): void {
+  /** Sets a new field without checks, and without charging the meter. Only for tables that no script has seen. */
+  define(name: LuaString, value: Value): void {
     this.#put(name, value);
+  }
+
+  /** Removed keys count too, as long as the table or its layout has them. */
+  countIn(counter: Counter): void {
+    const { table, array, slot, place, layout, node } = KEPT_BYTES;
+    counter.bytes += table + place * (this.#places?.size ?? 0);
+    counter.count(this.meta);
+    for (const values of [this.items, this.#names, this.#fields]) {
+      if (values.length > 0) counter.bytes += array + slot * values.length;
+      for (const value of values) counter.count(value);
+    }
+    if (this.#layout === undefined) return;
+    const keys = this.#layout.keys as readonly Value[]; // The layout is given only keys of this table.
+    counter.bytes += layout + node * keys.length;
+    for (const key of keys) counter.count(this.#placeOf(key) === undefined ? key : undefined);
   }
 
   #setItem(run: Run, key: number, value: Value, saved: SavedTable | undefined): void {
@@ -535,14 +566,17 @@ export class Table {
   }
 }
 
-function placesOf(names: readonly Value[]): Map<Value, number> {
-  const places = new Map<Value, number>();
+const isSmall = (key: Value): boolean =>
+  typeof key === 'string' ? key.length <= SEARCHED_BYTES_MAX : typeof key === 'number';
+
+function placesOf(names: readonly Value[]): Map<Key, number> {
+  const places = new Map<Key, number>();
   names.forEach((name, place) => places.set(name, place));
   return places;
 }
 
 /** The type is branded, so that a key for which `isLongKey` is false can still be a `string`. */
-export const isLongKey = (key: Value): key is string & { readonly isLong: true } =>
+export const isLongKey = (key: Value): key is LuaString & { readonly isLong: true } =>
   typeof key === 'string' && key.length > HASHED_BYTES_MAX;
 
 /**
@@ -555,29 +589,11 @@ export function chargeSearch(run: Run, table: Table, key: Value): void {
   flatten(key);
 }
 
-/** Creates a table for a script, and charges the meter for it. */
-export function newTable(run: Run, items: Value[] = [], arraySize?: number, hashSize?: number): Table {
-  run.meter.take(TABLE_BYTES + ITEM_BYTES * items.length);
-  const table = new Table(items, arraySize, hashSize);
-  table.runNumber = run.number;
-  return table;
-}
+type TypeName = 'nil' | 'boolean' | 'number' | 'string' | 'function' | 'table' | 'userdata' | 'thread';
 
-/** Creates a built-in table. `shared` makes it read-only. */
-export function tableOf(fields: Readonly<Record<string, Value>>): Table {
-  const table = new Table();
-  for (const [name, value] of Object.entries(fields)) table.define(name, value);
-  return table;
-}
-
-export function shared(table: Table): Table {
-  table.runNumber = SHARED;
-  return table;
-}
-
-export function typeOf(value: Value): string {
+export function typeOf(value: Value): TypeName {
   if (value === undefined) return 'nil';
   if (value instanceof Table) return 'table';
-  if (typeof value !== 'object') return typeof value;
+  if (typeof value !== 'object') return typeof value as TypeName; // A value is no symbol and no bigint.
   return value instanceof Null ? 'userdata' : 'thread';
 }

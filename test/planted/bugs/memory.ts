@@ -32,4 +32,26 @@ export const memory: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'pieces-keep-their-strings',
+    rule: 'L14',
+    leavesOut: 'A short piece of a long string stays a slice of it.',
+    test: 'test/redis/lua/lua-string.test.ts',
+    edits: [
+      { file: 'src/redis/lua/lua-string.ts', find: 'if (!isShared) return', replace: 'if (false) return' },
+    ],
+  },
+  {
+    name: 'libraries-keep-any-amount',
+    rule: 'L14',
+    leavesOut: "Nobody counts a library's variables.",
+    test: 'test/redis/frontend/scripting/script-memory.test.ts',
+    edits: [
+      {
+        file: 'src/redis/frontend/scripting/script-memory.ts',
+        find: 'if (keptBytes <= share) continue;',
+        replace: 'if (true) continue;',
+      },
+    ],
+  },
 ];

@@ -31,6 +31,8 @@ export interface ClusterOptions {
   readonly slave?: readonly string[];
   /** Further variables in the environment of each slave. */
   readonly slaveEnv?: NodeJS.ProcessEnv;
+  /** A command that runs each program, such as `smallMachine`. */
+  readonly prefix?: readonly string[];
   /** Further options of this slave alone. */
   readonly slaveOf?: (id: string, location: SlaveLocation) => readonly string[];
   /** What it is when all have started; `degraded` where there are fewer slaves than copies. */
@@ -136,11 +138,12 @@ export class ClusterProcesses {
     const { port, peerPort, httpPort } = this.ports;
     const where = ['--port', `${port}`, '--peer-port', `${peerPort}`, '--http-port', `${httpPort}`];
     const dir = ['--dir', join(this.dir, 'coordination')];
-    this.#coordination = new Program('coordination-server', [
-      ...where,
-      ...dir,
-      ...(this.#options.coordination ?? []),
-    ]);
+    this.#coordination = new Program(
+      'coordination-server',
+      [...where, ...dir, ...(this.#options.coordination ?? [])],
+      process.env,
+      { prefix: this.#options.prefix ?? [] },
+    );
     await this.#coordination.line('ready ');
   }
 
@@ -166,7 +169,12 @@ export class ClusterProcesses {
       ...(this.#options.slave ?? []),
       ...(this.#options.slaveOf?.(id, this.location(id)) ?? []),
     ];
-    const slave = new Program('slave-server', options, { ...process.env, ...this.#options.slaveEnv });
+    const slave = new Program(
+      'slave-server',
+      options,
+      { ...process.env, ...this.#options.slaveEnv },
+      { prefix: this.#options.prefix ?? [] },
+    );
     this.#slaves.set(id, slave);
     await slave.line('ready ');
   }

@@ -97,15 +97,18 @@ describe('a piazza-server with little memory', function () {
     expect(await clients[0].call('FUNCTION', 'LIST', 'LIBRARYNAME', 'l1')).to.have.length(1);
   });
 
-  it("refuses a function that reads such strings from its library's variables", async () => {
+  it("refuses a function that keeps such strings in its library's variables, before another reads them", async () => {
     await start(1, smallMachine(512));
     const library = `#!lua name=lazy
       local t = {}
       redis.register_function('add', function() local s = string.rep('a', 1e6) for i = 1, 5 do t[#t + 1] = s .. i end end)
       redis.register_function('read', function() for i = 1, #t do t[i]:byte(5) end end)`;
     await clients[0].call('FUNCTION', 'LOAD', library);
-    for (let call = 0; call < 200; call += 1) await clients[0].call('FCALL', 'add', '1', 'key');
-    expect(await errorOf(clients[0], 'FCALL', 'read', '1', 'key')).to.match(/^LIMIT/);
+    const errors = new Set<string>();
+    for (let call = 0; call < 200; call += 1)
+      errors.add(await errorOf(clients[0], 'FCALL', 'add', '1', 'key'));
+    expect([...errors].map((error) => error.slice(0, 8))).to.deep.equal(['no error', 'LIMIT th']);
+    expect(await errorOf(clients[0], 'FCALL', 'read', '1', 'key')).to.equal('no error');
   });
 
   it('leaves a document of 14 MB out of its index, at three machines of 1 GiB', async () => {

@@ -21,7 +21,7 @@ import { REPEATED_MAX } from '../../../src/redis/datatypes/random-choice.ts';
 import { NAME_BYTES_MAX } from '../../../src/redis/datatypes/stream/layout.ts';
 import { READ_MAX } from '../../../src/redis/datatypes/stream/reading.ts';
 import { limitsForMemory, respLimits } from '../../../src/redis/frontend/connections/io/server.ts';
-import { BYTES_MAX as SCRIPT_BYTES_MAX } from '../../../src/redis/frontend/scripting/interpreter.ts';
+import { BYTES_MAX as SCRIPT_BYTES_MAX } from '../../../src/redis/frontend/scripting/script-memory.ts';
 import {
   FUNCTIONS_MAX,
   LIBRARIES_BYTES_MAX,
@@ -33,6 +33,7 @@ import { watchedBytesMax, watchWeightOf } from '../../../src/redis/frontend/tran
 import { TRANSACTION_LIMITS } from '../../../src/redis/frontend/transactions/transaction.ts';
 import { COPIES_BYTES_MAX } from '../../../src/redis/keyspace/locks/steps.ts';
 import { ELEMENT_BYTES, replyBytesMax } from '../../../src/redis/keyspace/result-budget.ts';
+import { LOG_BYTES_MAX } from '../../../src/redis/lua/libraries/redis-library.ts';
 import { TEXT_BYTES_MAX } from '../../../src/redis/lua/script.ts';
 import { REPLY_BYTES_MAX } from '../../../src/redis/resp/scanner.ts';
 import { CACHED_BYTES_MAX } from '../../../src/slave/serving/writes/reply-cache-admission.ts';
@@ -113,6 +114,12 @@ export const scriptLimits: Limits = () => [
     `it is [rolled back](commands.md#scripts); \`--script-time-limit\` allows up to ${seconds(SCRIPT_TIME_LIMIT_MS_MAX)}`,
   ],
   ['The memory of a running script', size(scaledToMemory(SCRIPT_BYTES_MAX)), 'it fails, and is rolled back'],
+  [
+    'What all function libraries keep between calls',
+    size(scaledToMemory(SCRIPT_BYTES_MAX)),
+    'the largest is [loaded anew](commands.md#scripts)',
+  ],
+  ['A line of `redis.log`', size(LOG_BYTES_MAX), 'it is cut'],
   ['The text of a script', size(TEXT_BYTES_MAX), ERROR],
   [
     'All scripts of `SCRIPT LOAD`',

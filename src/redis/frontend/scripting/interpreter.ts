@@ -10,9 +10,8 @@
  *   3. A script is aborted when it exceeds its time or memory limit (L4).
  *   4. A function's changes to its library's variables are undone with its write set (L9).
  */
-import { apart, hasRoot, usedBytes } from '../../../common/memory/drawing.ts';
+import { apart } from '../../../common/memory/drawing.ts';
 import type { Meter } from '../../../common/memory/meter.ts';
-import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -28,7 +27,7 @@ import type { WriteSet, Scripts } from '../../keyspace/write-set.ts';
 import { Exhausted, scriptMeterOf } from '../../lua/limits.ts';
 import type { LibraryFunction } from '../../lua/library.ts';
 import type { Script } from '../../lua/script.ts';
-import type { Ending } from '../../lua/task.ts';
+import type { Ending, Task } from '../../lua/task.ts';
 import { ANYWHERE, CallRunner, type CallsOptions, type Server } from './calls.ts';
 import { PUBLISHING_SHA } from '../pubsub/transactions.ts';
 import { hasOwnError, isKept, killed } from './outcomes.ts';
@@ -36,6 +35,7 @@ import { noLibraries, compiledAgain } from './libraries.ts';
 import { Interruption, LongScripts, type ScriptKind } from './long-scripts.ts';
 import { Cooldown } from './cooldown.ts';
 import { ScriptCache } from './script-cache.ts';
+import { allowanceOf, firstBytes, LibraryShare } from './script-memory.ts';
 import {
   functionIn,
   functionArgsIn,
@@ -115,11 +115,7 @@ const STEPS_MAX = 100_000_000;
 /** A script is translated at this run. Translating it takes about as long as running all of it so many times. */
 const HOT_RUN = 100;
 
-export const BYTES_MAX = 256 << 20;
 const STRING_BYTES_MAX = withSpare(VALUE_BYTES_MAX);
-
-/** How much a script may allocate before the heap is measured. Few scripts reach this. */
-const UNMEASURED_BYTES = 16 << 20;
 
 /** How much of a long script's command is told to other servers, for FUNCTION STATS. */
 const SHOWN = { words: 128, bytes: 1_024 };
@@ -177,6 +173,9 @@ export class Interpreter {
     mayBeginAnew: boolean,
   ) => RunObserver | undefined = () => undefined;
   readonly #options: InterpreterOptions;
+  readonly #share = new LibraryShare((text) => this.#options.log(WARNING, text));
+  readonly #onGrowth: Task['onGrowth'] = (state, bytes) =>
+    this.#share.noteGrowth(this.libraries, state, bytes);
   #runs = 0;
 
   constructor(options: InterpreterOptions) {
@@ -361,6 +360,7 @@ export class Interpreter {
         return reply;
       },
       onUndo: (undo) => own.onUndo(undo),
+      onGrowth: this.#onGrowth,
       mayCall: (command) => calls.mayCall(command),
       log: this.#options.log,
       processorMs: this.#options.processorMs ?? this.#options.clock,
@@ -419,28 +419,14 @@ export class Interpreter {
 
   #meter(isOver: () => boolean): Meter {
     const { steps = STEPS_MAX } = this.#options;
-    const isMeasured = hasRoot();
     return scriptMeterOf({
       steps,
-      bytes: isMeasured ? UNMEASURED_BYTES : scaledToMemory(BYTES_MAX),
-      moreBytes: isMeasured ? measuredAllowance() : undefined,
+      bytes: firstBytes(),
+      moreBytes: allowanceOf(),
       stringBytes: STRING_BYTES_MAX,
       isOver,
     });
   }
-}
-
-/**
- * Returns a function that renews a script's allowance of memory: the limit minus the heap's actual growth. This keeps the
- * garbage of a long-running script from counting against it.
- */
-function measuredAllowance(): () => number {
-  let first: number | undefined;
-  return () => {
-    const used = usedBytes();
-    first ??= used;
-    return Math.max(0, scaledToMemory(BYTES_MAX) - UNMEASURED_BYTES - Math.max(0, used - first));
-  };
 }
 
 /** Code that declares flags must have `no-writes` to be called by an `_RO` command. */

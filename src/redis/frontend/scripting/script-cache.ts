@@ -7,7 +7,7 @@
  */
 import { scaledToAmpleMemory, scaledToMemory } from '../../../common/memory/limits.ts';
 import { Failure } from '../../../common/reply.ts';
-import { codeBytesOf } from '../../lua/compiler/program.ts';
+import { codeBytesOf } from '../../lua/compiler/code.ts';
 import { compile, type Script } from '../../lua/script.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 

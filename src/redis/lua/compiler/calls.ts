@@ -21,6 +21,7 @@ import { BOX_BYTES, chargedOf } from './sizes.ts';
 import { applied, callableOf, index, metaOf } from '../operators.ts';
 import type { Capture } from '../syntax/tree.ts';
 import { type LuaFunction, NONE, NOWHERE, type Result, type Run, type Value } from '../values.ts';
+import { constantOf, type LuaString } from '../lua-string.ts';
 
 export function begun(run: Run, callee: Value, { site, what }: Described): LuaFunction {
   run.meter.spend(1);
@@ -69,7 +70,12 @@ export function longCallCode(callee: Code, args: ListCode, calling: Described): 
 }
 
 /** The code for `object:name(…)`. `what` describes the object in error messages. */
-export function methodCode(object: Code, name: string, args: ListCode, { site, what }: Described): ManyCode {
+export function methodCode(
+  object: Code,
+  name: LuaString,
+  args: ListCode,
+  { site, what }: Described,
+): ManyCode {
   const calling = methodAt(site);
   return (frame) => {
     const self = object(frame);
@@ -114,11 +120,12 @@ export function tailCallMethodCode(
   of: Described,
 ): Step {
   const { site, what } = of;
+  const name = constantOf(site.name);
   const calling = methodAt(site);
   return (frame) => {
     const self = object(frame);
     frame.run.site = site;
-    const callee = found === undefined ? index(frame.run, self, site.name, what) : found(frame);
+    const callee = found === undefined ? index(frame.run, self, name, what) : found(frame);
     return tailCall(frame.run, callee, [self, ...args(frame)], calling);
   };
 }

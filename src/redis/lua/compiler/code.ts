@@ -6,8 +6,9 @@
  */
 import { invariant } from '../../../common/invariant.ts';
 import { type Box, newBox } from '../box.ts';
-import { FREE_FRAME_BYTES_MAX, SLOT_BYTES } from './sizes.ts';
-import { type LuaFunction, NONE, type Result, type Run, type Value } from '../values.ts';
+import { BOX_BYTES, FREE_FRAME_BYTES_MAX, SLOT_BYTES } from './sizes.ts';
+import type { Holder } from '../allocation.ts';
+import { type Counter, NONE, type Result, type Run, type Value } from '../values.ts';
 
 export interface Frame {
   /** The current script execution. It changes if a function library keeps a coroutine, and a later call resumes it. */
@@ -101,7 +102,16 @@ export interface Closure {
 }
 
 /** Lua functions have a `closure`; built-in functions do not. */
-export type Callee = LuaFunction & { closure?: Closure };
+export type Callee = Holder & { closure?: Closure };
+
+/** The memory that is reckoned for the code of a script, whether that is closures or a translation. */
+export const codeBytesOf = (text: string): number => 8_192 + 60 * text.length;
+
+export function countClosure(counter: Counter, { body: { source }, outer }: Closure): void {
+  if (counter.isNew(source)) counter.bytes += codeBytesOf(source.text);
+  counter.bytes += BOX_BYTES * outer.length;
+  for (const box of outer) if (counter.isNew(box)) counter.count(box.value);
+}
 
 /** Passing this many arguments costs one step of the script's meter. */
 const ARGUMENTS_A_STEP = 16;

@@ -2,7 +2,8 @@
 import { chargedOf } from './sizes.ts';
 import { announcedSizeOf, grownSizeOf, isIndex } from '../layout.ts';
 import { isMany, type TableNode } from '../syntax/tree.ts';
-import { newTable, type Run, type Site, type Table, type Value } from '../values.ts';
+import { newTable } from '../allocation.ts';
+import type { Run, Site, Table, Value } from '../values.ts';
 
 /** The memory that a table's layout reserves for each keyed entry, even one that is nil or repeats a key. */
 const RESERVED_BYTES = 32;

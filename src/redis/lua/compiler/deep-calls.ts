@@ -10,22 +10,25 @@ import {
   CALL,
   type Callee,
   type Closure,
+  countClosure,
   type Frame,
   frameOf,
   type Instruction,
   takeCall,
 } from './code.ts';
 import { scriptMeterOf } from '../limits.ts';
+import { tableOf } from '../allocation.ts';
 import {
+  type Counter,
   fail,
   failInside,
+  listOf,
   NONE,
   NOWHERE,
   type Result,
   type Resumable,
   Run,
   type Site,
-  Table,
   type Value,
 } from '../values.ts';
 
@@ -52,12 +55,13 @@ const RETURN: Instruction = { run: () => NONE, steps: 0, target: undefined, slot
 const NO_RUN = new Run({
   meter: scriptMeterOf({ steps: 0, bytes: 0, stringBytes: 0, isOver: () => true }),
   host: { call: () => undefined, mayCall: () => undefined, log: () => undefined, processorMs: () => 0 },
-  strings: new Table(),
+  strings: tableOf({}),
   site: NOWHERE,
   seed: 0,
 });
 
 interface Activation {
+  readonly closure: Closure;
   readonly instructions: readonly Instruction[];
   readonly frame: Frame;
   readonly caller: Site;
@@ -158,6 +162,19 @@ export class DeepCalls implements Resumable {
     };
   }
 
+  countIn(counter: Counter): void {
+    counter.bytes += CALL_BYTES * (1 + this.#waiting.length) + VALUE_BYTES * this.#weight;
+    countClosure(counter, this.#closure);
+    for (const { closure, frame } of this.#waiting) {
+      const { locals, boxes, varargs, saved } = frame;
+      countClosure(counter, closure);
+      // `boxes` has holes, which `flatMap` skips.
+      const captured = boxes.flatMap(({ value }) => [value]);
+      for (const value of [...locals, ...captured, ...varargs, ...saved.flatMap(listOf)])
+        counter.count(value);
+    }
+  }
+
   #loop(run: Run, begun: Activation): Result {
     let current = begun;
     for (;;) {
@@ -198,7 +215,7 @@ export class DeepCalls implements Resumable {
     run.descend(LOOP_LEVELS + levels);
     run.caller = caller;
     const frame = frameOf(run, closure, args, []);
-    return { instructions, frame, caller, levels: LOOP_LEVELS + levels, at: 0, slot: 0, weight: 0 };
+    return { closure, instructions, frame, caller, levels: LOOP_LEVELS + levels, at: 0, slot: 0, weight: 0 };
   }
 
   #suspend(run: Run, activation: Activation, slot: number): void {

@@ -2,6 +2,7 @@
 import { assign, newBox } from '../box.ts';
 import { BREAK, type Code, type Frame, type ListCode, type Step } from './code.ts';
 import { callableOf, isTrue, numberOf } from '../operators.ts';
+import { newHolder } from '../allocation.ts';
 import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value } from '../values.ts';
 
 /** Gives a declared variable its value. */
@@ -123,11 +124,15 @@ export const eachTurns =
     frame.run.site = site;
     const called = callableOf(frame.run, next);
     const control = newBox(frame.run, start);
-    return (run) => {
-      run.site = site;
-      const all = listOf(called(run, state, control.value));
-      assign(run, control, all[0]);
-      for (const [place, put] of puts.entries()) put(frame, all[place]);
-      return control.value !== undefined;
-    };
+    return newHolder(
+      frame.run,
+      () => [next, state, control.value],
+      (run) => {
+        run.site = site;
+        const all = listOf(called(run, state, control.value));
+        assign(run, control, all[0]);
+        for (const [place, put] of puts.entries()) put(frame, all[place]);
+        return control.value !== undefined;
+      },
+    );
   };

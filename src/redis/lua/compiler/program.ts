@@ -12,9 +12,6 @@ import { parse } from '../syntax/parser.ts';
 import type { FunctionNode } from '../syntax/tree.ts';
 import { type Chunk, fail, NONE, type Run, type Value } from '../values.ts';
 
-/** The memory that is reckoned for the code of a script, whether that is closures or a translation. */
-export const codeBytesOf = (text: string): number => 8_192 + 60 * text.length;
-
 export interface Program {
   /** Creates the script's main function, whose body is the whole text. */
   readonly main: (run: Run) => Value;

@@ -1,5 +1,6 @@
 /** Checks the arguments of built-in functions, with Lua's error messages. Positions count from 1. */
-import { numberOf, textOf } from '../operators.ts';
+import { numberOf, stringOf } from '../operators.ts';
+import type { LuaString } from '../lua-string.ts';
 import { fail, type Run, Table, typeOf, type Value } from '../values.ts';
 
 export function wrong(run: Run, place: number, why: string): never {
@@ -32,8 +33,8 @@ export const wholeAt = (run: Run, args: readonly Value[], place: number): number
 export const wholeOr = (run: Run, args: readonly Value[], place: number, preset: number): number =>
   args[place - 1] === undefined ? preset : wholeAt(run, args, place);
 
-export const textAt = (run: Run, args: readonly Value[], place: number): string =>
-  textOf(args[place - 1]) ?? expected(run, args, place, 'string');
+export const textAt = (run: Run, args: readonly Value[], place: number): LuaString =>
+  stringOf(run, args[place - 1]) ?? expected(run, args, place, 'string');
 
 export function tableAt(run: Run, args: readonly Value[], place: number): Table {
   const value = args[place - 1];

@@ -1,8 +1,10 @@
 /** The functions of Lua's base library that Redis makes available to scripts. */
 import { anyAt, STACK_MAX, tableAt, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
-import { equals, index, invoke, isTrue, lazyTextOf, metaOf, numberOf, textOf } from '../operators.ts';
+import { equals, index, invoke, isTrue, metaOf, numberOf, stringOf } from '../operators.ts';
+import { shared, tableOf } from '../allocation.ts';
 import {
   chargeSearch,
+  errorAt,
   fail,
   failInside,
   first,
@@ -10,34 +12,32 @@ import {
   LuaError,
   type LuaFunction,
   NONE,
-  placed,
   READ_ONLY,
   type Result,
   type Run,
-  shared,
   Table,
-  tableOf,
   typeOf,
   type Value,
 } from '../values.ts';
+import { literal, type LuaString, newString } from '../lua-string.ts';
 
 export function tostring(run: Run, value: Value): Value {
   const handler = metaOf(value, '__tostring');
   if (handler !== undefined) return first(invoke(run, handler, value));
-  const text = lazyTextOf(value);
-  if (text !== undefined) return text;
-  if (value === undefined) return 'nil';
-  return typeof value === 'boolean' ? String(value) : addressOf(run, value);
+  if (typeof value === 'string') return value;
+  if (value === undefined) return literal('nil');
+  if (typeof value === 'boolean') return literal(value ? 'true' : 'false');
+  return stringOf(run, value) ?? addressOf(run, value);
 }
 
 /** A made-up address for `tostring`. A real address would help attackers, and differ in each run. */
-function addressOf(run: Run, value: Value): string {
-  const addresses = (run.addresses ??= new Map<Value, string>());
+function addressOf(run: Run, value: Value): LuaString {
+  const addresses = (run.addresses ??= new Map<Value, LuaString>());
   const known = addresses.get(value);
   if (known !== undefined) return known;
   run.meter.take(100);
   const address = (addresses.size + 1) * 16;
-  const text = `${typeOf(value)}: 0x${address.toString(16).padStart(12, '0')}`;
+  const text = newString(run, `${typeOf(value)}: 0x${address.toString(16).padStart(12, '0')}`);
   addresses.set(value, text);
   return text;
 }
@@ -78,8 +78,8 @@ export function guarded(run: Run, action: () => Result, onError: (value: Value) 
  */
 function caught(run: Run, value: Value): readonly Value[] {
   if (!(value instanceof Table)) return [value];
-  const found = index(run, value, 'err');
-  const text = textOf(found);
+  const found = index(run, value, literal('err'));
+  const text = stringOf(run, found);
   return text === undefined ? [value, found] : [text];
 }
 
@@ -106,11 +106,11 @@ const xpcall: LuaFunction = (run, ...args) => {
 const error: LuaFunction = (run, ...args) => {
   const value = args[0];
   const level = wholeOr(run, args, 2, 1);
-  const text = textOf(value);
+  const text = stringOf(run, value);
   if (text === undefined || level < 1) throw new LuaError(value);
   // Source positions are known only for levels 1 and 2.
   if (level > 2) throw new LuaError(text);
-  throw new LuaError(placed(level === 1 ? run.site : run.caller, text));
+  throw errorAt(run, level === 1 ? run.site : run.caller, text);
 };
 
 const assert: LuaFunction = (run, ...args) => {
@@ -213,7 +213,7 @@ export const basics: Readonly<Record<string, Value>> = {
   setmetatable,
   tonumber,
   tostring: (run, ...args) => tostring(run, anyAt(run, args, 1)),
-  type: (run, ...args) => typeOf(anyAt(run, args, 1)),
+  type: (run, ...args) => literal(typeOf(anyAt(run, args, 1))),
   unpack,
   xpcall,
 };

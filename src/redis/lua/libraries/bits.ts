@@ -1,6 +1,8 @@
 /** The `bit` library: bitwise operations on 32-bit integers. */
 import { numberAt } from './arguments.ts';
-import { type LuaFunction, type Run, tableOf, type Value } from '../values.ts';
+import { tableOf } from '../allocation.ts';
+import type { LuaFunction, Run, Value } from '../values.ts';
+import { newString } from '../lua-string.ts';
 
 /** Adding this to a double puts the low bits of its rounded integer value into the low bits of the mantissa. */
 const SHIFT = 2 ** 52 + 2 ** 51;
@@ -45,7 +47,7 @@ const tohex: LuaFunction = (run, ...args) => {
   const digits = args.length < 2 ? 8 : wordAt(run, args, 2);
   const text = (word >>> 0).toString(16).padStart(8, '0');
   const shown = text.slice(8 - Math.min(8, Math.abs(digits)));
-  return digits < 0 ? shown.toUpperCase() : shown;
+  return newString(run, digits < 0 ? shown.toUpperCase() : shown);
 };
 
 export const bits = tableOf({

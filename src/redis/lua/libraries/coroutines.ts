@@ -10,16 +10,9 @@ import { guarded } from './basics.ts';
 import type { Callee } from '../compiler/code.ts';
 import { closureOf, DeepCalls, refuseYield, YIELD } from '../compiler/deep-calls.ts';
 import { textOf } from '../operators.ts';
-import {
-  Coroutine,
-  listOf,
-  LuaError,
-  type LuaFunction,
-  placed,
-  type Run,
-  tableOf,
-  type Value,
-} from '../values.ts';
+import { newHolder, tableOf } from '../allocation.ts';
+import { Coroutine, errorAt, listOf, LuaError, type LuaFunction, type Run, type Value } from '../values.ts';
+import { literal } from '../lua-string.ts';
 
 /** The memory of a coroutine that has not run yet. */
 const COROUTINE_BYTES = 400;
@@ -37,7 +30,7 @@ function created(run: Run, args: readonly Value[]): Coroutine {
 /** Lets a run that resumes a coroutine of an earlier run be undone (protocol, L9). */
 function save(run: Run, coroutine: Coroutine): void {
   const restoreCalls = coroutine.calls.save(run);
-  run.host.onUndo?.(() => {
+  run.noteChange(() => {
     restoreCalls();
     coroutine.status = 'suspended';
   });
@@ -50,7 +43,7 @@ const coroutineIn = (run: Run, [value]: readonly Value[]): Coroutine =>
 /** Resumes a coroutine. Returns `true` and the values that it yields or returns, or `false` and its error. */
 function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[] {
   const { status } = coroutine;
-  if (status !== 'suspended') return [false, `cannot resume ${status} coroutine`];
+  if (status !== 'suspended') return [false, literal(`cannot resume ${status} coroutine` as const)];
   if (coroutine.runNumber !== run.number) save(run, coroutine);
   const { coroutine: resumer, site } = run;
   run.meter.spend(RESUME_STEPS);
@@ -80,14 +73,17 @@ function resumed(run: Run, coroutine: Coroutine, args: Value[]): readonly Value[
 
 const wrap: LuaFunction = (creator, ...given) => {
   const coroutine = created(creator, given);
-  return (run, ...args) => {
-    const [isOk, ...values] = resumed(run, coroutine, [...args]);
-    if (isOk === true) return values;
-    const text = textOf(values[0]);
-    if (text === undefined) throw new LuaError(values[0]);
-    run.meter.takeString(text.length);
-    throw new LuaError(placed(run.site, text));
-  };
+  return newHolder(
+    creator,
+    () => [coroutine],
+    (run, ...args) => {
+      const [isOk, ...values] = resumed(run, coroutine, [...args]);
+      if (isOk === true) return values;
+      const text = textOf(values[0]);
+      if (text === undefined) throw new LuaError(values[0]);
+      throw errorAt(run, run.site, text);
+    },
+  );
 };
 
 /**
@@ -101,7 +97,7 @@ export const coroutines = tableOf({
   create: (run, ...args) => created(run, args),
   resume: (run, ...args) => resumed(run, coroutineIn(run, args), args.slice(1)),
   running: (run) => run.coroutine,
-  status: (run, ...args) => coroutineIn(run, args).status,
+  status: (run, ...args) => literal(coroutineIn(run, args).status),
   wrap,
   yield: yielding,
 });

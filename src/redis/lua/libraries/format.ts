@@ -1,7 +1,7 @@
 /** `string.format`, with the conversions of C's `printf`. */
 import { numberAt, textAt, wrong } from './arguments.ts';
 import { exponential, fixed, general, infinite } from '../../../common/libc/numbers.ts';
-import { replaced } from './replacing.ts';
+import { type LuaString, StringBuilder } from '../lua-string.ts';
 import { fail, type Run, type Value } from '../values.ts';
 
 interface Conversion {
@@ -13,27 +13,29 @@ interface Conversion {
 
 const PIECE = /%([-+ #0]*)(\d{0,2})(?:\.(\d{0,2}))?([^])?/g;
 
-export function format(run: Run, ...args: readonly Value[]): string {
+export function format(run: Run, ...args: readonly Value[]): LuaString {
   const form = textAt(run, args, 1);
-  const parts: string[] = [];
+  const output = new StringBuilder(run);
   let at = 0;
   let place = 1;
   for (const found of form.matchAll(PIECE)) {
     const [piece, flags = '', width = '', precision, letter = ''] = found;
-    parts.push(form.slice(at, found.index));
+    output.add(form.slice(at, found.index));
     at = found.index + piece.length;
-    run.meter.take(piece.length + Number(width) + 64);
-    if (piece === '%%') parts.push('%');
+    run.meter.spend(1);
+    if (piece === '%%') output.add('%');
     else {
       if (flags.length > 5) fail(run, 'invalid format (repeated flags)');
       place += 1;
+      if (place > args.length) wrong(run, place, 'no value');
       const digits = precision === undefined ? undefined : Number(precision);
-      parts.push(converted(run, { flags, width: Number(width), precision: digits, letter }, args, place));
+      if (letter === 'q') addQuoted(output, textAt(run, args, place));
+      else
+        output.add(converted(run, { flags, width: Number(width), precision: digits, letter }, args, place));
     }
   }
-  parts.push(form.slice(at));
-  run.meter.takeString(parts.reduce((sum, part) => sum + part.length, 0));
-  return parts.join('');
+  output.add(form.slice(at));
+  return output.end();
 }
 
 const ESCAPED: Readonly<Record<string, string>> = {
@@ -44,18 +46,21 @@ const ESCAPED: Readonly<Record<string, string>> = {
   '\0': '\\000',
 };
 
+function addQuoted(output: StringBuilder, text: string): void {
+  output.add('"');
+  output.addChanged(text, (slice) => slice.replace(/["\\\n\r\0]/g, (char) => ESCAPED[char] ?? char));
+  output.add('"');
+}
+
 function converted(run: Run, conversion: Conversion, args: readonly Value[], place: number): string {
   const { letter, precision } = conversion;
-  if (place > args.length) wrong(run, place, 'no value');
   if (/\d/.test(letter)) fail(run, 'invalid format (width or precision too long)');
-  if (!'cdiouxXeEfgGqs'.includes(letter) || letter === '')
+  if (!'cdiouxXeEfgGs'.includes(letter) || letter === '')
     fail(run, `invalid option '%${letter}' to 'format'`);
-  if (letter === 's' || letter === 'q') {
+  if (letter === 's') {
     const text = textAt(run, args, place);
-    run.meter.takeString(text.length);
-    if (letter === 'q') return `"${replaced(text, /["\\\n\r\0]/g, (char) => ESCAPED[char] ?? char)}"`;
     const isWhole = precision === undefined && text.length >= WHOLE_BYTES_MIN;
-    return padded(isWhole ? text : upToZero(text).slice(0, precision), conversion, false);
+    return padded(isWhole ? text : upToZero(text.slice(0, precision)), conversion, false);
   }
   const value = numberAt(run, args, place);
   // Lua treats the output as a C string, which ends at a zero byte.

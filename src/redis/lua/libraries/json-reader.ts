@@ -3,17 +3,11 @@
  * unchanged.
  */
 import { numberIn } from '../../../common/libc/numbers.ts';
-import {
-  fail,
-  type JsonSettings,
-  newTable,
-  type Null,
-  type Run,
-  shared,
-  tableOf,
-  type Value,
-} from '../values.ts';
+import { newTable, shared, tableOf } from '../allocation.ts';
+import type { JsonSettings } from '../json-settings.ts';
+import { fail, type Null, type Run, type Value } from '../values.ts';
 import { ARRAY_MARK } from './json-writer.ts';
+import { EMPTY_STRING, type LuaString, StringBuilder, substringOf } from '../lua-string.ts';
 
 const BLANK = /[ \t\n\r]*/y;
 
@@ -52,6 +46,8 @@ const SIGNS_BY_CODE = Array.from({ length: 256 }, (_, code) => SIGNS[String.from
 
 const SPACE = 0x20;
 const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const LOOP_BYTES_MAX = 8;
 
 const SCALARS = ['T_STRING', 'T_NUMBER', 'T_BOOLEAN', 'T_NULL'];
 const INVALID = 'invalid token';
@@ -63,7 +59,7 @@ export class JsonReader {
   readonly #run: Run;
   readonly #settings: JsonSettings;
   readonly #null: Null;
-  #text = '';
+  #text = EMPTY_STRING;
   #at = 0;
   #depth = 0;
   /** The current token: its name in error messages, its offset, and its value. */
@@ -77,10 +73,11 @@ export class JsonReader {
     this.#null = empty;
   }
 
-  read(text: string): Value {
+  read(text: LuaString): Value {
     if (text.length >= 2 && text.slice(0, 2).includes('\0')) {
       fail(this.#run, 'JSON parser does not support UTF-16 or UTF-32');
     }
+    this.#run.meter.read(text.length);
     this.#text = text;
     this.#next();
     const value = this.#whole();
@@ -98,12 +95,17 @@ export class JsonReader {
     return this.#kind === kind;
   }
 
-  /** Consumes and returns the text that a pattern matches at the current position. */
-  #match(pattern: RegExp): string | undefined {
-    const from = (pattern.lastIndex = this.#at);
-    if (!pattern.test(this.#text)) return undefined;
+  /** Consumes the text that a pattern matches at the current position, if it does. */
+  #skip(pattern: RegExp): boolean {
+    pattern.lastIndex = this.#at;
+    if (!pattern.test(this.#text)) return false;
     this.#at = pattern.lastIndex;
-    return this.#text.slice(from, this.#at);
+    return true;
+  }
+
+  #match(pattern: RegExp): string | undefined {
+    const from = this.#at;
+    return this.#skip(pattern) ? this.#text.slice(from, this.#at) : undefined;
   }
 
   /** The byte at the current position. As in C, a zero follows the text. */
@@ -167,7 +169,7 @@ export class JsonReader {
 
   #next(): void {
     this.#run.meter.spend(1);
-    if (this.#code() <= SPACE) this.#match(BLANK);
+    if (this.#code() <= SPACE) this.#skip(BLANK);
     this.#start = this.#at;
     const code = this.#code();
     const sign = SIGNS_BY_CODE[code];
@@ -194,7 +196,7 @@ export class JsonReader {
   }
 
   #number(): void {
-    const isOdd = this.#match(ODD) !== undefined;
+    const isOdd = this.#skip(ODD);
     this.#at = this.#start;
     const isNumber = isOdd ? this.#settings.isInvalidDecoded : /[-0-9]/.test(this.#text.charAt(this.#at));
     this.#kind = isOdd && !isNumber ? 'invalid number' : INVALID;
@@ -205,8 +207,10 @@ export class JsonReader {
 
   #string(): void {
     this.#at += 1;
-    const plain = this.#plain();
-    this.#value = this.#code() === QUOTE ? plain : this.#restAfter(plain);
+    const from = this.#at;
+    this.#skipPlain();
+    const isPlain = this.#code() === QUOTE;
+    this.#value = isPlain ? substringOf(this.#run, this.#text, from, this.#at) : this.#escapedFrom(from);
     if (this.#value === undefined) this.#start = this.#at;
     else {
       this.#kind = 'T_STRING';
@@ -214,22 +218,26 @@ export class JsonReader {
     }
   }
 
-  /** Reads a string up to its next escape sequence, or its end. */
-  #plain(): string {
-    const plain = this.#match(PLAIN) ?? '';
-    this.#run.meter.spend(1);
-    this.#run.meter.take(plain.length + 8);
-    return plain;
+  /** Most strings are names, whose end a loop finds sooner than a regular expression does. */
+  #skipPlain(): void {
+    for (const end = this.#at + LOOP_BYTES_MAX; this.#at < end; this.#at += 1) {
+      const code = this.#code();
+      if (code === QUOTE || code === BACKSLASH || code === 0) return;
+    }
+    this.#skip(PLAIN);
   }
 
-  /** Reads on to the closing quote, and returns the whole string. Returns undefined if it is invalid. */
-  #restAfter(plain: string): string | undefined {
-    const parts = [plain];
+  /** Reads on to the closing quote, and returns the string from offset `from`. Returns undefined if it is invalid. */
+  #escapedFrom(from: number): LuaString | undefined {
+    const output = new StringBuilder(this.#run);
+    output.add(this.#text.slice(from, this.#at));
     while (this.#code() !== 0) {
-      if (this.#code() === QUOTE) return parts.join('');
+      if (this.#code() === QUOTE) return output.end();
+      this.#run.meter.spend(1);
       const part = this.#escape();
       if (part === undefined) return undefined;
-      parts.push(part, this.#plain());
+      output.add(part);
+      output.add(this.#match(PLAIN) ?? '');
     }
     this.#kind = 'unexpected end of string';
     return undefined;

@@ -1,8 +1,9 @@
 /** `cjson.encode`. Fields are written in insertion order, which differs from their order in Redis. */
 import { general } from '../../../common/libc/numbers.ts';
-import { replaced } from './replacing.ts';
-import { StringBuilder } from './string-builder.ts';
-import { fail, type JsonSettings, Null, type Run, Table, typeOf, type Value } from '../values.ts';
+import { ByteWriter } from './byte-writer.ts';
+import { flatten, type LuaString } from '../lua-string.ts';
+import type { JsonSettings } from '../json-settings.ts';
+import { fail, Null, type Run, Table, typeOf, type Value } from '../values.ts';
 import { isTrue } from '../operators.ts';
 
 const QUOTED: Readonly<Record<string, string>> = {
@@ -19,6 +20,8 @@ const QUOTED: Readonly<Record<string, string>> = {
 const escaped = (char: string): string =>
   QUOTED[char] ?? `\\u00${char.charCodeAt(0).toString(16).padStart(2, '0')}`;
 
+const allEscaped = (text: string): string => text.replace(/["\\/\x00-\x1f\x7f]/g, escaped);
+
 const QUOTE = 0x22;
 
 /** A regular expression searches a longer string more quickly than a loop does. */
@@ -33,9 +36,6 @@ function isShortAndPlain(text: string): boolean {
   return true;
 }
 
-/** What the meter is charged for each token, beside its bytes. */
-const PART_BYTES = 8;
-
 /** The JavaScript stack usage of each nested table, in the units of `Run.levels`. */
 const LEVELS_A_TABLE = 2;
 
@@ -48,32 +48,27 @@ export const ARRAY_MARK = '__is_cjson_array';
 export class JsonWriter {
   readonly #run: Run;
   readonly #settings: JsonSettings;
-  readonly #output = new StringBuilder();
+  readonly #output: ByteWriter;
   #depth = 0;
 
   constructor(run: Run, settings: JsonSettings) {
     this.#run = run;
     this.#settings = settings;
+    this.#output = new ByteWriter(run);
   }
 
-  text(value: Value): string {
+  text(value: Value): LuaString {
     this.#value(value);
-    this.#run.meter.takeString(this.#output.length);
-    return this.#output.text();
-  }
-
-  #put(part: string): void {
-    this.#run.meter.take(part.length + PART_BYTES);
-    this.#output.add(part);
+    return this.#output.end();
   }
 
   #value(value: Value): void {
     this.#run.meter.spend(1);
     if (value instanceof Table) this.#table(value);
-    else if (value === undefined || value instanceof Null) this.#put('null');
+    else if (value === undefined || value instanceof Null) this.#output.add('null');
     else if (typeof value === 'string') this.#string(value);
-    else if (typeof value === 'number') this.#put(this.#number(value));
-    else if (typeof value === 'boolean') this.#put(String(value));
+    else if (typeof value === 'number') this.#output.add(this.#number(value));
+    else if (typeof value === 'boolean') this.#output.add(String(value));
     else this.#refuse(value, 'type not supported');
   }
 
@@ -82,11 +77,10 @@ export class JsonWriter {
   }
 
   #string(text: string): void {
-    this.#run.meter.takeString(text.length);
-    const content = isShortAndPlain(text) ? text : replaced(text, /["\\/\x00-\x1f\x7f]/g, escaped);
-    this.#run.meter.take(content.length + 2 + PART_BYTES);
+    flatten(text);
     this.#output.addByte(QUOTE);
-    this.#output.add(content);
+    if (isShortAndPlain(text)) this.#output.add(text);
+    else this.#output.addChanged(text, allEscaped);
     this.#output.addByte(QUOTE);
   }
 
@@ -127,24 +121,24 @@ export class JsonWriter {
 
   #array(table: Table, length: number): void {
     for (let at = 1; at <= length; at += 1) {
-      this.#put(at === 1 ? '[' : ',');
+      this.#output.add(at === 1 ? '[' : ',');
       this.#value(table.get(at));
     }
-    this.#put(length === 0 ? '[]' : ']');
+    this.#output.add(length === 0 ? '[]' : ']');
   }
 
   #object(table: Table): void {
     let sign = '{';
     for (let place = table.nextPlace(this.#run); place !== -1; place = table.nextPlace(this.#run, place)) {
       const key = table.keyAt(place);
-      this.#put(sign);
+      this.#output.add(sign);
       if (typeof key === 'string') this.#string(key);
-      else if (typeof key === 'number') this.#put(`"${this.#number(key)}"`);
+      else if (typeof key === 'number') this.#output.add(`"${this.#number(key)}"`);
       else this.#refuse(key, 'table key must be a number or string');
-      this.#put(':');
+      this.#output.add(':');
       this.#value(table.valueAt(place));
       sign = ',';
     }
-    this.#put(sign === '{' ? '{}' : '}');
+    this.#output.add(sign === '{' ? '{}' : '}');
   }
 }

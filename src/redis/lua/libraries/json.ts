@@ -3,7 +3,10 @@ import { textAt, wholeAt, wrong } from './arguments.ts';
 import { JsonReader } from './json-reader.ts';
 import { JsonWriter } from './json-writer.ts';
 import { isTrue } from '../operators.ts';
-import { type JsonSettings, type LuaFunction, Null, type Run, tableOf, type Value } from '../values.ts';
+import { type Fields, tableOf } from '../allocation.ts';
+import type { JsonSettings } from '../json-settings.ts';
+import { type LuaFunction, Null, type Run, type Value } from '../values.ts';
+import { literal } from '../lua-string.ts';
 
 const NULL = new Null();
 
@@ -63,12 +66,13 @@ const invalid =
   (name: 'isInvalidEncoded' | 'isInvalidDecoded'): LuaFunction =>
   (run, value) => {
     const settings = settingsOf(run);
-    if (name === 'isInvalidEncoded' && value === 'null') settings[name] = value;
+    if (name === 'isInvalidEncoded' && value === 'null') settings[name] = 'null';
     else if (value !== undefined) settings[name] = isTrue(value);
-    return settings[name];
+    const setting = settings[name];
+    return setting === 'null' ? literal(setting) : setting;
   };
 
-const fields: Readonly<Record<string, Value>> = {
+const fields: Fields = {
   _NAME: 'cjson',
   _VERSION: '2.1.0',
   decode,

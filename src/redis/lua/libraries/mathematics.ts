@@ -1,7 +1,8 @@
 /** The `math` library. It uses Redis's random number generator, but the state lasts only for one script execution. */
 import { numberAt, wholeAt, wrong } from './arguments.ts';
 import { power } from '../../../common/libc/power.ts';
-import { fail, type LuaFunction, NONE, tableOf, type Value } from '../values.ts';
+import { tableOf } from '../allocation.ts';
+import { fail, type LuaFunction, NONE, type Value } from '../values.ts';
 
 const one =
   (compute: (value: number) => number): LuaFunction =>

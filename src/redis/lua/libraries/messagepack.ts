@@ -1,7 +1,9 @@
 /** The library `cmsgpack`. */
 import { RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
-import { StringBuilder } from './string-builder.ts';
-import { fail, type LuaFunction, newTable, type Run, Table, tableOf, type Value } from '../values.ts';
+import { ByteWriter } from './byte-writer.ts';
+import { type LuaString, substringOf } from '../lua-string.ts';
+import { newTable, tableOf } from '../allocation.ts';
+import { fail, type LuaFunction, type Run, Table, type Value } from '../values.ts';
 
 /** As in Redis, tables that are nested deeper than this are packed as nil. */
 const DEPTH_MAX = 16;
@@ -21,23 +23,20 @@ const TEXT: Heads = { fix: 0xa0, fixMax: 31, one: 0xd9, two: 0xda };
 const ARRAY: Heads = { fix: 0x90, fixMax: 15, two: 0xdc };
 const MAP: Heads = { fix: 0x80, fixMax: 15, two: 0xde };
 
-/** What the meter is charged for each type byte and each string, beside their bytes. */
-const PART_BYTES = 64;
-
 /** Converts floating-point numbers to their bits, and back. */
 const real = new DataView(new ArrayBuffer(8));
 
 class Packer {
   readonly #run: Run;
-  readonly #output = new StringBuilder();
+  readonly #output: ByteWriter;
 
   constructor(run: Run) {
     this.#run = run;
+    this.#output = new ByteWriter(run);
   }
 
-  bytes(): string {
-    this.#run.meter.takeString(this.#output.length);
-    return this.#output.text();
+  bytes(): LuaString {
+    return this.#output.end();
   }
 
   add(value: Value, depth = 0): void {
@@ -51,7 +50,6 @@ class Packer {
 
   /** Writes a type byte, and then an integer of `size` bytes, which is given as its lower and upper 32 bits. */
   #put(type: number, size = 0, low = 0, high = 0): void {
-    this.#run.meter.take(PART_BYTES + 1 + size);
     this.#output.addByte(type);
     for (let at = size - 1; at >= 0; at -= 1) this.#output.addByte((at < 4 ? low : high) >> (8 * (at % 4)));
   }
@@ -65,7 +63,6 @@ class Packer {
 
   #string(text: string): void {
     this.#head(text.length, TEXT);
-    this.#run.meter.take(PART_BYTES + text.length);
     this.#output.add(text);
   }
 
@@ -110,11 +107,10 @@ const LEVELS_A_TABLE = 2;
 /** Reads values one after the other. */
 class Unpacker {
   readonly #run: Run;
-  readonly #text: string;
+  readonly #text: LuaString;
   at: number;
 
-  constructor(run: Run, text: string, at: number) {
-    run.meter.take(text.length);
+  constructor(run: Run, text: LuaString, at: number) {
     this.#run = run;
     this.#text = text;
     this.at = at;
@@ -133,9 +129,9 @@ class Unpacker {
     return count;
   }
 
-  #string(length: number): string {
+  #string(length: number): LuaString {
     const from = this.#take(length);
-    return this.#text.slice(from, from + length);
+    return substringOf(this.#run, this.#text, from, from + length);
   }
 
   #table(length: number, isArray: boolean): Table {
@@ -197,7 +193,7 @@ const pack: LuaFunction = (run, ...values) => {
 };
 
 /** Unpacks up to `limit` values. Returns the next offset (-1 at the end of the input), followed by the values. */
-function some(run: Run, text: string, limit: number, from: number): readonly Value[] {
+function some(run: Run, text: LuaString, limit: number, from: number): readonly Value[] {
   const { length } = text;
   if (from < 0 || limit < 0)
     fail(run, `Invalid request to unpack with offset of ${from} and limit of ${length}.`);

@@ -6,6 +6,7 @@
  */
 import { noteProgress } from '../../../common/progress.ts';
 import { fail, type Run, type Value } from '../values.ts';
+import { type LuaString, substringOf } from '../lua-string.ts';
 
 export interface Match {
   readonly start: number;
@@ -53,13 +54,13 @@ function isOfClass(letter: string, code: number): boolean {
 
 export class Matcher {
   readonly #run: Run;
-  readonly #text: string;
+  readonly #text: LuaString;
   readonly #pattern: string;
   readonly #isAnchored: boolean;
   #captures: Capture[] = [];
   #depth = 0;
 
-  constructor(run: Run, text: string, pattern: string, mayBeAnchored = true) {
+  constructor(run: Run, text: LuaString, pattern: string, mayBeAnchored = true) {
     this.#run = run;
     this.#text = text;
     this.#pattern = pattern;
@@ -86,7 +87,7 @@ export class Matcher {
 
   #captured({ start, length }: Capture): Value {
     if (length === OPEN) fail(this.#run, 'unfinished capture');
-    return length === POSITION ? start + 1 : this.#text.slice(start, start + length);
+    return length === POSITION ? start + 1 : substringOf(this.#run, this.#text, start, start + length);
   }
 
   /** Matches the pattern from offset `part` against the text from offset `at`. Returns the end of the match, or -1. */

@@ -11,24 +11,16 @@ import {
   versionNumberOf,
 } from '../../../common/redis-version.ts';
 import { doubleText } from '../../../common/libc/numbers.ts';
-import { numberOf, textOf } from '../operators.ts';
+import { numberOf, stringOf, textOf } from '../operators.ts';
 import { errorTable, statusTable, valueOf } from '../replies.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
-import {
-  LuaError,
-  type LuaFunction,
-  NONE,
-  type Run,
-  shared,
-  type Table,
-  tableOf,
-  type Value,
-} from '../values.ts';
-import { flatten } from '../limits.ts';
+import { type Fields, shared, tableOf } from '../allocation.ts';
+import { LuaError, type LuaFunction, NONE, type Run, type Table, type Value } from '../values.ts';
+import { type LuaString, newString } from '../lua-string.ts';
 
 /** Raises an error of the `redis` library, which is a table and has no source position. */
-export function refuse(text: string): never {
-  throw new LuaError(errorTable(`ERR ${text}`));
+export function refuse(run: Run, text: string): never {
+  throw new LuaError(errorTable(run, `ERR ${text}`));
 }
 
 const NOTHING_CALLED = 'Please specify at least one argument for this call';
@@ -70,40 +62,40 @@ function coded(text: string): string {
 }
 
 const replying =
-  (make: (text: string) => Value): LuaFunction =>
-  (_run, ...args) => {
-    const [text] = args;
-    if (typeof text === 'string') flatten(text);
-    return args.length === 1 && typeof text === 'string'
-      ? make(text)
-      : errorTable('ERR wrong number or type of arguments');
+  (make: (run: Run, text: LuaString) => Value): LuaFunction =>
+  (run, ...args) => {
+    const text = args.length === 1 && typeof args[0] === 'string' ? stringOf(run, args[0]) : undefined;
+    return text === undefined ? errorTable(run, 'ERR wrong number or type of arguments') : make(run, text);
   };
 
 const sha1hex: LuaFunction = (run, ...args) => {
-  if (args.length !== 1) refuse('wrong number of arguments');
+  if (args.length !== 1) refuse(run, 'wrong number of arguments');
   const text = textOf(args[0]) ?? '';
   run.meter.take(text.length);
   run.meter.spend(text.length / 4);
-  return sha1(Buffer.from(text, 'latin1'));
+  return newString(run, sha1(Buffer.from(text, 'latin1')));
 };
 
 const LEVELS = { LOG_DEBUG: 0, LOG_VERBOSE: 1, LOG_NOTICE: 2, LOG_WARNING: 3 };
 
+/** A longer line is cut. The log makes copies that nobody is charged for, and as JSON one is up to six times as long. */
+export const LOG_BYTES_MAX = 64 << 10;
+
 const log: LuaFunction = (run, ...args) => {
-  if (args.length < 2) refuse('server.log() requires two arguments or more.');
-  if (numberOf(args[0]) === undefined) refuse('First argument must be a number (log level).');
+  if (args.length < 2) refuse(run, 'server.log() requires two arguments or more.');
+  if (numberOf(args[0]) === undefined) refuse(run, 'First argument must be a number (log level).');
   const level = wholeAt(run, args, 1);
-  if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse('Invalid log level.');
+  if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse(run, 'Invalid log level.');
   const argv = args.slice(1).flatMap((value) => textOf(value) ?? []);
   run.meter.takeString(argv.reduce((sum, arg) => sum + arg.length + 1, 0));
-  run.host.log(level, argv.join(' '));
+  run.host.log(level, argv.join(' ').slice(0, LOG_BYTES_MAX));
   return NONE;
 };
 
 const setresp: LuaFunction = (run, ...args) => {
-  if (args.length !== 1) refuse('server.setresp() requires one argument.');
+  if (args.length !== 1) refuse(run, 'server.setresp() requires one argument.');
   const protocol = numberOf(args[0]);
-  if (protocol !== 2 && protocol !== 3) return refuse('RESP version must be 2 or 3.');
+  if (protocol !== 2 && protocol !== 3) return refuse(run, 'RESP version must be 2 or 3.');
   run.protocol = protocol;
   return NONE;
 };
@@ -111,22 +103,22 @@ const setresp: LuaFunction = (run, ...args) => {
 const REPLICATION = { REPL_ALL: 3, REPL_AOF: 1, REPL_NONE: 0, REPL_REPLICA: 2, REPL_SLAVE: 2 };
 
 /** `redis.set_repl` has no effect: every write goes to every replica. */
-const setRepl: LuaFunction = (_run, ...args) => {
-  if (args.length !== 1) refuse('server.set_repl() requires one argument.');
+const setRepl: LuaFunction = (run, ...args) => {
+  if (args.length !== 1) refuse(run, 'server.set_repl() requires one argument.');
   const flags = numberOf(args[0]) ?? 0;
   if (flags < 0 || flags > REPLICATION.REPL_ALL) {
-    refuse('Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.');
+    refuse(run, 'Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.');
   }
   return NONE;
 };
 
 const mayCall: LuaFunction = (run, ...args) => {
   const argv = argsOf(run, args);
-  if (typeof argv === 'string') return refuse(argv);
-  return run.host.mayCall(argv) ?? refuse('Invalid command passed to server.acl_check_cmd()');
+  if (typeof argv === 'string') return refuse(run, argv);
+  return run.host.mayCall(argv) ?? refuse(run, 'Invalid command passed to server.acl_check_cmd()');
 };
 
-const versionFields = (version: RedisVersion): Readonly<Record<string, Value>> => ({
+const versionFields = (version: RedisVersion): Fields => ({
   REDIS_VERSION: fullVersionOf(version),
   REDIS_VERSION_NUM: versionNumberOf(version),
 });
@@ -135,20 +127,20 @@ const versionFields = (version: RedisVersion): Readonly<Record<string, Value>> =
  * The fields that are also available while a function library is being loaded. The version is then always the same,
  * because a stored library must register the same functions at every server, whenever that server loads it.
  */
-export const always: Readonly<Record<string, Value>> = {
+export const always: Fields = {
   ...LEVELS,
   ...versionFields(REDIS_VERSION_PRESET),
   log,
 };
 
-const fields: Readonly<Record<string, Value>> = {
+const fields: Fields = {
   ...always,
   ...REPLICATION,
   acl_check_cmd: mayCall,
   breakpoint: () => false,
   call,
   debug: () => NONE,
-  error_reply: replying((text) => errorTable(coded(text))),
+  error_reply: replying((run, text) => errorTable(run, coded(text))),
   pcall: (run, ...args) => valueOf(run, called(run, args)),
   replicate_commands: () => true,
   set_repl: setRepl,

@@ -6,7 +6,8 @@
  */
 import { textOf } from '../operators.ts';
 import { always, refuse } from './redis-library.ts';
-import { type LuaFunction, NONE, type Registered, type Run, Table, tableOf, type Value } from '../values.ts';
+import { tableOf } from '../allocation.ts';
+import { type LuaFunction, NONE, type Registered, type Run, Table, type Value } from '../values.ts';
 
 /** The flags of functions and scripts, in the order in which Redis lists them. */
 export const FLAGS: readonly string[] = [
@@ -20,29 +21,35 @@ export const FLAGS: readonly string[] = [
 const TAKES = 'given to server.register_function must be a';
 
 /** Reads the value of a named argument. */
-type Reading = (value: Value) => Partial<Registered>;
+type Reading = (run: Run, value: Value) => Partial<Registered>;
 
 const named: ReadonlyMap<string, Reading> = new Map<string, Reading>([
-  ['function_name', (value) => ({ name: textOf(value) ?? refuse(`function_name argument ${TAKES} string`) })],
+  [
+    'function_name',
+    (run, value) => ({ name: textOf(value) ?? refuse(run, `function_name argument ${TAKES} string`) }),
+  ],
   [
     'description',
-    (value) => ({ description: textOf(value) ?? refuse(`description argument ${TAKES} string`) }),
+    (run, value) => ({ description: textOf(value) ?? refuse(run, `description argument ${TAKES} string`) }),
   ],
   [
     'callback',
-    (value) => ({
-      callback: typeof value === 'function' ? value : refuse(`callback argument ${TAKES} function`),
+    (run, value) => ({
+      callback: typeof value === 'function' ? value : refuse(run, `callback argument ${TAKES} function`),
     }),
   ],
-  ['flags', (value) => ({ flags: flagsIn(value) })],
+  ['flags', (run, value) => ({ flags: flagsIn(run, value) })],
 ]);
 
-function flagsIn(value: Value): readonly string[] {
+function flagsIn(run: Run, value: Value): readonly string[] {
   if (!(value instanceof Table))
-    return refuse('flags argument to server.register_function must be a table representing function flags');
+    return refuse(
+      run,
+      'flags argument to server.register_function must be a table representing function flags',
+    );
   const flags = value.items.slice(0, value.length).map((item) => {
     const flag = textOf(item)?.toLowerCase();
-    return flag !== undefined && FLAGS.includes(flag) ? flag : refuse('unknown flag given');
+    return flag !== undefined && FLAGS.includes(flag) ? flag : refuse(run, 'unknown flag given');
   });
   return FLAGS.filter((flag) => flags.includes(flag));
 }
@@ -50,30 +57,31 @@ function flagsIn(value: Value): readonly string[] {
 function registeredIn(run: Run, args: readonly Value[]): Registered {
   const [first, callback] = args;
   if (args.length < 1 || args.length > 2)
-    return refuse('wrong number of arguments to server.register_function');
+    return refuse(run, 'wrong number of arguments to server.register_function');
   if (args.length === 1) return withNames(run, first);
-  const name = textOf(first) ?? refuse('first argument to server.register_function must be a string');
+  const name = textOf(first) ?? refuse(run, 'first argument to server.register_function must be a string');
   if (typeof callback !== 'function')
-    return refuse('second argument to server.register_function must be a function');
+    return refuse(run, 'second argument to server.register_function must be a function');
   return { name, description: undefined, flags: [], callback };
 }
 
 function withNames(run: Run, given: Value): Registered {
   if (!(given instanceof Table))
     return refuse(
+      run,
       'calling server.register_function with a single argument is only applicable to Lua table (representing named arguments).',
     );
   let read: Partial<Registered> = {};
   for (const [key, value] of given.entries(run)) {
     const text =
-      textOf(key) ?? refuse('named argument key given to server.register_function is not a string');
+      textOf(key) ?? refuse(run, 'named argument key given to server.register_function is not a string');
     const reading =
-      named.get(text.toLowerCase()) ?? refuse('unknown argument given to server.register_function');
-    read = { ...read, ...reading(value) };
+      named.get(text.toLowerCase()) ?? refuse(run, 'unknown argument given to server.register_function');
+    read = { ...read, ...reading(run, value) };
   }
   const { name, description, flags = [], callback } = read;
-  if (name === undefined) return refuse('server.register_function must get a function name argument');
-  if (callback === undefined) return refuse('server.register_function must get a callback argument');
+  if (name === undefined) return refuse(run, 'server.register_function must get a function name argument');
+  if (callback === undefined) return refuse(run, 'server.register_function must get a callback argument');
   return { name, description, flags, callback };
 }
 
@@ -86,10 +94,10 @@ export const isName = (text: string): boolean => /^\w+$/.test(text);
 const register: LuaFunction = (run, ...args) => {
   const { registered } = run;
   if (registered === undefined)
-    return refuse('server.register_function can only be called on FUNCTION LOAD command');
+    return refuse(run, 'server.register_function can only be called on FUNCTION LOAD command');
   const one = registeredIn(run, args);
-  if (!isName(one.name)) refuse(badName('Function'));
-  if (registered.has(one.name)) refuse('Function already exists in the library');
+  if (!isName(one.name)) refuse(run, badName('Function'));
+  if (registered.has(one.name)) refuse(run, 'Function already exists in the library');
   registered.set(one.name, one);
   return NONE;
 };

@@ -3,20 +3,19 @@ import { functionAt, numberAt, RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } fr
 import { assign, newBox } from '../box.ts';
 import { closureOf } from '../compiler/deep-calls.ts';
 import { format } from './format.ts';
-import { index, invoke, isTrue, lazyTextOf, textOf } from '../operators.ts';
+import { index, invoke, isTrue, stringOf, textOf } from '../operators.ts';
 import { type Match, Matcher } from './patterns.ts';
-import { replaced } from './replacing.ts';
 import {
-  fail,
-  first,
-  type LuaFunction,
-  type Result,
-  type Run,
-  Table,
-  tableOf,
-  typeOf,
-  type Value,
-} from '../values.ts';
+  EMPTY_STRING,
+  type LuaString,
+  newString,
+  repetitionOf,
+  StringBuilder,
+  stringOfBytes,
+  substringOf,
+} from '../lua-string.ts';
+import { newHolder, tableOf } from '../allocation.ts';
+import { fail, first, type LuaFunction, type Run, Table, typeOf, type Value } from '../values.ts';
 
 /** Resolves a 1-based string position. A negative position counts from the end. */
 const placeOf = (place: number, length: number): number =>
@@ -43,23 +42,28 @@ const byte: LuaFunction = (run, ...args) => {
   return Array.from({ length }, (_, at) => text.charCodeAt(start - 1 + at));
 };
 
-const char: LuaFunction = (run, ...codes) =>
-  codes
-    .map((_, at) => {
-      const code = wholeAt(run, codes, at + 1);
-      return code >= 0 && code < 256 ? String.fromCharCode(code) : wrong(run, at + 1, 'invalid value');
-    })
-    .join('');
+const char: LuaFunction = (run, ...codes) => {
+  const chars = codes.map((_, at) => {
+    const code = wholeAt(run, codes, at + 1);
+    return code >= 0 && code < 256 ? String.fromCharCode(code) : wrong(run, at + 1, 'invalid value');
+  });
+  return newString(run, chars.join(''));
+};
 
-function valuesOf({ start, end, captures }: Match, text: string, most?: number): readonly Value[] {
+function valuesOf(
+  run: Run,
+  { start, end, captures }: Match,
+  text: LuaString,
+  most?: number,
+): readonly Value[] {
   const values = captures(most);
-  return values.length > 0 ? values : [text.slice(start, end)];
+  return values.length > 0 ? values : [substringOf(run, text, start, end)];
 }
 
 const SPECIAL = /[\^$*+?.([%-]/;
 
 /** Reads the arguments of `find` and `match`: the text, the pattern, and the optional start position. */
-function begun(run: Run, args: readonly Value[]): { text: string; pattern: string; from: number } {
+function begun(run: Run, args: readonly Value[]): { text: LuaString; pattern: string; from: number } {
   const text = textAt(run, args, 1);
   const pattern = textAt(run, args, 2);
   const from = Math.max(placeOf(wholeOr(run, args, 3, 1), text.length) - 1, 0);
@@ -95,60 +99,61 @@ function plainly(run: Run, text: string, wanted: string, from: number): number {
 const match: LuaFunction = (run, ...args) => {
   const { text, pattern, from } = begun(run, args);
   const found = new Matcher(run, text, pattern).find(from);
-  return found && valuesOf(found, text);
+  return found && valuesOf(run, found, text);
 };
 
 const gmatch: LuaFunction = (run, ...args) => {
   const text = textAt(run, args, 1);
   const pattern = textAt(run, args, 2);
   const next = newBox(run, 0);
-  return (again) => {
-    const at = next.value;
-    if (at > text.length) return undefined;
-    const found = new Matcher(again, text, pattern, false).find(at);
-    if (found === undefined) return undefined;
-    assign(again, next, found.end === found.start ? found.end + 1 : found.end);
-    return valuesOf(found, text);
-  };
+  return newHolder(
+    run,
+    () => [text, pattern],
+    (again) => {
+      const at = next.value;
+      if (at > text.length) return undefined;
+      const found = new Matcher(again, text, pattern, false).find(at);
+      if (found === undefined) return undefined;
+      assign(again, next, found.end === found.start ? found.end + 1 : found.end);
+      return valuesOf(again, found, text);
+    },
+  );
 };
 
-/** The replacement for one `gsub` match. `by` is a template string such as `%1`, a lookup table, or a function. */
-function replacement(run: Run, by: Value, found: Match, text: string): string {
-  const whole = text.slice(found.start, found.end);
-  if (typeof by === 'string') return by.includes('%') ? filled(run, by, found, text) : by;
+/** What a lookup table or a function gives for one `gsub` match. */
+function replacement(run: Run, by: Value, found: Match, text: LuaString): string {
   const value =
     by instanceof Table
-      ? index(run, by, valuesOf(found, text, 1)[0])
-      : first(invoke(run, by, ...valuesOf(found, text)));
-  if (!isTrue(value)) return whole;
+      ? index(run, by, valuesOf(run, found, text, 1)[0])
+      : first(invoke(run, by, ...valuesOf(run, found, text)));
+  if (!isTrue(value)) return text.slice(found.start, found.end);
   return textOf(value) ?? fail(run, `invalid replacement value (a ${typeOf(value)})`);
 }
 
-function filled(run: Run, by: string, found: Match, text: string): string {
-  const parts: string[] = [];
+/** Adds a template such as `<%1>`. `meaningOf` expands an escape. */
+function addFilled(output: StringBuilder, template: string, meaningOf: (char: string) => string): void {
   let at = 0;
-  for (let sign = by.indexOf('%'); sign !== -1; sign = by.indexOf('%', at)) {
-    const value = meantBy(run, by[sign + 1] ?? '\0', found, text);
-    run.meter.spend(1);
-    run.meter.take(value.length);
-    parts.push(by.slice(at, sign), value);
+  for (let sign = template.indexOf('%'); sign !== -1; sign = template.indexOf('%', at)) {
+    output.add(template.slice(at, sign));
+    output.add(meaningOf(template[sign + 1] ?? '\0'));
     at = sign + 2;
   }
-  return parts.join('') + by.slice(at);
+  output.add(template.slice(at));
 }
 
 /** Expands the escape `%` + `char` in a replacement string. */
-function meantBy(run: Run, char: string, found: Match, text: string): string {
+function meantBy(run: Run, char: string, found: Match, text: LuaString): string {
+  run.meter.spend(1);
   if (!/\d/.test(char)) return char;
   const number = Number(char);
   if (number === 0) return text.slice(found.start, found.end);
-  return textOf(valuesOf(found, text, number)[number - 1]) ?? fail(run, 'invalid capture index');
+  return textOf(valuesOf(run, found, text, number)[number - 1]) ?? fail(run, 'invalid capture index');
 }
 
 function replacerAt(run: Run, args: readonly Value[]): Value {
   const by = args[2];
   if (typeof by === 'function' || by instanceof Table) return by;
-  return textOf(by) ?? wrong(run, 3, 'string/function/table expected');
+  return stringOf(run, by) ?? wrong(run, 3, 'string/function/table expected');
 }
 
 const gsub: LuaFunction = (run, ...args) => {
@@ -157,48 +162,45 @@ const gsub: LuaFunction = (run, ...args) => {
   const most = wholeOr(run, args, 4, Infinity);
   const by = replacerAt(run, args);
   const matcher = new Matcher(run, text, pattern);
-  const parts: string[] = [];
+  const output = new StringBuilder(run);
   let at = 0;
   let count = 0;
   while (count < most && at <= text.length) {
     const found = matcher.find(at);
     if (found === undefined) break;
     count += 1;
-    const part = replacement(run, by, found, text);
-    run.meter.takeString(32 + part.length + found.start - at);
-    parts.push(text.slice(at, found.start), part);
+    output.add(text.slice(at, found.start));
+    if (typeof by !== 'string') output.add(replacement(run, by, found, text));
+    else if (!by.includes('%')) output.add(by);
+    else addFilled(output, by, (escape) => meantBy(run, escape, found, text));
     at = found.end;
     if (found.end === found.start) {
-      parts.push(text.charAt(at));
+      output.add(text.charAt(at));
       at += 1;
     }
     if (pattern.startsWith('^')) break;
   }
-  run.meter.takeString(parts.reduce((sum, part) => sum + part.length, text.length));
-  return [parts.join('') + text.slice(at), count];
+  output.add(text.slice(at));
+  return [output.end(), count];
 };
 
-/** Wraps a function that makes a new string of the same length, and charges the meter for it. */
-const remade =
-  (make: (text: string) => string): LuaFunction =>
+/** `lower` or `upper`. Only ASCII letters change case, since other bytes may be parts of multi-byte characters. */
+const recasing =
+  (letters: RegExp, change: (part: string) => string): LuaFunction =>
   (run, ...args) => {
-    const text = textAt(run, args, 1);
-    run.meter.takeString(text.length * 2);
-    return make(text);
+    const output = new StringBuilder(run);
+    output.addChanged(textAt(run, args, 1), (slice) => slice.replace(letters, change));
+    return output.end();
   };
 
-const rep: LuaFunction = (run, ...args) => {
-  const text = textAt(run, args, 1);
-  const times = Math.max(0, wholeAt(run, args, 2));
-  run.meter.takeString(text.length * times);
-  return text.repeat(text === '' ? 0 : times);
-};
+const rep: LuaFunction = (run, ...args) =>
+  repetitionOf(run, textAt(run, args, 1), Math.max(0, wholeAt(run, args, 2)));
 
 const sub: LuaFunction = (run, ...args) => {
   const text = textAt(run, args, 1);
   numberAt(run, args, 2);
   const [start, end] = span(run, args, text.length, [1, -1]);
-  return start > end ? '' : text.slice(start - 1, end);
+  return start > end ? EMPTY_STRING : substringOf(run, text, start - 1, end);
 };
 
 /** The header of Lua 5.1 bytecode on a 64-bit little-endian platform. */
@@ -211,12 +213,18 @@ const DUMP_HEADER = '\x1bLuaQ\x00\x01\x04\x08\x04\x08\x00';
 const dump: LuaFunction = (run, ...args) => {
   const closure = closureOf(functionAt(run, args, 1)) ?? fail(run, 'unable to dump given function');
   const { index: number, source } = closure.body;
-  const { text } = source;
-  run.meter.takeString(text.length);
-  return `${DUMP_HEADER}${number} ${text}`;
+  return newString(run, `${DUMP_HEADER}${number} ${source.text}`);
 };
 
-const reversed = (text: string): string => Buffer.from(text, 'latin1').reverse().toString('latin1');
+const reverse: LuaFunction = (run, ...args) => {
+  const text = textAt(run, args, 1);
+  run.meter.take(0, text.length);
+  return stringOfBytes(run, Buffer.from(text, 'latin1').reverse());
+};
+
+/** A rope's length is known without its bytes. */
+const len: LuaFunction = (run, ...args) =>
+  (typeof args[0] === 'string' ? args[0] : textAt(run, args, 1)).length;
 
 export const strings = tableOf({
   byte,
@@ -227,12 +235,11 @@ export const strings = tableOf({
   gfind: gmatch,
   gmatch,
   gsub,
-  len: (run: Run, ...args: readonly Value[]): Result => (lazyTextOf(args[0]) ?? textAt(run, args, 1)).length,
-  // Only ASCII letters change case, since other bytes may be parts of multi-byte characters.
-  lower: remade((text) => replaced(text, /[A-Z]+/g, (part) => part.toLowerCase())),
+  len,
+  lower: recasing(/[A-Z]+/g, (part) => part.toLowerCase()),
   match,
   rep,
-  reverse: remade(reversed),
+  reverse,
   sub,
-  upper: remade((text) => replaced(text, /[a-z]+/g, (part) => part.toUpperCase())),
+  upper: recasing(/[a-z]+/g, (part) => part.toUpperCase()),
 });

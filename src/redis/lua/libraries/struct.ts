@@ -1,6 +1,9 @@
 /** The `struct` library, which packs numbers and strings into binary strings with C layouts, and unpacks them. */
 import { numberAt, RESULTS_MAX, textAt, wholeOf, wholeOr, wrong } from './arguments.ts';
-import { fail, type LuaFunction, type Run, tableOf, type Value } from '../values.ts';
+import { tableOf } from '../allocation.ts';
+import { fail, type LuaFunction, type Run, type Value } from '../values.ts';
+import { ByteWriter } from './byte-writer.ts';
+import { substringOf } from '../lua-string.ts';
 
 interface Item {
   readonly letter: string;
@@ -71,34 +74,33 @@ const ordered = (bytes: Buffer, { isLittle }: Item): Buffer => (isLittle ? bytes
 const pack: LuaFunction = (run, ...given) => {
   // Redis pushes a nil after the arguments, so the error for a missing argument says "nil".
   const args = [...given, undefined];
-  const parts: Buffer[] = [];
+  const output = new ByteWriter(run);
   let at = 0;
   let place = 1;
   for (const item of itemsOf(run, textAt(run, given, 1))) {
-    const blank = Buffer.alloc(gap(at, item));
+    const blank = '\0'.repeat(gap(at, item));
     if (item.letter !== 'x') place += 1;
-    const bytes = item.letter === 'x' ? Buffer.alloc(1) : packed(run, item, args, place);
-    parts.push(blank, bytes);
+    const bytes = item.letter === 'x' ? '\0' : packed(run, item, args, place);
+    output.add(blank);
+    output.add(bytes);
     at += blank.length + bytes.length;
-    run.meter.takeString(at);
   }
-  return Buffer.concat(parts).toString('latin1');
+  return output.end();
 };
 
-function packed(run: Run, item: Item, args: readonly Value[], place: number): Buffer {
+function packed(run: Run, item: Item, args: readonly Value[], place: number): string {
   const { letter, size } = item;
   if (letter === 'c' || letter === 's') {
     const text = textAt(run, args, place);
-    run.meter.takeString(text.length);
     if (text.length < size) wrong(run, place + 1, 'string too short');
-    return Buffer.from(letter === 's' ? `${text}\0` : text.slice(0, size || undefined), 'latin1');
+    return letter === 's' ? `${text}\0` : text.slice(0, size || undefined);
   }
   const value = numberAt(run, args, place);
   const bytes = Buffer.alloc(Math.max(size, ALIGN));
   if (letter === 'f') bytes.writeFloatLE(value);
   else if (letter === 'd') bytes.writeDoubleLE(value);
   else bytes.writeBigUInt64LE(BigInt.asUintN(64, BigInt(wholeOf(value))));
-  return ordered(bytes.subarray(0, size), item);
+  return ordered(bytes.subarray(0, size), item).toString('latin1');
 }
 
 const unpack: LuaFunction = (run, ...args) => {
@@ -113,7 +115,9 @@ const unpack: LuaFunction = (run, ...args) => {
     const size = sizeIn(run, item, text, { at, values });
     if (at + size > text.length) wrong(run, 2, 'data string too short');
     if (values.length >= RESULTS_MAX) fail(run, 'stack overflow (too many results)');
-    if (item.letter !== 'x') values.push(unpacked(item, text.slice(at, at + size)));
+    if (item.letter === 'c') values.push(substringOf(run, text, at, at + size));
+    else if (item.letter === 's') values.push(substringOf(run, text, at, at + size - 1));
+    else if (item.letter !== 'x') values.push(unpackedNumber(item, text.slice(at, at + size)));
     at += size;
   }
   return [...values, at + 1];
@@ -136,10 +140,8 @@ function sizeIn(run: Run, { letter, size }: Item, text: string, so: { at: number
   return length < 0 ? wrong(run, 2, 'data string too short') : Math.trunc(length);
 }
 
-function unpacked(item: Item, text: string): Value {
+function unpackedNumber(item: Item, text: string): number {
   const { letter, size } = item;
-  if (letter === 'c') return text;
-  if (letter === 's') return text.slice(0, -1);
   const bytes = ordered(Buffer.from(text, 'latin1'), item);
   if (letter === 'f') return bytes.readFloatLE();
   if (letter === 'd') return bytes.readDoubleLE();

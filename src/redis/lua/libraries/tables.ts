@@ -1,7 +1,9 @@
 /** The library `table`. The loops in its functions are charged to the script's meter. */
+import { noteWork } from '../../../common/memory/drawing.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { functionAt, tableAt, textAt, wholeAt, wholeOr } from './arguments.ts';
 import { invoke, isLess, isTrue, textOf } from '../operators.ts';
+import { tableOf } from '../allocation.ts';
 import {
   fail,
   failInside,
@@ -11,10 +13,10 @@ import {
   READ_ONLY,
   type Run,
   type Table,
-  tableOf,
   typeOf,
   type Value,
 } from '../values.ts';
+import { StringBuilder } from '../lua-string.ts';
 
 /** Moving this many values costs one step. */
 const MOVED_A_STEP = 8;
@@ -24,17 +26,15 @@ const concat: LuaFunction = (run, ...args) => {
   const values = tableAt(run, args, 1);
   const from = wholeOr(run, args, 3, 1);
   const to = args[3] === undefined ? values.length : wholeAt(run, args, 4);
-  const parts: string[] = [];
+  const output = new StringBuilder(run, separator);
   for (let at = from; at <= to; at += 1) {
     const part = textOf(values.get(at));
     if (part === undefined)
       fail(run, `invalid value (${typeOf(values.get(at))}) at index ${at} in table for 'concat'`);
     run.meter.spend(1);
-    run.meter.takeString(8 + part.length + separator.length);
-    parts.push(part);
+    output.add(part);
   }
-  run.meter.takeString(parts.reduce((sum, part) => sum + part.length + separator.length, 0));
-  return parts.join(separator);
+  return output.end();
 };
 
 /** Returns the first argument, which must be a table that is not read-only. */
@@ -96,7 +96,7 @@ const sort: LuaFunction = (run, ...args) => {
   // Sort a copy, so that a comparison function that reads the table finds it intact. Gaps are compared as nil, which is
   // an error, as in Lua.
   const sorted = Array.from({ length }, (_, at) => {
-    noteProgress();
+    noteWork();
     return { value: values.get(at + 1) };
   });
   sorted.sort((a, b) => (isBefore(a.value, b.value) ? -1 : isBefore(b.value, a.value) ? 1 : 0));

@@ -2,6 +2,7 @@
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { addTo } from '../../../common/util/add-to.ts';
 import type { Capture, AssignmentTarget, Variable } from './tree.ts';
+import type { LuaString } from '../lua-string.ts';
 
 export class FunctionScope {
   readonly outer: FunctionScope | undefined;
@@ -43,7 +44,7 @@ export class FunctionScope {
     for (const { name } of this.#active.splice(count)) this.#named.get(name)?.pop();
   }
 
-  placeOf(name: string, line: number): AssignmentTarget {
+  placeOf(name: LuaString, line: number): AssignmentTarget {
     const variable = this.#local(name);
     if (variable) return { kind: 'local', variable, line };
     const slot = this.#captured(name);

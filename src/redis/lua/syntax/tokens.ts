@@ -5,6 +5,7 @@
  */
 import { noteWork } from '../../../common/memory/drawing.ts';
 import { numberIn } from '../../../common/libc/numbers.ts';
+import { constantOf, EMPTY_STRING, type LuaString } from '../lua-string.ts';
 
 /** Thrown if a text is not valid Lua. */
 export class SyntaxFaultError extends Error {}
@@ -66,7 +67,7 @@ export class LuaTokens {
   lastLine = 1;
   /** `name`, `string`, `number`, `<eof>`, or the keyword or symbol itself. */
   kind = '';
-  text = '';
+  text = EMPTY_STRING;
   number = 0;
 
   constructor(source: string, chunk: string) {
@@ -120,7 +121,7 @@ export class LuaTokens {
     );
   }
 
-  name(): string {
+  name(): LuaString {
     const { text } = this;
     if (this.kind !== 'name') this.fail("'<name>' expected");
     this.next();
@@ -158,7 +159,7 @@ export class LuaTokens {
     if (char === undefined) return END;
     const name = this.#take(NAME);
     if (name !== undefined) {
-      this.text = name;
+      this.text = constantOf(name);
       return KEYWORDS.has(name) ? name : 'name';
     }
     if (char === '"' || char === "'") return this.#quoted(char);
@@ -185,7 +186,7 @@ export class LuaTokens {
     for (let at = body.indexOf('\n'); at !== -1; at = body.indexOf('\n', at + 1)) this.line += 1;
     if (to === -1) this.fail(`unfinished long ${what}`, END);
     this.#at = to + close.length;
-    this.text = body.startsWith('\n') ? body.slice(1) : body;
+    this.text = constantOf(body.startsWith('\n') ? body.slice(1) : body);
     return 'string';
   }
 
@@ -202,7 +203,7 @@ export class LuaTokens {
       if (char === quote) break;
       parts.push(char === '\\' ? this.#escaped(quote, parts) : char);
     }
-    this.text = parts.join('');
+    this.text = constantOf(parts.join(''));
     return 'string';
   }
 

@@ -1,4 +1,5 @@
 /** The syntax tree of a Lua script. Every name is already resolved to a local variable, an upvalue or a global. */
+import type { LuaString } from '../lua-string.ts';
 import type { Arithmetic } from '../operators.ts';
 
 export interface Variable {
@@ -15,7 +16,7 @@ export interface Capture {
   readonly slot: number;
 }
 
-export type Constant = undefined | boolean | number | string;
+export type Constant = undefined | boolean | number | LuaString;
 
 export type Operator = Arithmetic | '..' | '==' | '~=' | '<' | '<=' | '>' | '>=' | 'and' | 'or';
 
@@ -42,7 +43,7 @@ export interface Call {
 export interface MethodCall {
   readonly kind: 'method';
   readonly object: Expression;
-  readonly name: string;
+  readonly name: LuaString;
   /** The method, if an earlier instruction has already looked it up (`compiler/flattener.ts`). */
   readonly callee?: Expression;
   readonly args: readonly Expression[];
@@ -75,7 +76,7 @@ export interface TableNode {
 export type AssignmentTarget =
   | { readonly kind: 'local'; readonly variable: Variable; readonly line: number }
   | { readonly kind: 'outer'; readonly slot: number; readonly name: string; readonly line: number }
-  | { readonly kind: 'global'; readonly name: string; readonly line: number }
+  | { readonly kind: 'global'; readonly name: LuaString; readonly line: number }
   | { readonly kind: 'index'; readonly object: Expression; readonly key: Expression; readonly line: number };
 
 export type Expression =

@@ -26,6 +26,7 @@ import {
 import { isLongKey } from '../values.ts';
 import type { Constants, Variables } from './names.ts';
 import type { KeyedShape, Operation, RuntimeName } from './runtime.ts';
+import type { LuaString } from '../lua-string.ts';
 
 /** What the translations of all functions of a script share. */
 export interface Context {
@@ -193,7 +194,7 @@ export class ExpressionTranslator {
     }
   }
 
-  #global(name: string, line: number): string {
+  #global(name: LuaString, line: number): string {
     const { globals } = this.#context;
     const ofRun = globals.ofRun(name);
     if (ofRun !== undefined) return `${this.constant(ofRun)}(${called('at', this.site(line))})`;

@@ -14,9 +14,8 @@
  */
 import { apart, draw, OutOfMemory } from '../../../common/memory/drawing.ts';
 import { Meter } from '../../../common/memory/meter.ts';
-import type { Body, Source, Step } from '../compiler/code.ts';
+import { type Body, codeBytesOf, type Source, type Step } from '../compiler/code.ts';
 import type { Globals } from '../compiler/expression-compiler.ts';
-import { codeBytesOf } from '../compiler/program.ts';
 import { Sites } from '../compiler/sites.ts';
 import { parse } from '../syntax/parser.ts';
 import type { Chunk } from '../values.ts';
