@@ -14,9 +14,13 @@ const PREFIX = 'cmdstat_';
 /** Commands that replicas and moves send, rather than applications. */
 const NOT_OF_APPLICATIONS = new Set(['psync', 'sync', 'replconf', 'piazza', 'ft.aliaslist']);
 
+const UNTIMED =
+  'before 8.10, Redis replicates TS.INCRBY and TS.DECRBY without their time: their series are copied whole, and one with a compaction rule stops the move';
+
 /** The commands whose data one way of moving cannot carry. */
 const WARNINGS: ReadonlyMap<string, string> = new Map([
-  ['ft.dictadd', 'Redis cannot list the dictionaries of FT.DICTADD: after a move by scan, add them again'],
+  ['ts.incrby', UNTIMED],
+  ['ts.decrby', UNTIMED],
   ['vadd', 'vector sets move only with --by scan'],
 ]);
 
@@ -33,9 +37,10 @@ export function commandFindings(
   const takesAnyKeys = versionHas(featureVersionOf(status), 'cross-partition-transactions');
   return [
     ...lackingFindings(lacking),
-    ...used
-      .flatMap(([name]) => WARNINGS.get(name) ?? [])
-      .map((text) => ({ severity: 'warning', text }) as const),
+    ...Array.from(
+      new Set(used.flatMap(([name]) => WARNINGS.get(name) ?? [])),
+      (text) => ({ severity: 'warning', text }) as const,
+    ),
     ...(status.partitions > 1 ? ringFindings(callsAt(alone), takesAnyKeys) : []),
   ];
 }

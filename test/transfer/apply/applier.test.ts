@@ -319,6 +319,10 @@ describe('the applier', () => {
       [['GEOSEARCHSTORE b f FROMLONLAT 0 0 BYRADIUS 9 km STOREDIST'], ['b']],
       [['GEORADIUS f 0 0 9 km STORE b'], ['b']],
       [['SORT f BY w* STORE b'], ['b']],
+      [['TS.INCRBY hits 1'], ['hits']],
+      [['TS.DECRBY hits 1 TIMESTAMP *'], ['hits']],
+      [['TS.ADD hits * 1'], ['hits']],
+      [['TS.MADD a 5 1 b * 1'], ['a', 'b']],
       [
         ['MULTI', 'ARSET f 0 v', 'COPY f b', 'DEL f', 'EXEC'],
         ['b', 'f'],
@@ -330,6 +334,11 @@ describe('the applier', () => {
         expect(await linesAfter(scene, ['x:*'])).to.deep.equal(['0 INCR d']);
         expect([...scene.copied]).to.have.members(keys);
       });
+
+    it('applies the samples that have their time', async () => {
+      const lines = ['TS.INCRBY * 1 timestamp 5', 'TS.ADD * 6 1', 'TS.MADD * 7 1'];
+      expect(await linesAfter(ring(...lines))).to.deep.equal(lines.map((line) => `0 ${line}`));
+    });
 
     const stops: readonly (readonly [readonly string[], RegExp])[] = [
       [['cf.add doc 1'], /^Piazza cannot apply "CF.ADD" of "doc": .* not supported; --skip leaves keys out$/],

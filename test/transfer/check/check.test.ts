@@ -103,6 +103,13 @@ describe('the check of a move', () => {
     expect(await linesOf({ info: { redis_version: '7.4.2' }, redisVersion: '7.4' })).to.deep.equal([]);
   });
 
+  it('warns once of increments that Redis replicates without their time', async () => {
+    const lines = await linesOf({ info: used('ts.incrby', 'ts.decrby') });
+    expect(lines.join('\n')).to.match(
+      /^warning: .* TS.INCRBY and TS.DECRBY .* compaction rule stops the move$/,
+    );
+  });
+
   it('warns that keys lose the protection of BLESS', async () => {
     expect((await linesOf({ info: { blessed_keys: 2 } })).join()).to.match(
       /^warning: old has 2 keys that BLESS/,
