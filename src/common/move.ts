@@ -6,7 +6,7 @@
  * cluster is empty (`checking`), and then copies data (`in`). The copied keys are deleted if it starts over
  * (`emptying`) or is aborted (`giving-up`). An outbound move only blocks clients' writes (`out`).
  *
- *            BEGIN             OPEN        END
+ *            BEGIN             OPEN        KEEP
  *     none ────────► checking ──────► in ──────► ended ◄────── out ◄──────── none
  *                       │       ANEW │ ▲ OPEN             END        FENCE
  *                       │            ▼ │
@@ -20,12 +20,13 @@
  *   2. A move deletes keys only after it has reached `in`. That stage begins once the cluster has been found empty
  *      while clients' writes were refused.
  *   3. A duplicate or late step never reverts a move to an earlier stage, and never affects a different move.
+ *   4. Only KEEP lets clients write to what a move has copied, since the cluster cannot tell whether that is whole.
  */
 import { isName, NAME_WANTED } from './ids.ts';
 import { Failure } from './reply.ts';
 
 export const STAGES = ['checking', 'in', 'emptying', 'giving-up', 'out', 'ended', 'given-up'] as const;
-const STEPS = ['begin', 'open', 'anew', 'giveup', 'end', 'fence'] as const;
+const STEPS = ['begin', 'open', 'anew', 'giveup', 'keep', 'end', 'fence'] as const;
 
 export type MoveStage = (typeof STAGES)[number];
 
@@ -49,7 +50,7 @@ export function moveChangeIn([arg = '', ...ids]: readonly string[]): MoveChange 
   const [id, previous] = ids;
   if (step === undefined || id === undefined || ids.length !== (step === 'anew' ? 2 : 1))
     return new Failure(
-      'ERR a step of a move is BEGIN, OPEN, GIVEUP, END or FENCE with an id, or ANEW with two',
+      'ERR a step of a move is BEGIN, OPEN, GIVEUP, KEEP, END or FENCE with an id, or ANEW with two',
     );
   return ids.every(isName) ? { step, id, previous } : new Failure(`ERR the id of a move is ${NAME_WANTED}`);
 }
@@ -72,15 +73,23 @@ const NEXT: Readonly<Record<MoveChange['step'], Partial<Record<MoveStage, MoveSt
     'giving-up': 'giving-up',
     'given-up': 'given-up',
   },
-  end: { in: 'ended', out: 'ended', ended: 'ended', 'giving-up': 'given-up', 'given-up': 'given-up' },
+  keep: { in: 'ended', ended: 'ended' },
+  end: { out: 'ended', ended: 'ended', 'giving-up': 'given-up', 'given-up': 'given-up' },
   fence: { out: 'out' },
 };
 
 /** The move after this change, or why it is refused. `last`: the move that is under way, or else the last one. */
 export function moveAfter(last: Move | undefined, { step, id, previous }: MoveChange): Move | string {
   const stage = last?.id === id ? NEXT[step][last.stage] : firstStage(last, step, previous);
-  return stage === undefined ? mismatchText(last, previous ?? id) : { id, stage };
+  if (stage !== undefined) return { id, stage };
+  return step === 'end' && last?.id === id && last.stage === 'in'
+    ? notCutOverText(last)
+    : mismatchText(last, previous ?? id);
 }
+
+const notCutOverText = (one: Move): string =>
+  `${moveText(one)}, which may lack keys, and have only parts of the source's transactions: ` +
+  `piazza-client move-in --cut-over completes it, and PIAZZA MOVE KEEP ${one.id} keeps it as it is`;
 
 function firstStage(last: Move | undefined, step: MoveChange['step'], previous = ''): MoveStage | undefined {
   if (step === 'anew')

@@ -150,7 +150,7 @@ export class MoveApi {
     const isGivenUp = last?.id === id && (last.stage === 'giving-up' || last.stage === 'given-up');
     if (isGivenUp) throw new RefusedError('ERR', `the move ${id} was given up`);
     onSend?.();
-    await this.#order({ step: 'end', id });
+    await this.#order({ step: last?.stage === 'in' ? 'keep' : 'end', id });
   }
 
   /**

@@ -27,6 +27,13 @@ export const moves: readonly Bug[] = [
     ],
   },
   {
+    name: 'end-keeps-a-partial-copy',
+    rule: 'T1',
+    leavesOut: "END lets clients write to a copy that has only parts of the source's transactions.",
+    test: 'test/common/move.test.ts',
+    edits: [{ file: 'src/common/move.ts', find: '  end: { out:', replace: "  end: { in: 'ended', out:" }],
+  },
+  {
     name: 'batch-finds-keys-expired',
     rule: 'T2',
     leavesOut: 'A batch goes by the clock, so a key that the source has prolonged is lost.',

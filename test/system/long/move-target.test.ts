@@ -119,6 +119,13 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       expect([await redis.dbsize(), await redis.keys('*')]).to.deep.equal([1, ['{t}list']]);
     });
 
+    it('refuses END, since only a cut-over knows that the copy is whole', async () => {
+      expect(await errorOf(redis.call('PIAZZA', 'MOVE', 'END', 'first'))).to.match(
+        /only parts of the source's transactions: .* PIAZZA MOVE KEEP first/,
+      );
+      expect(await errorOf(redis.set('a', 1))).to.include("can't write against");
+    });
+
     it('needs the rights of an admin', async () => {
       await redis.acl('SETUSER', 'app', 'on', '>secret', '~*', '+@all', '-@admin');
       const app = new Redis({ host: shape.host, port: shape.port, username: 'app', password: 'secret' });
