@@ -16,6 +16,7 @@ import { withServer } from './default-server.ts';
 import { groupedByTask } from './help.ts';
 import { clusterOf } from './log-in.ts';
 import { OPTIONS } from './options.ts';
+import { conclude } from './outcome.ts';
 import { converse } from './repl/prompt.ts';
 import { runRedisCommand } from './repl/redis-command.ts';
 import { isRedisCommand } from './repl/command-traits.ts';
@@ -125,7 +126,7 @@ function parserOf(perform: CommandExecutor, world: World, argv: readonly string[
     .options(OPTIONS)
     .epilogue(
       'A value that looks like an option goes after --.\n' +
-        'Exit status: 0 done, 1 absent or refused, 2 wrong usage, 3 cluster not reached in time, 4 outcome unknown.',
+        'Exit status: 0 all done, 1 absent, refused or incomplete, 2 wrong usage, 3 cluster not reached in time, 4 outcome unknown or not verified.',
     )
     .strict()
     .exitProcess(false)
@@ -164,7 +165,8 @@ async function inContext(
   const { signal } = world;
   const cluster = await clusterOf(settings, world);
   try {
-    return await body({ world, cluster, json, target: settings, database, call: { signal, timeoutMs } });
+    const context = { world, cluster, json, target: settings, database, call: { signal, timeoutMs } };
+    return conclude(await body(context), (line) => world.complain(line));
   } finally {
     await cluster.close();
   }

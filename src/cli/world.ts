@@ -11,11 +11,11 @@ import type { Probe, Reach } from '../status/diagnosis/observations.ts';
 /** Exit statuses are part of the contract: scripts read them. */
 export const exit = {
   done: 0,
-  /** The key does not exist, or the operation was refused: nothing was done. */
+  /** The key does not exist, the operation was refused, or a part of it was left out. */
   refused: 1,
   usage: 2,
   unreachable: 3,
-  /** The operation may or may not have taken effect. */
+  /** The operation may or may not have taken effect, or its result could not be verified. */
   uncertain: 4,
 } as const;
 

@@ -11,10 +11,11 @@ import { randomBytes } from 'node:crypto';
 import { counted } from '../common/text/amounts.ts';
 import type { Family } from '../redis/rdb/header.ts';
 import { totalOf } from './cluster/databases.ts';
-import { librariesFor } from './cluster/dumped-libraries.ts';
+import { librariesFor, NO_LIBRARIES } from './cluster/dumped-libraries.ts';
 import { usersField } from './cluster/dumped-users.ts';
 import type { Context } from './context.ts';
 import { BackupOutput, type Made } from './files/backup-output.ts';
+import { leftOut, type WithOmissions } from './omission.ts';
 import { pour } from './pipeline.ts';
 import { ProgressBar } from './progress.ts';
 import { JointSnapshots } from './snapshot/joint-snapshots.ts';
@@ -35,6 +36,7 @@ export interface BackupOptions {
   readonly mayMiss: boolean;
   readonly maySalvage: boolean;
   readonly hasUsers: boolean;
+  readonly hasFunctions: boolean;
   readonly family: Family | undefined;
   /** The rate limit in bytes per second, or 0 for none. */
   readonly rate: number;
@@ -45,22 +47,21 @@ export const WITHOUT_USERS: BackupOptions = {
   mayMiss: false,
   maySalvage: false,
   hasUsers: false,
+  hasFunctions: true,
   family: undefined,
   rate: 0,
 };
 
-export interface Backup extends Made {
+export interface Backup extends Made, WithOmissions {
   readonly lost: LostPartitions;
   /** How many partitions may lack keys. */
   readonly salvaged: number;
-  /** A line for each thing that the backup lacks. Empty if it is complete. */
-  readonly lacks: readonly string[];
 }
 
 /** Writes a backup. If it is complete, the cluster records its time. */
 export async function backUp(context: Context, path: string, options: BackupOptions): Promise<Backup> {
   const backup = await saveDump(context, path, options);
-  if (backup.lacks.length === 0) await reportDone(context);
+  if (backup.omissions.length === 0) await reportDone(context);
   return backup;
 }
 
@@ -73,7 +74,7 @@ export async function saveDump(context: Context, path: string, options: BackupOp
   const lacks = [...(lost.count > 0 ? [lost.text] : []), ...(salvaged > 0 ? [salvagedText(salvaged)] : [])];
   if (options.maySalvage && (await usesTransactions(context, new SnapshotCommands(context, 0))))
     lacks.push(`with --salvage, the backup ${MAY_BE_TORN}`);
-  return { ...made, lost, salvaged, lacks };
+  return { ...made, lost, salvaged, omissions: [...made.omissions, ...lacks.map(leftOut)] };
 }
 
 const salvagedText = (partitions: number): string =>
@@ -84,12 +85,11 @@ async function make(
   path: string,
   lost: LostPartitions,
   options: BackupOptions & Pick<SnapshotPlan, 'salvaged'>,
-): Promise<Made> {
+): Promise<Made & WithOmissions> {
   // Query the cluster before opening the file, so that a refusal leaves no file behind.
   const total = await totalOf(context);
   const { partitions } = await context.cluster.ring(context.call);
-  const users = options.hasUsers ? await usersField(context) : {};
-  const libraries = await librariesFor('backup', context);
+  const { fields, libraries, omissions } = await settingsOf(context, options);
   let isJoint = options.isExact;
   for (let tries = 1; ; tries += 1) {
     lost.forget();
@@ -107,7 +107,7 @@ async function make(
     const snapshots = isJoint
       ? new JointSnapshots(context, plan, options.isExact)
       : new ClusterSnapshots(context, plan);
-    const about = { ...aboutOf(context.world.wallMs(), partitions), ...users };
+    const about = { ...aboutOf(context.world.wallMs(), partitions), ...fields };
     const sink = await context.world.openSink(path, true);
     try {
       const output = new BackupOutput(
@@ -120,7 +120,7 @@ async function make(
       await pour(snapshots.records(), output, { progress, total }).finally(() => output.close());
       const made = await output.end();
       await sink.finish();
-      return made;
+      return { ...made, omissions };
     } catch (error) {
       await sink.abandon();
       isJoint ||= needsBarrier(error);
@@ -130,6 +130,13 @@ async function make(
       checkRestart(error, sink, tries);
     }
   }
+}
+
+/** The users and the functions, as far as they are wanted and may be read. */
+async function settingsOf(context: Context, { hasUsers, hasFunctions }: BackupOptions) {
+  const users = hasUsers ? await usersField(context) : { fields: {}, omissions: [] };
+  const { texts, omissions } = hasFunctions ? await librariesFor('backup', context) : NO_LIBRARIES;
+  return { fields: users.fields, libraries: texts, omissions: [...users.omissions, ...omissions] };
 }
 
 /** The dump's auxiliary fields. Redis ignores the `piazza-` fields. */

@@ -9,12 +9,15 @@ import type { Key } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
 import { isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
 import type { Context, Report, ByteSource } from './context.ts';
+import { ExportTally } from './files/export-marks.ts';
 import { linesOf, LineTooLong } from './files/lines.ts';
-import { isWithoutRecord, parseRecord } from './files/ndjson.ts';
+import { isWithoutRecord, type ParsedRecord, parseRecord } from './files/ndjson.ts';
+import { isIndex } from './indexes/differences.ts';
 import { loadCatalog } from './indexes/loading.ts';
 import { type Item, nameOf } from './load/batches.ts';
 import { isPart, takesLarge } from './load/large-collection.ts';
 import { Loader } from './load/loader.ts';
+import { leftOut, type Omission } from './omission.ts';
 import { TOO_EARLY } from './unsupported-data.ts';
 import { ProgressBar } from './progress.ts';
 import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
@@ -25,8 +28,12 @@ import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
  */
 const SEARCH_LINES_MAX = 256;
 
-/** Resolves with whether everything was stored, and prints the reason if not. Throws the error of a failed write. */
-export async function importKeys(context: Context, source: ByteSource, report: Report): Promise<boolean> {
+/** Throws the error of a failed write. */
+export async function importKeys(
+  context: Context,
+  source: ByteSource,
+  report: Report,
+): Promise<readonly Omission[]> {
   const load = new Importer(context, source);
   await load.run();
   return load.report(report);
@@ -38,7 +45,11 @@ class Importer {
   readonly #loader: Loader;
   /** The `search` lines that have been read, but not loaded yet. */
   readonly #catalog: CatalogItem[] = [];
+  /** The names of the indexes that have been loaded. */
+  readonly #indexes = new Set<string>();
   readonly #progress: ProgressBar;
+  readonly #tally = new ExportTally();
+  #omissions: readonly Omission[] = [];
   #line = 0;
   #bytes = 0;
   #expired = 0;
@@ -101,6 +112,15 @@ class Importer {
     const text = line.toString('utf8');
     if (isWithoutRecord(text)) return true;
     const parsed = parseRecord(text);
+    if (parsed.kind === 'mark') {
+      this.#tally.addMark(parsed.mark);
+      return true;
+    }
+    this.#tally.addLine();
+    return this.#takeParsed(parsed);
+  }
+
+  async #takeParsed(parsed: Exclude<ParsedRecord, { kind: 'mark' }>): Promise<boolean> {
     if (parsed.kind === 'search')
       return this.#catalog.push(parsed.item) < SEARCH_LINES_MAX || this.#loadCatalog();
     if (this.#catalog.length > 0 && !(await this.#loadCatalog())) return false;
@@ -142,10 +162,14 @@ class Importer {
    * the import must stop.
    */
   async #loadCatalog(): Promise<boolean> {
-    const loaded = await loadCatalog(this.#context, this.#catalog.splice(0), 'replace');
-    if (typeof loaded !== 'string') return true;
-    this.#complaint = `ends a run of "search" lines, one of which was refused: ${loaded}`;
-    return false;
+    const loaded = await loadCatalog(this.#context, this.#catalog.splice(0), 'replace', this.#indexes);
+    if (typeof loaded === 'string') {
+      this.#complaint = `ends a run of "search" lines, one of which was refused: ${loaded}`;
+      return false;
+    }
+    for (const { name } of loaded.items.filter(isIndex)) this.#indexes.add(name);
+    this.#omissions = [...this.#omissions, ...loaded.omissions];
+    return true;
   }
 
   /** Passes one line's records to the loader. Returns false if the import must stop. */
@@ -176,8 +200,8 @@ class Importer {
     this.#progress.show({ keys: this.#loader.stored, share });
   }
 
-  async report(report: Report): Promise<boolean> {
-    const { world, call } = this.#context;
+  async report(report: Report): Promise<readonly Omission[]> {
+    const { world } = this.#context;
     const { stored, failure } = this.#loader;
     const failed = this.#taken - stored;
     const expired = this.#expired;
@@ -188,13 +212,15 @@ class Importer {
       world.complain(`stopped: line ${failure.item.line ?? 0} was not acknowledged${others}`);
       throw failure.error;
     }
-    if (this.#complaint !== undefined) {
-      world.complain(`stopped: line ${this.#line} ${this.#complaint}; nothing after it was stored`);
-      return false;
-    }
-    if (!call.signal.aborted) return true;
-    world.complain(`interrupted before line ${this.#line}`);
-    return false;
+    const lack = this.#lack;
+    return lack === undefined ? this.#omissions : [...this.#omissions, leftOut(lack)];
+  }
+
+  /** Why not all lines that the file should have were stored. */
+  get #lack(): string | undefined {
+    if (this.#complaint !== undefined)
+      return `stopped: line ${this.#line} ${this.#complaint}; nothing after it was stored`;
+    return this.#context.call.signal.aborted ? `interrupted before line ${this.#line}` : this.#tally.lack;
   }
 }
 

@@ -37,6 +37,7 @@ import {
   TYPE_TOO_EARLY,
   VALUE_TOO_EARLY,
 } from './unsupported-data.ts';
+import { leftOut, type Omission, unverified } from './omission.ts';
 import type { Context, KeptSource, Report } from './context.ts';
 import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
 import { fitting, withoutSkipped } from './indexes/compatibility.ts';
@@ -52,6 +53,8 @@ export interface RestoreOptions {
   readonly match: string | undefined;
   /** Patterns of the search indexes to leave out. */
   readonly skippedIndexes?: readonly string[];
+  /** Whether keys may lose the protection of `BLESS`, with a warning. `isPartly` implies that. */
+  readonly mayUnbless?: boolean;
   /** Whether to add the users that are only in the dump. */
   readonly users: boolean;
 }
@@ -73,10 +76,7 @@ const hasValue = (record: DumpRecord): record is DumpRecord & { readonly value: 
 
 const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library';
 
-/**
- * `run` and `check` resolve with whether they succeeded, and print the reason if not. `run` throws the error of a
- * failed write.
- */
+/** `run` and `check` resolve with their omissions. `run` throws the error of a failed write. */
 export class Restore {
   readonly #context: Context;
   readonly #name: string;
@@ -89,6 +89,9 @@ export class Restore {
   /** The search indexes that the check has found fit, and later those that were loaded. */
   #catalog: readonly CatalogItem[] = [];
   #leftOut = 0;
+  /** What a restore that runs to its end leaves out all the same. */
+  #omissions: readonly Omission[] = [];
+  #hasMatch = false;
   /** Caches whether the cluster has each database. */
   readonly #databases = new Map<number, boolean>();
   #isWithoutCluster = false;
@@ -113,42 +116,34 @@ export class Restore {
     this.#source = source;
   }
 
-  async run(options: RestoreOptions, report: Report): Promise<boolean> {
+  async run(options: RestoreOptions, report: Report): Promise<readonly Omission[]> {
     const complaint =
       (await this.#obstacle(options)) ?? (options.users ? await this.#findUsers() : undefined);
-    if (complaint !== undefined) {
-      this.#context.world.complain(`${complaint}; nothing was restored`);
-      return false;
-    }
+    if (complaint !== undefined) return [leftOut(`${complaint}; nothing was restored`)];
     const refusal =
       (await this.#loadCatalog(options)) ?? (await this.#libraries.load(this.#context, options.merge));
-    if (refusal !== undefined) {
-      this.#context.world.complain(`${refusal}; no key was restored`);
-      return false;
-    }
+    if (refusal !== undefined) return [leftOut(`${refusal}; no key was restored`)];
     this.#again = options.merge ?? this.#again;
     const loader = new Loader(this.#context, options.merge === 'keep');
     await this.#write(options, loader);
-    const isDone = await this.#report(loader, report);
+    const stop = await this.#report(loader, report);
+    if (stop !== undefined) return [...this.#omissions, leftOut(stop)];
     // Users are added last, so that they cannot log in and see a partial restore.
-    if (isDone && this.#users !== undefined) await addUsers(this.#context, this.#users);
-    return isDone;
+    if (this.#reader.unknown === undefined && this.#users !== undefined)
+      await addUsers(this.#context, this.#users);
+    return this.#omissions;
   }
 
   /** Checks the dump without writing anything. */
-  async check(options: RestoreOptions, report: Report): Promise<boolean> {
-    const { world } = this.#context;
+  async check(options: RestoreOptions, report: Report): Promise<readonly Omission[]> {
     this.#isWithoutCluster = true;
     const complaint = await this.#check(options);
-    if (complaint !== undefined) {
-      world.complain(complaint);
-      return false;
-    }
+    if (complaint !== undefined) return [leftOut(complaint)];
     const libraries = this.#libraries.count;
     const keys = this.#fit - libraries;
     const all = this.#withIndexes(keys) + (libraries === 0 ? '' : ` and ${librariesText(libraries)}`);
     await report({ keys, libraries }, `${this.#name} is whole: ${all} can be restored`);
-    return this.#done;
+    return this.#omissions;
   }
 
   /** Why nothing can be restored; undefined if all is well. */
@@ -199,15 +194,17 @@ export class Restore {
   async #check(options: RestoreOptions): Promise<string | undefined> {
     const { call } = this.#context;
     const stopping = new UnsupportedData();
-    const leftOut = new UnsupportedData();
+    const skipped = new UnsupportedData();
     try {
       for await (const record of this.#records('check', options, isLastPart)) {
         if (call.signal.aborted) return 'interrupted';
-        if (isUnwanted(record, options) || this.#isExpired(record)) continue;
+        if (isUnwanted(record, options)) continue;
+        this.#hasMatch = true;
+        if (this.#isExpired(record)) continue;
         const kind = await this.#misfitOf(record);
         if (kind === undefined) this.#fit += 1;
         else
-          (mayLeaveOut(kind, options) ? leftOut : stopping).add(
+          (mayLeaveOut(kind, options) ? skipped : stopping).add(
             kind,
             record.key,
             this.#libraries.refusalOf(record),
@@ -217,8 +214,8 @@ export class Restore {
     } catch (error) {
       return `${this.#name} ${await dumpComplaint(error, this.#source)}`;
     }
-    await this.#checkCatalog(options, options.isPartly ? leftOut : stopping);
-    return this.#verdict(options, stopping, leftOut);
+    await this.#checkCatalog(options, options.isPartly ? skipped : stopping);
+    return this.#verdict(options, stopping, skipped);
   }
 
   /** Indexes are not restored if only matching keys, or only strings, are wanted. */
@@ -236,7 +233,8 @@ export class Restore {
   async #loadCatalog({ merge }: RestoreOptions): Promise<string | undefined> {
     const loaded = await loadCatalog(this.#context, this.#catalog, merge);
     if (typeof loaded === 'string') return loaded;
-    this.#catalog = loaded;
+    this.#catalog = loaded.items;
+    this.#omissions = [...this.#omissions, ...loaded.omissions];
     return undefined;
   }
 
@@ -245,26 +243,33 @@ export class Restore {
     return counted(keys, 'key', 'keys') + (indexes === 0 ? '' : ` and ${indexesText(indexes)}`);
   }
 
-  /** Returns why an intact file cannot be restored. If it can be, warns about what will be missing. */
-  #verdict(options: RestoreOptions, stopping: UnsupportedData, leftOut: UnsupportedData): string | undefined {
-    const { world } = this.#context;
-    const { gap, unknown, hasChecksum, blessedKeys } = this.#reader;
+  /** Returns why an intact file cannot be restored. If it can be, warns about what the options leave out. */
+  #verdict(options: RestoreOptions, stopping: UnsupportedData, skipped: UnsupportedData): string | undefined {
+    const { gap, unknown } = this.#reader;
     const lack = unknown ?? gap;
     if (lack !== undefined && !options.isPartly) return `${this.#name} ${lack}; --partly takes what there is`;
     if (stopping.count > 0) return `${this.#name} has ${stopping.text}; --partly leaves all that out`;
-    if (lack !== undefined) world.complain(`${this.#name} ${lack}`);
-    if (blessedKeys > 0) world.complain(`${this.#name} ${blessedText(blessedKeys)}`);
-    if (!hasChecksum) world.complain(`${this.#name} has no checksum, so not all damage would show`);
-    if (leftOut.count > 0) world.complain(`left out: ${leftOut.text}`);
+    this.#noteLacks(options);
+    if (skipped.count > 0) this.#context.world.complain(`left out: ${skipped.text}`);
     return undefined;
   }
 
-  /**
-   * False if the dump could not be read to its end. That is a failure even with --partly, since the missing keys cannot
-   * be listed.
-   */
-  get #done(): boolean {
-    return this.#reader.unknown === undefined;
+  /** Makes each lack of the file a warning if it is excused, and otherwise an omission. */
+  #noteLacks({ match, isPartly, mayUnbless = false }: RestoreOptions): void {
+    const { gap, unknown, hasChecksum, blessedKeys } = this.#reader;
+    const note = (omissionOf: typeof leftOut, lack: string, isExcused = false): void => {
+      if (isExcused) this.#context.world.complain(`${this.#name} ${lack}`);
+      else this.#omissions = [...this.#omissions, omissionOf(`${this.#name} ${lack}`)];
+    };
+    const lack = unknown ?? gap;
+    // Even --partly does not excuse a file that cannot be read to its end, since the missing keys cannot be listed.
+    if (lack !== undefined) note(leftOut, lack, unknown === undefined);
+    if (blessedKeys > 0) note(leftOut, blessedText(blessedKeys), isPartly || mayUnbless);
+    // Like Redis, a restore takes a file without a checksum. Only a check is asked whether the file is whole.
+    if (!hasChecksum)
+      note(unverified, 'has no checksum, so not all damage would show', !this.#isWithoutCluster);
+    if (match !== undefined && !this.#hasMatch)
+      note(leftOut, `has no key that matches ${quoted(Buffer.from(match))}`);
   }
 
   /** Yields the wanted records. With `match`, function libraries are left out. */
@@ -314,27 +319,29 @@ export class Restore {
     return true;
   }
 
-  async #report({ stored: restored, kept, refused, failure }: Loader, report: Report): Promise<boolean> {
+  /** Returns why the restore has stopped early, if it has. */
+  async #report(
+    { stored: restored, kept, refused, failure }: Loader,
+    report: Report,
+  ): Promise<string | undefined> {
     const { world, call } = this.#context;
     const expired = this.#expired;
-    const leftOut = this.#leftOut;
     const libraries = this.#libraries.loaded;
     const line = [
       `restored ${this.#withIndexes(restored)}`,
       `${refused} refused`,
       ...(kept === 0 ? [] : [`${kept} kept as they were`]),
       ...(expired === 0 ? [] : [`${expired} had expired`]),
-      ...(leftOut === 0 ? [] : [`${leftOut} left out`]),
+      ...(this.#leftOut === 0 ? [] : [`${this.#leftOut} left out`]),
     ];
-    await report({ restored, refused, kept, expired, leftOut, libraries }, line.join('; '));
-    if (failure === undefined && this.#complaint === undefined && !call.signal.aborted) return this.#done;
+    await report({ restored, refused, kept, expired, leftOut: this.#leftOut, libraries }, line.join('; '));
+    if (failure === undefined && this.#complaint === undefined && !call.signal.aborted) return undefined;
     const again = `run it again with --merge ${this.#again} to restore the rest`;
     if (failure !== undefined) {
       world.complain(`stopped: ${quoted(failure.item.key)} was not acknowledged; ${again}`);
       throw failure.error;
     }
     const why = this.#complaint === undefined ? 'interrupted' : `stopped: ${this.#complaint}`;
-    world.complain(`${why}; ${again}`);
-    return false;
+    return `${why}; ${again}`;
   }
 }

@@ -1,4 +1,7 @@
-/** The keys that `--skip` leaves out, and the search indexes of `--skip-index`. Patterns are those of KEYS, and are compared byte by byte. */
+/**
+ * What a move or a comparison leaves out, as one list: the keys of `--skip`, the search indexes of `--skip-index`, and
+ * the parts of `--without-…`. Patterns are those of KEYS, and are compared byte by byte.
+ */
 import { matchesExactly } from '../common/glob/glob.ts';
 
 /** `key` is a latin1 string (one character per byte). */
@@ -8,6 +11,17 @@ export type IsSkipped = (key: string) => boolean;
 const INDEX_MARK = '\0';
 
 export const indexPattern = (pattern: string): string => INDEX_MARK + pattern;
+
+/** What a source may not show: its functions, or what RediSearch does not list. */
+export type HiddenPart = 'functions' | 'unlisted';
+
+export const partPattern = (part: HiddenPart): string => indexPattern(INDEX_MARK + part);
+
+export const skipsPart = (patterns: readonly string[], part: HiddenPart): boolean =>
+  patterns.includes(partPattern(part));
+
+export const hiddenFunctionsText = (server: string): string =>
+  `${server} forbids FUNCTION DUMP; --without-functions accepts that`;
 
 const isOfKeys = (pattern: string): boolean => !pattern.startsWith(INDEX_MARK);
 

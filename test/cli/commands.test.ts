@@ -203,7 +203,11 @@ describe('export, by a user who may only scan', () => {
     await cluster.put('a', 'ochre');
     await cluster.put(Buffer.from([0xff]), Buffer.from([0, 0xfe]));
     const world = stringWorld(cluster);
-    expect(await told(world, 'export', 'f')).to.deep.equal({ status: 0, out: '', err: ['2 exported'] });
+    expect(await told(world, 'export', 'f', '--without-snapshots')).to.deep.equal({
+      status: 0,
+      out: '',
+      err: ['2 exported'],
+    });
 
     const other = mapCluster();
     const there = stringWorld(other);
@@ -220,7 +224,11 @@ describe('export, by a user who may only scan', () => {
     });
     await cluster.put('a', 'ochre');
     const world = stringWorld(cluster);
-    expect(await told(world, 'export', 'f')).to.deep.equal({ status: 0, out: '', err: ['1 exported'] });
+    expect(await told(world, 'export', 'f', '--without-snapshots')).to.deep.equal({
+      status: 0,
+      out: '',
+      err: ['1 exported'],
+    });
 
     const asked: string[] = [];
     const other = mapCluster({
@@ -237,8 +245,18 @@ describe('export, by a user who may only scan', () => {
     expect(asked).to.deep.equal(texts.map((text) => `FUNCTION LOAD REPLACE ${text}`));
     expect([status, err.at(-1)]).to.deep.equal([
       1,
-      'stopped: line 2 has functions that were answered with "no"; nothing after it was stored',
+      'stopped: line 3 has functions that were answered with "no"; nothing after it was stored',
     ]);
+  });
+
+  it('fails without the search indexes, unless an option leaves them out', async () => {
+    const command = ([name]) =>
+      name === 'FT._CATALOG' ? Promise.reject(new RefusedError('NOPERM', 'no')) : Promise.resolve(undefined);
+    const exported = (...options: readonly string[]) =>
+      told(stringWorld(mapCluster({ ring, command })), 'export', 'f', '--without-snapshots', ...options);
+    const { status, err } = await exported();
+    expect([status, err.at(-1)].join()).to.match(/^1,the export is without search indexes/);
+    expect(await exported('--without-indexes')).to.deep.equal({ status: 0, out: '', err: ['0 exported'] });
   });
 
   it('leaves no file behind when the cluster refuses half way', async () => {
@@ -268,7 +286,7 @@ describe('export, by a user who may only scan', () => {
     const world = stringWorld(cluster);
     await told(world, 'export', 'f', '--json');
     expect(asked).to.deep.equal(['0', 'x7']);
-    expect(world.files.get('f')?.split('\n')[1]).to.equal(
+    expect(world.files.get('f')?.split('\n')[2]).to.equal(
       '{"key":"b","value":"v","encoding":"utf8","expiresAt":5}',
     );
   });

@@ -8,8 +8,10 @@ import type { Log } from '../../common/io/log.ts';
 import type { ArchiveView } from '../../common/message/archive.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import { RefusedError } from '../../client/errors.ts';
-import { textsOf } from '../../transfer/cluster/dumped-libraries.ts';
+import { showsNoLibraries, textsOf } from '../../transfer/cluster/dumped-libraries.ts';
 import { usersOf } from '../../transfer/cluster/dumped-users.ts';
+import type { Context } from '../../transfer/context.ts';
+import { leftOut, type Omission, unverified } from '../../transfer/omission.ts';
 import { ArchiveError } from '../error.ts';
 import { CLOCK_ERROR_MS_MAX, segmentShape, type Settings } from '../objects.ts';
 import type { ArchiveSegment } from '../segment-tree.ts';
@@ -59,19 +61,24 @@ export interface ArchiverDeps extends Schedule {
   readonly spoolBytesMax: number;
   readonly loops: RetryLoops;
   readonly log: Log;
+  readonly hasUsers: boolean;
+  readonly hasFunctions: boolean;
 }
 
 export class Archiver {
   readonly #deps: ArchiverDeps;
   #recorder: Recorder | undefined;
+  #maintenance: Maintenance | undefined;
+  /** When the archiver was told to stop. */
+  #stoppedAt = Infinity;
   #isClaimed = false;
   #isAhead = false;
   /** Whether segments that an earlier run left in the spool are still to be uploaded. */
   #isBehind = false;
   #uploaded: ArchiveSegment | undefined;
   #settings: Settings | undefined;
-  /** Which of 'users' and 'functions' the archiver is not allowed to read. Each is warned about only once. */
-  readonly #refused = new Set<string>();
+  /** A line for 'users' and for 'functions', while the archiver is not allowed to read them. */
+  readonly #refused = new Map<string, string>();
   /** What is wrong with the bucket's settings. */
   #troubles: readonly string[] = [];
   #uploadMs = 0;
@@ -107,6 +114,7 @@ export class Archiver {
     loops.start('uploading the log', () => this.#upload(view.cluster, () => maintenance.doubt()));
     await recorder.start();
     this.#recorder = recorder;
+    this.#maintenance = maintenance;
     loops.start(SETTINGS, () => this.#readSettings(recorder));
     loops.start('looking through the archive', () => maintenance.step());
     loops.start("reading the bucket's settings", () => this.#checkBucket());
@@ -116,18 +124,32 @@ export class Archiver {
     log.info(`archiving the cluster ${view.cluster} to ${archive.bucket.place}, ${how}${from}`);
   }
 
-  /** Stops the archiver, after waiting up to `STOP_MS` for all writes so far to be uploaded. */
+  /** Stops the archiver, after waiting up to `STOP_MS` until all writes so far can be restored. */
   async stop(): Promise<void> {
-    const { gateways, spool, loops, log } = this.#deps;
+    const { gateways, spool, loops } = this.#deps;
     const recorder = this.#recorder;
-    const upTo = gateways.now();
-    recorder?.hurry(upTo);
-    const isUploaded = (): boolean =>
-      recorder === undefined ? spool.waiting.length === 0 : (this.#uploaded?.complete ?? 0) >= upTo;
-    for (let leftMs = STOP_MS; leftMs > 0 && !isUploaded(); leftMs -= UPLOAD_LOOK_MS)
+    this.#stoppedAt = gateways.now();
+    recorder?.hurry(this.#stoppedAt);
+    const isDone = (): boolean =>
+      recorder === undefined ? spool.waiting.length === 0 : this.#logOmission === undefined;
+    for (let leftMs = STOP_MS; leftMs > 0 && !isDone(); leftMs -= UPLOAD_LOOK_MS)
       await loops.sleep(UPLOAD_LOOK_MS);
-    if (!isUploaded()) log.warn('the bucket lacks the last writes: a start with the same --dir uploads them');
     loops.stop();
+  }
+
+  /** What the archive lacks of the cluster as it was at `stop`. */
+  get omissions(): readonly Omission[] {
+    const ofLog = this.#logOmission;
+    return [...Array.from(this.#refused.values(), leftOut), ...(ofLog === undefined ? [] : [ofLog])];
+  }
+
+  get #logOmission(): Omission | undefined {
+    if ((this.#maintenance?.report().upTo ?? 0) >= this.#stoppedAt) return undefined;
+    if ((this.#uploaded?.complete ?? 0) >= this.#stoppedAt)
+      return unverified('the last writes may not be restorable: no complete base backup was found for them');
+    return this.#deps.spool.waiting.length > 0
+      ? leftOut('the bucket lacks the last writes: a start with the same --dir uploads them')
+      : unverified('the bucket may lack the last writes: the cluster has not confirmed the end of its log');
   }
 
   /**
@@ -238,7 +260,7 @@ export class Archiver {
         `the clocks went back by ${durationText(aheadMs)}: for twice as long, times in the archive are ahead`,
       );
     this.#isAhead = isAhead;
-    const trouble = troubleLineOf([...maintenance.troubles, ...this.#troubles]);
+    const trouble = troubleLineOf([...maintenance.troubles, ...this.#refused.values(), ...this.#troubles]);
     await gateways.say(
       'report',
       'REPORT',
@@ -256,10 +278,12 @@ export class Archiver {
   }
 
   async #readSettings(recorder: Recorder): Promise<number> {
-    const { gateways } = this.#deps;
+    const { gateways, hasUsers, hasFunctions } = this.#deps;
     const found = await gateways.use(SETTINGS, async (context) => ({
-      users: (await this.#unlessRefused('users', usersOf(context)))?.toString('latin1'),
-      libraries: await this.#unlessRefused('functions', textsOf(context)),
+      users: hasUsers
+        ? (await this.#unlessRefused('users', usersOf(context)))?.toString('latin1')
+        : undefined,
+      libraries: hasFunctions ? await this.#unlessRefused('functions', librariesOf(context)) : undefined,
     }));
     const { time, ...before } = this.#settings ?? { time: undefined };
     const text = JSON.stringify(found);
@@ -273,14 +297,23 @@ export class Archiver {
 
   async #unlessRefused<Result>(what: string, reading: Promise<Result>): Promise<Result | undefined> {
     try {
-      return await reading;
+      const result = await reading;
+      this.#refused.delete(what);
+      return result;
     } catch (error) {
       const isRefused =
         error instanceof RefusedError && /^(NOPERM|ERR unknown)/.test(`${error.code} ${error.message}`);
       if (!isRefused) throw error;
-      if (!this.#refused.has(what)) this.#deps.log.warn(`the archive is without ${what}: ${error.message}`);
-      this.#refused.add(what);
+      const line = `the archive is without ${what}: ${error.message}; --without-${what} accepts that`;
+      if (!this.#refused.has(what)) this.#deps.log.warn(line);
+      this.#refused.set(what, line);
       return undefined;
     }
   }
 }
+
+const librariesOf = (context: Context): Promise<readonly string[]> =>
+  textsOf(context).catch(async (error: unknown) => {
+    if (error instanceof RefusedError && (await showsNoLibraries(error, context))) return [];
+    throw error;
+  });

@@ -3,14 +3,17 @@ import { resolve } from 'node:path';
 
 import yargs, { type Argv } from 'yargs';
 
+import { WITHOUT_FUNCTIONS_OPTION, WITHOUT_USERS_OPTION } from '../../cli/commands/command.ts';
 import { valued } from '../../cli/options.ts';
+import { conclude } from '../../cli/outcome.ts';
 import { Misuse, statusOf } from '../../cli/run-errors.ts';
 import { plainText, plainArg, shielded } from '../../cli/value-escaping.ts';
 import { exit, type ExitStatus, type World } from '../../cli/world.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
+import type { Omission } from '../../transfer/omission.ts';
 import { ArchiveError } from '../error.ts';
-import { dump, type DumpOptions } from './dump.ts';
+import { dump, type DumpFile, type DumpOptions } from './dump.ts';
 import { extract } from './extract.ts';
 import { changes, list, verify } from './inspecting.ts';
 import { archiveAt, BUCKET_OPTIONS, type BucketArgs, CONNECTION_OPTIONS, PLACE, SCRATCH } from './options.ts';
@@ -32,6 +35,8 @@ const RUN_OPTIONS = {
     default: 'text',
     describe: 'the format of the log on standard error',
   },
+  ...WITHOUT_USERS_OPTION,
+  ...WITHOUT_FUNCTIONS_OPTION,
   ...BUCKET_OPTIONS,
   ...CONNECTION_OPTIONS,
 } as const;
@@ -49,6 +54,8 @@ const DUMP_OPTIONS = {
     describe: 'the server that will load the dump; matters only if hash fields expire, and Piazza loads both',
   },
   dir: SCRATCH,
+  ...WITHOUT_USERS_OPTION,
+  ...WITHOUT_FUNCTIONS_OPTION,
 } as const;
 
 const CHANGES_OPTIONS = {
@@ -58,15 +65,14 @@ const CHANGES_OPTIONS = {
 
 const VERIFY_OPTIONS = { at: valued('only what a dump of this time needs'), dir: SCRATCH } as const;
 
-/** Receives a line for each problem that a command has found. */
-type Verdict = (wrong: readonly string[]) => void;
+/** Receives what a command has returned. */
+type Verdict = (omissions: readonly Omission[]) => void;
 
 export async function runCommandLine(argv: readonly string[], world: World): Promise<ExitStatus> {
   let status: ExitStatus = exit.done;
   let printed = '';
-  const verdict: Verdict = (wrong) => {
-    for (const line of wrong) world.complain(`${NAME}: ${line}`);
-    if (wrong.length > 0) status = exit.refused;
+  const verdict: Verdict = (omissions) => {
+    status = conclude(omissions, (line) => world.complain(`${NAME}: ${line}`));
   };
   try {
     const args = argv.length === 1 && argv[0] === '-h' ? ['--help'] : shielded(argv);
@@ -102,7 +108,7 @@ const parserOf = (world: World): Argv =>
     })
     .epilogue(
       'S3 is reached as by the tools of AWS: with their variables, profiles or roles, and through HTTPS_PROXY.\n' +
-        'Exit status: 0 done, 1 refused or something is wrong with the archive, 2 wrong usage, 3 cluster not reached.',
+        'Exit status: 0 all done, 1 refused, incomplete or something is wrong with the archive, 2 wrong usage, 3 cluster not reached, 4 not verified.',
     )
     .demandCommand(1, 'name a command')
     .recommendCommands()
@@ -115,6 +121,9 @@ const parserOf = (world: World): Argv =>
       throw new Misuse(plainText(complaint ?? 'wrong usage'));
     });
 
+const timeOf = (option: string, text: string | undefined): number | undefined =>
+  text === undefined ? undefined : timeIn(option, text);
+
 function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
   const readerOf = (
     args: BucketArgs & { readonly from: string; readonly json: boolean },
@@ -124,11 +133,9 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
     signal: world.signal,
     json: args.json,
   });
-  const timeOf = (option: string, text: string | undefined): number | undefined =>
-    text === undefined ? undefined : timeIn(option, text);
   return parser
-    .command('run', 'Archive every write of a cluster, until stopped', RUN_OPTIONS, (args) =>
-      run(args, world),
+    .command('run', 'Archive every write of a cluster, until stopped', RUN_OPTIONS, async (args) =>
+      verdict(await run(args, world)),
     )
     .command('list', 'Show which times can be restored', READ_OPTIONS, async (args) =>
       verdict(await list(readerOf(args))),
@@ -153,6 +160,8 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
           at: timeOf('at', args.at),
           dir: args.dir,
           family: args.for,
+          hasUsers: args['without-users'] !== true,
+          hasFunctions: args['without-functions'] !== true,
         };
         if (resolve(options.path) === resolve(args['key-file'] ?? ''))
           throw new UsageError(`${options.path} is the key file: choose another name for the dump`);
@@ -185,16 +194,16 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
     );
 }
 
-async function dumpAndReport(reader: RestoreContext, options: DumpOptions): Promise<readonly string[]> {
-  const { keys, bytes, at, doubts } = await dump(reader, options);
+async function dumpAndReport(reader: RestoreContext, options: DumpOptions): Promise<readonly Omission[]> {
+  const { keys, bytes, at, omissions } = await dump(reader, options);
   const { world, json } = reader;
   // With `-`, standard output carries only the data.
   if (json && options.path !== '-') await world.out(`${JSON.stringify({ keys, bytes, at: timeText(at) })}\n`);
   else world.complain(`${counted(keys, 'key', 'keys')} in ${bytes} bytes, as of ${timeText(at)}`);
-  return doubts;
+  return omissions;
 }
 
-async function extractAndReport(world: World, from: string, options: Omit<DumpOptions, 'at'>): Promise<void> {
+async function extractAndReport(world: World, from: string, options: DumpFile): Promise<void> {
   const { keys, bytes } = await extract({ world, signal: world.signal }, from, options);
   world.complain(`${counted(keys, 'key', 'keys')} in ${bytes} bytes, without users and functions`);
 }

@@ -5,6 +5,7 @@ import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Family } from '../../redis/rdb/header.ts';
 import type { Sink } from '../../transfer/context.ts';
 import type { Made } from '../../transfer/files/backup-output.ts';
+import { leftOut, type WithOmissions } from '../../transfer/omission.ts';
 import { ArchiveError } from '../error.ts';
 import type { Replay, Scratch } from '../replay.ts';
 import { baseName } from './names.ts';
@@ -21,19 +22,22 @@ import { writeTables } from './tables-dump.ts';
 import { timeText } from './times.ts';
 import { MAY_BE_TORN } from '../../transfer/snapshot/participation.ts';
 
-export interface DumpOptions {
+export interface DumpFile {
   readonly path: string;
-  /** The time to restore. By default, the latest. */
-  readonly at: number | undefined;
   /** The directory for the replay's scratch store. */
   readonly dir: string;
   readonly family: Family | undefined;
 }
 
-export interface Dump extends Made {
+export interface DumpOptions extends DumpFile {
+  /** The time to restore. By default, the latest. */
+  readonly at: number | undefined;
+  readonly hasUsers: boolean;
+  readonly hasFunctions: boolean;
+}
+
+export interface Dump extends Made, WithOmissions {
   readonly at: number;
-  /** Warnings that the dump may be wrong or incomplete, one per line. */
-  readonly doubts: readonly string[];
 }
 
 interface Replayed {
@@ -58,8 +62,8 @@ export async function dump(reader: RestoreContext, options: DumpOptions): Promis
           );
         });
         if (replay === undefined) return undefined;
-        const written = await write(reader, sink, { store, replay, at }, options.family);
-        return { ...written, at, doubts: doubtsOf(replay, options) };
+        const written = await write(reader, sink, { store, replay, at }, options);
+        return { ...written, at, lacks: [...lacksOf(replay, options), ...doubtsOf(replay, options)] };
       });
       if (made === undefined) continue;
       await sink.finish();
@@ -68,7 +72,8 @@ export async function dump(reader: RestoreContext, options: DumpOptions): Promis
       const missing = isCutShort
         ? [`the log goes on after ${timeText(at)}, but cannot be restored`, ...missingIn(catalog)]
         : [];
-      return { ...made, doubts: [...made.doubts, ...missing] };
+      const { lacks, ...written } = made;
+      return { ...written, omissions: [...lacks, ...missing].map(leftOut) };
     }
     throw new ArchiveError('the archive has no complete base backup');
   } catch (error) {
@@ -77,6 +82,15 @@ export async function dump(reader: RestoreContext, options: DumpOptions): Promis
       ? new ArchiveError(`the archive is inconsistent: ${error.message}`)
       : error;
   }
+}
+
+function lacksOf({ settings }: Replay, { hasUsers, hasFunctions }: DumpOptions): readonly string[] {
+  return [
+    ...(hasUsers && settings.users === undefined ? ['users'] : []),
+    ...(hasFunctions && settings.libraries === undefined ? ['functions'] : []),
+  ].map(
+    (what) => `the dump is without ${what}: the archiver has not read them; --without-${what} accepts that`,
+  );
 }
 
 function doubtsOf(replay: Replay, { at }: DumpOptions): readonly string[] {
@@ -90,13 +104,10 @@ function write(
   reader: RestoreContext,
   sink: Sink,
   { store, replay, at }: Replayed,
-  family: Family | undefined,
+  { family, hasUsers, hasFunctions }: DumpOptions,
 ): Promise<Made> {
   const { tables, settings } = replay;
-  const complain = (line: string): void => reader.world.complain(line);
-  if (settings.users === undefined)
-    complain('the dump is without users: the archiver was not allowed to read them');
-  if (settings.libraries === undefined)
-    complain('the dump is without functions: the archiver was not allowed to read them');
-  return writeTables(reader, sink, { store, tables, at, family, ...settings });
+  const users = hasUsers ? settings.users : undefined;
+  const libraries = hasFunctions ? settings.libraries : undefined;
+  return writeTables(reader, sink, { store, tables, at, family, users, libraries });
 }

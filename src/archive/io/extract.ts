@@ -13,7 +13,7 @@ import type { Table } from '../../slave/tables/tables.ts';
 import type { TableStore } from '../../storage/table-store.ts';
 import type { Made } from '../../transfer/files/backup-output.ts';
 import { ArchiveError } from '../error.ts';
-import type { DumpOptions } from './dump.ts';
+import type { DumpFile } from './dump.ts';
 import { counted } from '../../common/text/amounts.ts';
 import type { Onlooker } from './restoring.ts';
 import { type DiskScratch, withScratch } from './scratch.ts';
@@ -23,11 +23,7 @@ import { rollForward } from '../roll-forward.ts';
 const PART = { records: 4_096, bytes: 4 << 20 };
 
 /** `from` is the data directory (`--dir`) of a `piazza-server` or a `slave-server`. */
-export async function extract(
-  onlooker: Onlooker,
-  from: string,
-  options: Omit<DumpOptions, 'at'>,
-): Promise<Made> {
+export async function extract(onlooker: Onlooker, from: string, options: DumpFile): Promise<Made> {
   const places = [join(from, 'piazza-server', 'slave'), join(from, 'slave'), from];
   const dir = places.find((place) => existsSync(join(place, 'data.mdb')));
   if (dir === undefined)

@@ -1,5 +1,6 @@
-/** `piazza-archive list`, `changes` and `verify`. Each resolves with the lines that say what is wrong. */
+/** `piazza-archive list`, `changes` and `verify`. Each resolves with what the archive lacks, or may lack. */
 import { counted, durationText } from '../../common/text/amounts.ts';
+import { leftOut, type Omission, unverified } from '../../transfer/omission.ts';
 import type { Catalog, Interval, Usable } from '../catalog.ts';
 import { ChangeCounts, type SecondCounts, segmentsWithin } from '../change-counts.ts';
 import { ArchiveError } from '../error.ts';
@@ -30,7 +31,7 @@ const print = ({ world, json }: RestoreContext, figures: object, lines: readonly
 
 const told = ({ from, to }: Interval): object => ({ from: timeText(from), to: timeText(to) });
 
-export async function list(reader: RestoreContext): Promise<readonly string[]> {
+export async function list(reader: RestoreContext): Promise<readonly Omission[]> {
   const catalog = await catalogOf(reader);
   const intervals = catalog.intervals();
   const lines = intervals.flatMap((interval, index) => {
@@ -43,7 +44,7 @@ export async function list(reader: RestoreContext): Promise<readonly string[]> {
   else if (catalog.endsEarly(end)) lines.push('gap since then, until a new base backup is complete');
   const bases = catalog.usable().map(({ from }) => timeText(from));
   await print(reader, { restorable: intervals.map(told), baseBackups: bases }, lines);
-  return lacksOf(catalog);
+  return lacksOf(catalog).map(leftOut);
 }
 
 function lacksOf(catalog: Catalog): readonly string[] {
@@ -57,7 +58,7 @@ export async function changes(
   reader: RestoreContext,
   since: number | undefined,
   until = Infinity,
-): Promise<readonly string[]> {
+): Promise<readonly Omission[]> {
   const catalog = await catalogOf(reader);
   const { segments } = catalog;
   if (segments.size === 0) throw new ArchiveError(missingIn(catalog)[0] ?? 'the archive has no log yet');
@@ -73,12 +74,12 @@ export async function changes(
   );
   for (const row of found.rows) await print(reader, { ...row, at: timeText(row.at) }, [rowText(row)]);
   const intervals = catalog.intervals();
-  for (const [index, { to }] of intervals.entries()) {
+  const gaps = intervals.flatMap(({ to }, index) => {
     const next = intervals[index + 1]?.from;
-    if (next !== undefined && next > from && to < until)
-      reader.world.complain(`changes may be missing in the gap from ${timeText(to)} to ${timeText(next)}`);
-  }
-  return missingIn(catalog);
+    if (next === undefined || next <= from || to >= until) return [];
+    return unverified(`changes may be missing in the gap from ${timeText(to)} to ${timeText(next)}`);
+  });
+  return [...gaps, ...missingIn(catalog).map(leftOut)];
 }
 
 function rowText({ at, written, deleted, flushed, swaps }: SecondCounts): string {
@@ -97,7 +98,7 @@ export async function verify(
   reader: RestoreContext,
   dir: string,
   wanted: number | undefined,
-): Promise<readonly string[]> {
+): Promise<readonly Omission[]> {
   const catalog = await catalogOf(reader);
   const { at, bases } = basesFor(catalog, wanted);
   const all = catalog.usable();
@@ -112,7 +113,7 @@ export async function verify(
   const wrong = wanted === undefined ? [...lacksOf(catalog)] : [];
   for (const plan of plans) for (const line of await verifyOne(reader, dir, plan)) wrong.push(line);
   if (!reader.json) await reader.world.out(`${verdictText(wrong.length)}\n`);
-  return wrong;
+  return wrong.map(leftOut);
 }
 
 async function verifyOne(reader: RestoreContext, dir: string, plan: RestorePlan): Promise<readonly string[]> {

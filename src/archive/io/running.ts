@@ -5,6 +5,7 @@ import { clusterOf } from '../../cli/log-in.ts';
 import type { Global } from '../../cli/settings.ts';
 import type { World } from '../../cli/world.ts';
 import { createLog } from '../../common/io/log.ts';
+import type { Omission } from '../../transfer/omission.ts';
 import { Archiver } from './archiver.ts';
 import { Gateways } from './gateways.ts';
 import { Login } from './login.ts';
@@ -20,6 +21,8 @@ export interface RunArgs extends Global, BucketArgs {
   readonly 'base-every': string;
   readonly 'spool-max': string;
   readonly 'log-format': 'text' | 'json';
+  readonly 'without-users'?: boolean | undefined;
+  readonly 'without-functions'?: boolean | undefined;
 }
 
 async function gatewaysOf(args: Global, world: World, signal: AbortSignal): Promise<Gateways> {
@@ -37,8 +40,8 @@ async function gatewaysOf(args: Global, world: World, signal: AbortSignal): Prom
   });
 }
 
-/** Runs the archiver until the process is told to stop. */
-export async function run(args: RunArgs, world: World): Promise<void> {
+/** Runs the archiver until the process is told to stop. Resolves with what the archive then lacks. */
+export async function run(args: RunArgs, world: World): Promise<readonly Omission[]> {
   const log = createLog({ format: args['log-format'], level: 'info' });
   const loops = new RetryLoops(world, log);
   const { signal } = loops;
@@ -53,16 +56,30 @@ export async function run(args: RunArgs, world: World): Promise<void> {
   const logging = { ...world, complain: (line: string) => log.warn(line) };
   const archive = archiveAt(args.to, args, { ...logging, signal });
   const gateways = await gatewaysOf(args, logging, signal);
-  const archiver = new Archiver({ gateways, archive, spool, spoolBytesMax, loops, log, ...schedule });
+  const contents = {
+    hasUsers: args['without-users'] !== true,
+    hasFunctions: args['without-functions'] !== true,
+  };
+  const archiver = new Archiver({
+    gateways,
+    archive,
+    spool,
+    spoolBytesMax,
+    loops,
+    log,
+    ...schedule,
+    ...contents,
+  });
   const stop = (): void => void archiver.stop();
   const isAborted = (): boolean => world.signal.aborted;
-  if (isAborted()) return;
+  if (isAborted()) return archiver.omissions;
   world.signal.addEventListener('abort', stop);
   try {
     await archiver.start();
     await loops.ended();
+    return archiver.omissions;
   } catch (error) {
-    if (isAborted() && isPassing(error)) return;
+    if (isAborted() && isPassing(error)) return archiver.omissions;
     if (spool.waiting.length > 1)
       log.warn(`${spool.dir} may have the only copy of the last writes: keep it, and run again to upload it`);
     throw error;

@@ -1,10 +1,17 @@
 /** backup FILE: writes every key to a Redis dump. */
 import type { Family } from '../../redis/rdb/header.ts';
 import { backUp, type BackupOptions } from '../../transfer/backup.ts';
+import type { Omission } from '../../transfer/omission.ts';
 import { UsageError } from '../../client/errors.ts';
 import { plainArg } from '../value-escaping.ts';
-import { exit, type ExitStatus } from '../world.ts';
-import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
+import {
+  type Command,
+  type Context,
+  ofAllDatabases,
+  printJson,
+  WITHOUT_FUNCTIONS_OPTION,
+  WITHOUT_USERS_OPTION,
+} from './command.ts';
 
 const STDOUT = '-';
 
@@ -33,7 +40,7 @@ export const backup: Command = (parser, run) =>
           type: 'boolean',
           describe: 'write what is intact if the last replica is damaged, and end with status 1',
         })
-        .option('without-users', { type: 'boolean', describe: 'leave out the users and their passwords' })
+        .options({ ...WITHOUT_USERS_OPTION, ...WITHOUT_FUNCTIONS_OPTION })
         .option('for', {
           type: 'string',
           requiresArg: true,
@@ -51,6 +58,7 @@ export const backup: Command = (parser, run) =>
       'without-lost': mayMiss = false,
       salvage = false,
       'without-users': noUsers,
+      'without-functions': noFunctions,
       for: family,
       rate,
       ...global
@@ -60,6 +68,7 @@ export const backup: Command = (parser, run) =>
         return backUpAndReport(context, plainArg(file), {
           isExact,
           hasUsers: noUsers !== true,
+          hasFunctions: noFunctions !== true,
           family: familyOf(family),
           rate: rateOf(rate),
           mayMiss,
@@ -68,10 +77,14 @@ export const backup: Command = (parser, run) =>
       }),
   );
 
-async function backUpAndReport(context: Context, path: string, options: BackupOptions): Promise<ExitStatus> {
+async function backUpAndReport(
+  context: Context,
+  path: string,
+  options: BackupOptions,
+): Promise<readonly Omission[]> {
   const { world, json } = context;
   const begunMs = world.monotonicMs();
-  const { keys, bytes, lost, salvaged, lacks } = await backUp(context, path, options);
+  const { keys, bytes, lost, salvaged, omissions } = await backUp(context, path, options);
   const figures = {
     keys,
     bytes,
@@ -82,8 +95,7 @@ async function backUpAndReport(context: Context, path: string, options: BackupOp
   // With `-`, standard output carries only the data.
   if (json && path !== STDOUT) await printJson(context, figures);
   else world.complain(`${keys} keys in ${bytes} bytes`);
-  for (const line of lacks) world.complain(line);
-  return lacks.length === 0 ? exit.done : exit.refused;
+  return omissions;
 }
 
 function familyOf(arg: string | readonly string[] | undefined): Family | undefined {

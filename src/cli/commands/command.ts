@@ -5,6 +5,7 @@
 import type { Argv } from 'yargs';
 
 import type { Context as TransferContext, Report } from '../../transfer/context.ts';
+import type { Outcome } from '../outcome.ts';
 import { Misuse } from '../run-errors.ts';
 import type { Global } from '../settings.ts';
 import { type Cluster, exit, type ExitStatus, type World } from '../world.ts';
@@ -17,15 +18,23 @@ export interface Context extends TransferContext {
 }
 
 /**
- * Runs a command's body with a cluster client, and turns its errors into an exit status. `isOffline` marks a command
- * that needs no server.
+ * Runs a command's body with a cluster client, and turns its outcome or error into an exit status. `isOffline` marks a
+ * command that needs no server.
  */
 export type CommandExecutor = (
   global: Global & { readonly isOffline?: boolean },
-  body: (context: Context) => Promise<ExitStatus>,
+  body: (context: Context) => Promise<Outcome>,
 ) => Promise<void>;
 
 export type Command = (parser: Argv<Global>, run: CommandExecutor) => Argv<Global>;
+
+export const WITHOUT_FUNCTIONS_OPTION = {
+  'without-functions': { type: 'boolean', describe: 'leave out the libraries of functions' },
+} as const;
+
+export const WITHOUT_USERS_OPTION = {
+  'without-users': { type: 'boolean', describe: 'leave out the users and their passwords' },
+} as const;
 
 /** Rejects `-n` for a command that works on all databases, since the user would expect it to be limited to one. */
 export function ofAllDatabases(global: Global): Global {

@@ -2,7 +2,6 @@
 import { watchingEviction } from '../../transfer/cluster/eviction.ts';
 import { importKeys } from '../../transfer/import.ts';
 import { plainArg } from '../value-escaping.ts';
-import { exit } from '../world.ts';
 import { type Command, ofAllDatabases, reportOf } from './command.ts';
 
 export const importFile: Command = (parser, run) =>
@@ -13,9 +12,6 @@ export const importFile: Command = (parser, run) =>
     ({ file, ...global }) =>
       run(ofAllDatabases(global), async (context) => {
         const source = await context.world.openSource(plainArg(file));
-        const { isDone } = await watchingEviction(context, () =>
-          importKeys(context, source, reportOf(context)),
-        );
-        return isDone ? exit.done : exit.refused;
+        return watchingEviction(context, false, () => importKeys(context, source, reportOf(context)));
       }),
   );

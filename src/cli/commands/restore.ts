@@ -3,7 +3,6 @@ import { watchingEviction } from '../../transfer/cluster/eviction.ts';
 import { Restore } from '../../transfer/restore.ts';
 import { UsageError } from '../../client/errors.ts';
 import { plainArg } from '../value-escaping.ts';
-import { exit } from '../world.ts';
 import { type Command, ofAllDatabases, reportOf } from './command.ts';
 import { SKIP_INDEX_OPTION } from './moving/options.ts';
 
@@ -59,12 +58,10 @@ export const restore: Command = (parser, run) =>
             skippedIndexes: global['skip-index']?.map(plainArg) ?? [],
             users,
           };
-          if (check) return (await work.check(options, reportOf(context))) ? exit.done : exit.refused;
-          const { isDone, evicts } = await watchingEviction(context, () =>
+          if (check) return await work.check(options, reportOf(context));
+          return await watchingEviction(context, merge === undefined, () =>
             work.run(options, reportOf(context)),
           );
-          // With --merge, evictions are no failure: the evicted keys may be older than the restored ones.
-          return isDone && !(evicts && merge === undefined) ? exit.done : exit.refused;
         } finally {
           await source.close();
         }

@@ -4,7 +4,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { type ConnectOptions, PiazzaClient } from '../../client/client.ts';
-import { PiazzaError, UsageError } from '../../client/errors.ts';
+import { PiazzaError, RefusedError, UsageError } from '../../client/errors.ts';
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { Log } from '../../common/io/log.ts';
 import { RateLimitedLog } from '../../common/io/rate-limited-log.ts';
@@ -14,6 +14,7 @@ import { backUp, saveDump, WITHOUT_USERS } from '../../transfer/backup.ts';
 import { hasKeys } from '../../transfer/cluster/databases.ts';
 import type { Context, World } from '../../transfer/context.ts';
 import { keepFile } from '../../transfer/files/kept-source.ts';
+import type { Omission } from '../../transfer/omission.ts';
 import { processWorld } from '../../transfer/process-world.ts';
 import { Restore, type RestoreOptions } from '../../transfer/restore.ts';
 import { openDumpSink } from '../saving/io/dump-sink.ts';
@@ -27,6 +28,7 @@ const ALL_KEYS: RestoreOptions = {
   isPartly: false,
   isStringsOnly: false,
   match: undefined,
+  mayUnbless: true,
   users: false,
 };
 
@@ -100,7 +102,7 @@ export class OwnClient {
    * to see.
    */
   backup(): Promise<Outcome> {
-    return this.#run(async (context) => (await backUp(context, '-', WITHOUT_USERS)).lacks.length === 0);
+    return this.#run(async (context) => (await backUp(context, '-', WITHOUT_USERS)).omissions);
   }
 
   /** Writes a dump to the file. Resolves only if the file is complete and durable. */
@@ -108,15 +110,23 @@ export class OwnClient {
     // Remove any partial file, since the dump restarts if a partition changes owner.
     const openSink: World['openSink'] = () => rm(file.path, { force: true }).then(() => openDumpSink(file));
     const options = { ...WITHOUT_USERS, family: file.family };
-    await this.withContext((context) => saveDump(context, file.path, options), { openSink });
+    const { omissions } = await this.withContext((context) => saveDump(context, file.path, options), {
+      openSink,
+    });
+    if (omissions[0] !== undefined) throw new RefusedError('ERR', omissions[0].text);
   }
 
-  async #run(work: (context: Context, say: (line: string) => void) => Promise<boolean>): Promise<Outcome> {
+  async #run(
+    work: (context: Context, say: (line: string) => void) => Promise<readonly Omission[]>,
+  ): Promise<Outcome> {
     const lines: string[] = [];
     const complain = (line: string): void => void lines.push(line);
     try {
-      const isDone = await this.withContext((context) => work(context, complain), { complain });
-      return { isDone, said: lines.join('; ') };
+      const omissions = await this.withContext((context) => work(context, complain), { complain });
+      return {
+        isDone: omissions.length === 0,
+        said: [...lines, ...omissions.map(({ text }) => text)].join('; '),
+      };
     } catch (error) {
       if (!(error instanceof PiazzaError)) throw error;
       const why = error instanceof UsageError ? error.message : `${error.code} ${error.message}`;

@@ -11,12 +11,13 @@ import type { Context } from '../context.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { numberSetting, textSetting } from '../cluster/number-setting.ts';
 import { NOT_EMPTY, MoveApi } from '../cluster/move-api.ts';
-import { skipping, skippingIndexes } from '../skipped-keys.ts';
+import { hiddenFunctionsText, skipping, skipsPart } from '../skipped-keys.ts';
 import type { RemoteServer } from '../remote/server.ts';
+import { librariesAt } from '../remote/libraries.ts';
 import { keyspaceOf } from '../remote/keyspace.ts';
 import { MODULE_DEFAULTS, plainSetting } from '../../redis/datatypes/module-defaults.ts';
 import { capacityFindings } from './capacity.ts';
-import { type CheckFinding, type ClusterFacts, type SourceFacts } from './finding.ts';
+import { type CheckFinding, type ClusterFacts, notChecked, type SourceFacts } from './finding.ts';
 import { sourceFindings, versionFindings } from './source-findings.ts';
 import { type Side, uncopiedFindings } from './uncopied.ts';
 import { commandFindings } from './used-commands.ts';
@@ -24,19 +25,19 @@ import { sampleKeys, type Sampling } from './key-sample.ts';
 import { isIndex } from '../indexes/differences.ts';
 import { listIn } from '../indexes/info-reader.ts';
 import { catalogOf } from '../indexes/loading.ts';
-import type { IndexRouting } from '../indexes/logged-commands.ts';
-import { indexFindings } from './index-findings.ts';
+import { type IndexCheck, indexFindings } from './index-findings.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { REDIS_VERSION_OPTION } from '../../common/redis-version.ts';
 
 export type { CheckFinding };
 
 /** One server, or one master of a Redis Cluster. */
-export type CheckedSource = Pick<RemoteServer, 'name' | 'ask' | 'demand' | 'info'>;
+export type CheckedSource = Pick<RemoteServer, 'name' | 'endpoint' | 'ask' | 'demand' | 'info'>;
 
 export interface CheckOptions {
   readonly sources: readonly CheckedSource[];
   readonly skip: readonly string[];
+  readonly isByScan: boolean;
   /**
    * Free disk space for the spool, the directory that buffers the source's dump and replication stream. Undefined if
    * there is no spool, or the space is unknown.
@@ -66,7 +67,8 @@ export async function checkMove(context: Context, options: CheckOptions): Promis
     unsupported: new UnsupportedData(),
     partitions: api.partitions,
     lacksSearch: api.lacksSearch,
-    isIndexSkipped: skippingIndexes(options.skip),
+    skip: options.skip,
+    isByScan: options.isByScan,
   };
   const checked = await Promise.all(options.sources.map((server) => checkSource(server, sampling)));
   const sources = checked.flatMap(({ facts }) => facts ?? []);
@@ -110,14 +112,20 @@ interface Checked {
 
 async function checkSource(
   server: CheckedSource,
-  sampling: Omit<Sampling, 'used'> & Omit<IndexRouting, 'advice'>,
+  sampling: Omit<Sampling, 'used'> & IndexCheck,
 ): Promise<Checked> {
   let findings: CheckFinding[] = [];
   let facts: SourceFacts | undefined;
   try {
     facts = await sourceFacts(server);
     findings = sourceFindings(facts, sampling.databases);
-    addAll(findings, await indexFindings(server, sampling.isIndexSkipped, sampling.lacksSearch));
+    addAll(findings, await indexFindings(server, sampling));
+    if (
+      sampling.isByScan &&
+      !skipsPart(sampling.skip, 'functions') &&
+      (await librariesAt(server)) === undefined
+    )
+      findings.push({ severity: 'obstacle', text: hiddenFunctionsText(server.name) });
     if (!(await sampleKeys(server, { ...sampling, used: [...facts.keyCounts.keys()] })))
       findings.push({
         severity: 'note',
@@ -125,7 +133,7 @@ async function checkSource(
       });
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
-    findings.push({ severity: 'warning', text: `the check is not complete: ${error.message}` });
+    findings.push(notChecked(`the check is not complete: ${error.message}`));
   }
   return { facts, findings };
 }

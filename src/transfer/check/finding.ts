@@ -6,7 +6,11 @@ export interface CheckFinding {
   readonly severity: 'obstacle' | 'warning' | 'note';
   /** The message, on one line. */
   readonly text: string;
+  /** Whether the finding is that something could not be checked. */
+  readonly isUnverified?: true;
 }
+
+export const notChecked = (text: string): CheckFinding => ({ severity: 'warning', text, isUnverified: true });
 
 export const findingText = ({ severity, text }: CheckFinding): string => `${severity}: ${text}`;
 

@@ -2,33 +2,35 @@
 import { isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
 import { obstacleIn, withoutSkipped } from '../indexes/compatibility.ts';
 import { listIn, textIn } from '../indexes/info-reader.ts';
-import { catalogOfRedis, hidesAliases } from '../indexes/remote-catalog.ts';
+import { catalogOfRedis } from '../indexes/remote-catalog.ts';
+import { unlistedAt } from '../indexes/unlisted.ts';
 import type { RemoteServer } from '../remote/server.ts';
-import type { IsSkipped } from '../skipped-keys.ts';
-import type { CheckFinding } from './finding.ts';
+import { skippingIndexes } from '../skipped-keys.ts';
+import { type CheckFinding, notChecked } from './finding.ts';
+
+export interface IndexCheck {
+  readonly skip: readonly string[];
+  readonly isByScan: boolean;
+  readonly lacksSearch: boolean;
+}
 
 export async function indexFindings(
   server: Pick<RemoteServer, 'name' | 'ask'>,
-  isSkipped: IsSkipped,
-  lacksSearch = false,
+  { skip, isByScan, lacksSearch }: IndexCheck,
 ): Promise<readonly CheckFinding[]> {
-  const items = withoutSkipped(await catalogOfRedis(server), isSkipped);
-  const [first] = items;
-  if (first === undefined) return [];
+  const items = withoutSkipped(await catalogOfRedis(server), skippingIndexes(skip));
   const findings: CheckFinding[] = [];
   const warn = (text: string): void => void findings.push({ severity: 'warning', text });
-  // An index that FT.INFO does not fully describe is no obstacle, since the source's dump has its definition.
-  const obstacle = obstacleIn(
-    items.filter((item) => !isUnread(item)),
-    lacksSearch,
-  );
+  // An index that FT.INFO does not fully describe stops only a scan, since the source's dump has its definition.
+  const obstacle = obstacleIn(isByScan ? items : items.filter((item) => !isUnread(item)), lacksSearch);
   if (obstacle !== undefined) findings.push({ severity: 'obstacle', text: obstacle });
   const lack = items.find(isUnread)?.lack;
-  if (lack !== undefined) warn(`not all search indexes were checked, and a move by scan would stop: ${lack}`);
-  else if (await hidesAliases(server, first.name))
-    warn(
-      `${server.name} cannot list the aliases of its search indexes: after a move by scan, add them again`,
-    );
+  if (lack !== undefined && !isByScan)
+    findings.push(notChecked(`not all search indexes were checked, and a move by scan would stop: ${lack}`));
+  const unlisted = lack === undefined ? await unlistedAt(server, items, skip) : undefined;
+  if (unlisted !== undefined && isByScan) findings.push({ severity: 'obstacle', text: unlisted });
+  else if (unlisted !== undefined) warn(`a move by scan would stop: ${unlisted}`);
+  if (items.length === 0) return findings;
   const [setting] = listIn(await server.ask(['FT.CONFIG', 'GET', 'DEFAULT_DIALECT']));
   const dialect = Number(textIn(listIn(setting)[1]));
   if (dialect > 1) warn(`settings are not copied: Piazza needs FT.CONFIG SET DEFAULT_DIALECT ${dialect}`);

@@ -1,6 +1,6 @@
 /** The check before a migration from Redis: findings about how one source server is set up. */
 import { VERBATIM_SCRIPTS } from '../apply/stream-reader.ts';
-import type { CheckFinding, ClusterFacts, SourceFacts } from './finding.ts';
+import { type CheckFinding, type ClusterFacts, notChecked, type SourceFacts } from './finding.ts';
 import { fullVersionOf, isRedis8, REDIS_8 } from '../../common/redis-version.ts';
 import { blessedText } from '../unsupported-data.ts';
 
@@ -52,7 +52,7 @@ const defaultsFindings = ({ name, otherDefaults = [] }: SourceFacts): readonly C
 function statisticsFindings({ name, info }: SourceFacts): readonly CheckFinding[] {
   if (![...info.keys()].some((field) => field.startsWith('cmdstat_'))) {
     const text = `${name} has no commandstats in INFO: its commands were not checked, and a move by scan would miss a SWAPDB`;
-    return [{ severity: 'warning', text }];
+    return [notChecked(text)];
   }
   if (!info.has('cmdstat_wait') && !info.has('cmdstat_waitaof')) return [];
   const what = `${name} counts the move as a replica, so a WAIT for all replicas times out until the move has caught up`;

@@ -16,22 +16,33 @@ import {
 import { dumpOf, textsIn } from '../../redis/frontend/scripting/library-dump.ts';
 import { AnswerError, RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
+import { leftOut, type WithOmissions } from '../omission.ts';
+import { hasNoLibraries, infoOf } from './info.ts';
 
 /** What to do with a library that the cluster already has. If undefined, such a conflict is an error. */
 type Merge = 'keep' | 'replace' | undefined;
 
-/** The libraries' source code for a backup or export. If this user may not see it, warns and returns none. */
-export async function librariesFor(file: 'backup' | 'export', context: Context): Promise<readonly Buffer[]> {
+interface LibraryTexts extends WithOmissions {
+  readonly texts: readonly Buffer[];
+}
+
+export const NO_LIBRARIES: LibraryTexts = { texts: [], omissions: [] };
+
+/** The libraries' source code for a backup or export. There is none if this user may not see it. */
+export async function librariesFor(file: 'backup' | 'export', context: Context): Promise<LibraryTexts> {
   try {
-    return (await textsOf(context)).map((text) => Buffer.from(text, 'latin1'));
+    return { texts: (await textsOf(context)).map((text) => Buffer.from(text, 'latin1')), omissions: [] };
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
-    // A server that does not support functions has none to miss, so no warning is needed.
-    if (!error.message.includes('unknown command'))
-      context.world.complain(`the ${file} is without functions: ${error.message}`);
-    return [];
+    if (await showsNoLibraries(error, context)) return NO_LIBRARIES;
+    const text = `the ${file} is without functions: ${error.message}; --without-functions accepts that`;
+    return { texts: [], omissions: [leftOut(text)] };
   }
 }
+
+/** Whether a cluster that has refused FUNCTION DUMP is known to have no library. */
+export const showsNoLibraries = async ({ code, message }: RefusedError, context: Context): Promise<boolean> =>
+  hasNoLibraries(`${code} ${message}`, (await infoOf(context)).fields);
 
 const EARLY = 'written by a release candidate of Redis 7.0';
 

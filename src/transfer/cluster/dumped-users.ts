@@ -8,6 +8,7 @@ import { USERS_FIELD } from '../../redis/dumps/users-field.ts';
 import type { Reply } from '../../common/reply.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Context } from '../context.ts';
+import { leftOut, type WithOmissions } from '../omission.ts';
 
 /**
  * A prefix that hides the password hashes from redis-check-rdb, which prints each field up to its first zero byte,
@@ -19,14 +20,18 @@ const HIDDEN = '\0';
 export const usersOf = async (context: Context): Promise<Buffer> =>
   Buffer.from(HIDDEN + (await listOf(context, 'LIST')).join('\n'), 'latin1');
 
-/** The users field for a new dump. If this user may not list users, warns and returns no field. */
-export async function usersField(context: Context): Promise<Readonly<Record<string, Buffer>>> {
+interface UsersField extends WithOmissions {
+  readonly fields: Readonly<Record<string, Buffer>>;
+}
+
+/** The users field for a new dump. There is none if this user may not list users. */
+export async function usersField(context: Context): Promise<UsersField> {
   try {
-    return { [USERS_FIELD]: await usersOf(context) };
+    return { fields: { [USERS_FIELD]: await usersOf(context) }, omissions: [] };
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
-    context.world.complain(`the backup is without users: ${error.message}`);
-    return {};
+    const text = `the backup is without users: ${error.message}; --without-users accepts that`;
+    return { fields: {}, omissions: [leftOut(text)] };
   }
 }
 

@@ -9,7 +9,6 @@ import { type Key, key as keyOf } from '../../common/ids.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { RemoteStore } from '../remote/store.ts';
-import type { IsSkipped } from '../skipped-keys.ts';
 import { type Difference, type SidesDeps, KeyComparer } from './key-comparer.ts';
 
 /**
@@ -30,15 +29,15 @@ export interface ComparisonResult {
   readonly changing: number;
   /** The first `NAMED_MAX` differences. */
   readonly differences: readonly Difference[];
-  /** A line for each function library that differs. Undefined if libraries could not be compared. */
-  readonly libraries: readonly string[] | undefined;
+  /** A line for each function library that differs. */
+  readonly libraries: readonly string[];
   /** Like `libraries`, for search indexes and their aliases. */
-  readonly indexes: readonly string[] | undefined;
+  readonly indexes: readonly string[];
+  /** A line for each thing other than a key that could not be compared. */
+  readonly unseen: readonly string[];
 }
 
 export interface ComparisonOptions extends SidesDeps {
-  readonly isSkipped: IsSkipped;
-  readonly isIndexSkipped: IsSkipped;
   readonly onProgress: (keys: number, share: number) => void;
 }
 
@@ -65,11 +64,10 @@ export class Comparison {
     // Always compare database 0, even if it is reported as empty.
     const numbers = new Set([0, ...counts.map(([number]) => number)]);
     for (const number of [...numbers].sort((one, other) => one - other)) await this.#compare(number);
-    return {
-      ...this.#found,
-      libraries: await this.#comparer.libraries(),
-      indexes: await this.#comparer.indexes(this.#options.isIndexSkipped),
-    };
+    const libraries = await this.#comparer.libraries();
+    const indexes = await this.#comparer.indexes();
+    const unseen = [...libraries.unseen, ...indexes.unseen];
+    return { ...this.#found, libraries: libraries.lines, indexes: indexes.lines, unseen };
   }
 
   async #compare(number: number): Promise<void> {
@@ -91,7 +89,7 @@ export class Comparison {
   #wanted(page: readonly Key[]): readonly Key[] {
     this.#scanned += page.length;
     this.#options.onProgress(this.#found.keys, this.#scanned / Math.max(1, this.#inAll));
-    return page.filter((key) => !this.#options.isSkipped(key));
+    return page.filter((key) => !this.#comparer.isSkipped(key));
   }
 
   async #suspect(database: number, keys: readonly Key[]): Promise<void> {

@@ -29,6 +29,7 @@ export function differenceOf({ here, there }: Pair, mayLiveLonger = false): stri
   return (
     valueDifference(here, there) ??
     streamDifference(here, there) ??
+    (here.links === there.links ? undefined : 'other compaction rules') ??
     timeDifference(here, there, mayLiveLonger)
   );
 }

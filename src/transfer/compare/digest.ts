@@ -6,6 +6,7 @@
  * omits what Redis does not always replicate: consumers without pending ids, how often and when ids were delivered, and
  * the counts of added and read entries.
  */
+import { keyBytes } from '../../common/ids.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { finalise, hash32 } from '../../common/util/hash.ts';
@@ -24,6 +25,7 @@ import {
 import { RULES_KEY, SOURCE_KEY } from '../../redis/datatypes/time-series/layout.ts';
 import { seriesType } from '../../redis/datatypes/time-series/type.ts';
 import { type Part, unpacked } from '../parts.ts';
+import type { SeriesLink } from '../remote/series-links.ts';
 import { documentHashOf } from './document-hash.ts';
 
 /**
@@ -46,6 +48,8 @@ export class Digest {
   lastId = 0;
   groups = 0;
   pending = 0;
+  /** A checksum of the compaction rules that lead to and from a time series. */
+  links = 0;
   /**
    * The expiry times of a hash's fields: a checksum of all, and while they are few, a map from field checksum to time.
    */
@@ -85,6 +89,11 @@ export class Digest {
     if (type.name === 'stream') return this.#addRows(part);
     if (type.asText !== undefined) return this.#addDocument(type.name, type.asText.textOf(texts));
     this.#addElements(type === seriesType ? withoutLinks(part) : part);
+  }
+
+  addLinks(links: readonly SeriesLink[]): void {
+    for (const { other, terms = '' } of links)
+      this.links = sum(this.links, folded(hash32(terms), keyBytes(other)));
   }
 
   #addElements({ type, texts, scores }: Part): void {
@@ -138,7 +147,7 @@ export class Digest {
   }
 }
 
-/** A part of a time series without its source and its rules, which DUMP omits in Redis. */
+/** A part of a time series without its source and its rules, which DUMP omits in Redis. `addLinks` takes them. */
 const withoutLinks = (part: Part): Part => ({
   ...part,
   texts: rowsOf(part).flatMap((row) => (row[0].equals(SOURCE_KEY) || row[0].equals(RULES_KEY) ? [] : row)),

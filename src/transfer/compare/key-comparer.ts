@@ -10,16 +10,24 @@
  */
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
+import { seriesType } from '../../redis/datatypes/time-series/type.ts';
 import { batchesOf } from '../remote/database.ts';
+import { linksOf } from '../remote/series-links.ts';
 import type { RemoteStore } from '../remote/store.ts';
 import { RemoteTracking } from '../remote/tracking.ts';
 import { type RemoteValue, valuesOf } from '../remote/values.ts';
 import { differenceOf, isUnchanged, libraryDifferences, type Pair, sendsDurations } from './difference.ts';
 import { Digest } from './digest.ts';
-import { ALL_INDEXES, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
-import { withoutSkipped } from '../indexes/compatibility.ts';
-import { catalogDifferences } from '../indexes/differences.ts';
-import type { IsSkipped } from '../skipped-keys.ts';
+import { ALL_INDEXES, type CatalogItem, isUnread } from '../../redis/dumps/indexes/catalog-item.ts';
+import { SKIP_ADVICE, withoutSkipped } from '../indexes/compatibility.ts';
+import { catalogDifferences, titleOf } from '../indexes/differences.ts';
+import {
+  hiddenFunctionsText,
+  type IsSkipped,
+  skipping,
+  skippingIndexes,
+  skipsPart,
+} from '../skipped-keys.ts';
 
 /** How many times a key that keeps changing is compared. */
 const TRIES = 3;
@@ -39,13 +47,21 @@ export interface RecheckResult {
 export interface SidesDeps {
   readonly here: RemoteStore;
   readonly there: RemoteStore;
+  /** What is left out (`skipped-keys.ts`). */
+  readonly skip: readonly string[];
   readonly wallMs: () => number;
   /** Resolves when all writes that the source made before the call have reached the target. */
   readonly catchUp: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
-type Lines = readonly string[] | undefined;
+/** The comparison of function libraries, or of search indexes. */
+export interface Compared {
+  /** A line for each difference. */
+  readonly lines: readonly string[];
+  /** A line for each thing that a side does not show. */
+  readonly unseen: readonly string[];
+}
 
 interface Suspect extends Pair {
   readonly key: Key;
@@ -53,9 +69,11 @@ interface Suspect extends Pair {
 
 export class KeyComparer {
   readonly #deps: SidesDeps;
+  readonly isSkipped: IsSkipped;
 
   constructor(deps: SidesDeps) {
     this.#deps = deps;
+    this.isSkipped = skipping(deps.skip);
   }
 
   /** The keys that differ on a single read of both sides. `verdict` rechecks them. */
@@ -77,30 +95,40 @@ export class KeyComparer {
     return { differences, changing };
   }
 
-  /** One line for each function library that differs. Undefined if a side does not show its libraries. */
-  libraries(): Promise<Lines> {
-    const { here, there } = this.#deps;
+  libraries(): Promise<Compared> {
+    const { here, there, skip } = this.#deps;
     return this.#lasting(async () => {
       const [ours, theirs] = await Promise.all([here.libraries(), there.libraries()]);
-      return ours && theirs && libraryDifferences(ours, theirs);
+      if (ours !== undefined && theirs !== undefined)
+        return { lines: libraryDifferences(ours, theirs), unseen: [] };
+      const why = hiddenFunctionsText((ours === undefined ? here : there).name);
+      return {
+        lines: [],
+        unseen: skipsPart(skip, 'functions') ? [] : [`functions were not compared: ${why}`],
+      };
     });
   }
 
-  /** Like `libraries`, for search indexes and their aliases. */
-  indexes(isSkipped: IsSkipped): Promise<Lines> {
-    const { here, there } = this.#deps;
+  /** Compares search indexes, with their aliases, and dictionaries. */
+  indexes(): Promise<Compared> {
+    const { here, there, skip } = this.#deps;
     return this.#lasting(async () => {
-      const ours = withoutSkipped(await here.catalog(), isSkipped);
-      const theirs = withoutSkipped(await there.catalog(ours), isSkipped);
-      const isHidden = [...ours, ...theirs].some((item) => isUnread(item) && item.name === ALL_INDEXES);
-      return isHidden ? undefined : catalogDifferences(ours, theirs);
+      const ours = withoutSkipped(await here.catalog(), skippingIndexes(skip));
+      const theirs = withoutSkipped(await there.catalog(ours), skippingIndexes(skip));
+      const unread = [...ours, ...theirs].filter(isUnread);
+      const all = unread.find(({ name }) => name === ALL_INDEXES);
+      if (all !== undefined)
+        return { lines: [], unseen: [`search indexes were not compared: ${all.lack}; ${SKIP_ADVICE}`] };
+      const unlisted = await there.unlisted(theirs, skip);
+      const rest = unlisted === undefined ? [] : [`not all of search was compared: ${unlisted}`];
+      return { lines: catalogDifferences(ours, theirs), unseen: [...unread.map(unreadText), ...rest] };
     });
   }
 
   /** The differences that are still there when the move has caught up. */
-  async #lasting(read: () => Promise<Lines>): Promise<Lines> {
+  async #lasting(read: () => Promise<Compared>): Promise<Compared> {
     const first = await read();
-    if (first === undefined || first.length === 0) return first;
+    if (first.lines.length === 0) return first;
     await this.#deps.catchUp();
     return read();
   }
@@ -162,9 +190,18 @@ export class KeyComparer {
         const digest = value && (await digestOf(value, nowMs));
         if (digest?.isThere === true) digests.set(key, digest);
       }
+    const series = [...digests].filter(([, { type }]) => type === seriesType.name);
+    await Promise.all(
+      series.map(async ([key, digest]) =>
+        digest.addLinks((await linksOf(database, key)).filter(({ other }) => !this.isSkipped(other))),
+      ),
+    );
     return digests;
   }
 }
+
+const unreadText = (item: CatalogItem): string =>
+  `the ${titleOf(item)} was compared only by its name: ${item.lack}; ${SKIP_ADVICE}`;
 
 async function digestOf(value: RemoteValue, nowMs: number): Promise<Digest> {
   const digest = new Digest(value.expiresAtMs, nowMs);

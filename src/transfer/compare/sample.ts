@@ -9,7 +9,7 @@ import type { Reply } from '../../common/reply.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import type { Context } from '../context.ts';
-import { skipping, skippingIndexes, skipsKeys } from '../skipped-keys.ts';
+import { skipping, skipsKeys } from '../skipped-keys.ts';
 import type { Endpoint } from '../remote/server.ts';
 import { type RemoteDatabase, pageIn } from '../remote/database.ts';
 import { inScope } from '../tasks.ts';
@@ -55,6 +55,7 @@ export function sampleDifferences(context: Context, options: SampleOptions): Pro
       here,
       there,
       signal,
+      skip: options.skip,
       catchUp: options.catchUp,
       wallMs: () => context.world.wallMs(),
     });
@@ -70,8 +71,9 @@ export function sampleDifferences(context: Context, options: SampleOptions): Pro
       for (const { key, what } of differences) lines.push(`${keyText(number, key)}: ${what}`);
       for (const key of changing) lines.push(`${keyText(number, key)}: it is still being written`);
     }
-    const indexes = await comparer.indexes(skippingIndexes(options.skip));
-    return [...lines, ...((await comparer.libraries()) ?? []), ...(indexes ?? [])];
+    const indexes = await comparer.indexes();
+    // What a side does not show is no difference: a move by scan stops at it, and a dump has all of it.
+    return [...lines, ...(await comparer.libraries()).lines, ...indexes.lines];
   });
 }
 

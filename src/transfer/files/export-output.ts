@@ -13,6 +13,7 @@ import { lengthOfPieces, stringOfPieces } from '../../redis/datatypes/string/pag
 import type { Sink } from '../context.ts';
 import { isOneText } from '../load/large-collection.ts';
 import type { RecordSink } from '../pipeline.ts';
+import { markText } from './export-marks.ts';
 import { libraryText, partText, recordText, searchText } from './ndjson.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 
@@ -26,6 +27,7 @@ export class ExportOutput implements RecordSink {
   readonly #sink: Sink;
   readonly #onWritten: () => Promise<void>;
   #keys = 0;
+  #lines = 0;
   /** The current value's unwritten parts, its size so far, and the number of its parts already written. */
   #parts: KeyRecord[] = [];
   #bytes = 0;
@@ -40,8 +42,13 @@ export class ExportOutput implements RecordSink {
     return this.#keys;
   }
 
-  addLibraries(texts: readonly Buffer[]): Promise<void> {
-    return this.#write(texts.map(libraryText));
+  begin(libraries: readonly Buffer[]): Promise<void> {
+    return this.#write([markText({ export: 'begin' }), ...libraries.map(libraryText)]);
+  }
+
+  /** Call after `begin`, whose mark is not among the counted lines. */
+  async end(): Promise<void> {
+    await this.#sink.write(Buffer.from(`${markText({ export: 'end', lines: this.#lines - 1 })}\n`));
   }
 
   addCatalog(items: readonly CatalogItem[]): Promise<void> {
@@ -98,6 +105,7 @@ export class ExportOutput implements RecordSink {
 
   async #write(lines: readonly string[]): Promise<void> {
     if (lines.length === 0) return;
+    this.#lines += lines.length;
     await this.#sink.write(Buffer.from(`${lines.join('\n')}\n`));
     await this.#onWritten();
   }

@@ -46,6 +46,7 @@ import { ELEMENTS_MAX, PART_BYTES_MAX, VALUE_BYTES_MAX } from '../../common/limi
 import { general } from '../../common/libc/numbers.ts';
 import type { FoundKey } from '../../client/scan-page.ts';
 import { type CatalogItem, itemOf } from '../../redis/dumps/indexes/catalog-item.ts';
+import { type ExportMark, markIn } from './export-marks.ts';
 
 export type ParsedRecord =
   /** A value that is too large for one write has several records. */
@@ -53,6 +54,7 @@ export type ParsedRecord =
   | { readonly kind: 'part'; readonly record: Part; readonly index: number }
   | { readonly kind: 'library'; readonly text: Buffer }
   | { readonly kind: 'search'; readonly item: CatalogItem }
+  | { readonly kind: 'mark'; readonly mark: ExportMark }
   | { readonly kind: 'complaint'; readonly text: string };
 
 /** A part of a value. All parts but the last have `goesOn`, and all but the first have `isRest`. */
@@ -178,8 +180,14 @@ export function parseRecord(line: string): ParsedRecord {
   const twice = contradictionIn(written.filter(({ name }) => FIELDS.has(name)));
   if (twice !== undefined) return complaint(`has "${twice}" twice, and not with the same value`);
   const fields = new Map<string, unknown>(Object.entries(content));
-  if (fields.has('search') && !fields.has('key')) return searchOf(fields);
-  return fields.has('library') && !fields.has('key') ? libraryOf(fields) : recordOf(fields, written);
+  return (fields.has('key') ? undefined : withoutKey(fields)) ?? recordOf(fields, written);
+}
+
+function withoutKey(fields: ReadonlyMap<string, unknown>): ParsedRecord | undefined {
+  if (fields.has('search')) return searchOf(fields);
+  if (fields.has('library')) return libraryOf(fields);
+  const mark = markIn(fields);
+  return mark && { kind: 'mark', mark };
 }
 
 function searchOf(fields: ReadonlyMap<string, unknown>): ParsedRecord {

@@ -7,6 +7,7 @@ import { counted } from '../../common/text/amounts.ts';
 import { type CatalogItem, itemsIn } from '../../redis/dumps/indexes/catalog-item.ts';
 import { nameText } from '../apply/apply-error.ts';
 import type { Context } from '../context.ts';
+import { leftOut, type WithOmissions } from '../omission.ts';
 import { areEqual, byTitle, changesBetween, titleOf, isIndex } from './differences.ts';
 import { UnsupportedData } from '../unsupported-data.ts';
 import { fitting } from './compatibility.ts';
@@ -34,16 +35,22 @@ export async function catalogOf({ cluster, call }: Context): Promise<Items | und
   }
 }
 
+interface LoadedCatalog extends WithOmissions {
+  readonly items: Items;
+}
+
 /**
  * Loads the items, and returns those that the cluster then has, or why that failed. `merge` says what to do if the
  * cluster has an item with a different definition. The words of a dictionary are added to those that the cluster has.
+ * `earlier` has the names of the indexes that were loaded from the same file before.
  */
 export async function loadCatalog(
   context: Context,
   items: Items,
   merge: 'keep' | 'replace' | undefined,
-): Promise<Items | string> {
-  if (items.length === 0) return items;
+  earlier: ReadonlySet<string> = new Set(),
+): Promise<LoadedCatalog | string> {
+  if (items.length === 0) return { items, omissions: [] };
   // Validate first, so that no index is dropped for a definition that the cluster would refuse.
   const unsupported = new UnsupportedData();
   fitting(items, unsupported);
@@ -56,21 +63,23 @@ export async function loadCatalog(
   const load = (after: Items): Promise<string | undefined> =>
     runAll(context, changesBetween(before, after, true));
   if (merge !== 'keep') {
-    for (const [item, rival] of conflicts) context.world.complain(replacementText(item, rival));
+    const ofFile = new Set(items.filter(isIndex).map(({ name }) => name));
+    const omissions = [...conflicts].flatMap(([item, rival]) => {
+      if (isIndex(item) || !isIndex(rival))
+        context.world.complain(`replacing the cluster's different ${titleOf(rival)}`);
+      else if (!ofFile.has(rival.name) && !earlier.has(rival.name))
+        return leftOut(`the ${titleOf(item)} has no effect until you drop the ${titleOf(rival)}`);
+      return [];
+    });
     // An index that is replaced keeps its aliases.
     const removed = rivals.filter((rival) => !isIndex(rival));
-    return (await load([...without(before, removed), ...items])) ?? items;
+    return (await load([...without(before, removed), ...items])) ?? { items, omissions };
   }
   for (const rival of rivals)
     context.world.complain(`not restored: the cluster keeps its different ${titleOf(rival)}`);
   const loaded = without(items, [...conflicts.keys()]);
-  return (await load([...loaded, ...before])) ?? loaded;
+  return (await load([...loaded, ...before])) ?? { items: loaded, omissions: [] };
 }
-
-const replacementText = (item: CatalogItem, rival: CatalogItem): string =>
-  isIndex(rival) && !isIndex(item)
-    ? `the ${titleOf(item)} has no effect until you drop the ${titleOf(rival)}`
-    : `replacing the cluster's different ${titleOf(rival)}`;
 
 /**
  * Maps each of the file's items to the different item that has its name in the cluster. An index and an alias conflict

@@ -61,9 +61,6 @@ export async function catalogOfRedis(server: Asked, others: Items = []): Promise
   return items;
 }
 
-export const hidesAliases = async (server: Asked, index: string): Promise<boolean> =>
-  (await server.ask(commandOf(['FT.ALIASLIST', index]))) instanceof Failure;
-
 async function indexAt(server: Asked, name: string): Promise<Items> {
   const ask = (arg: string, ...rest: string[]): Promise<Reply> => server.ask(commandOf([arg, name, ...rest]));
   const [info, synonyms, plan, aliases] = await Promise.all([

@@ -7,6 +7,7 @@ import { freeBytesAt } from '../spool/spool.ts';
 
 export interface CheckOptions {
   readonly skip: readonly string[];
+  readonly isByScan: boolean;
   /** The directory that will buffer the source's dump and replication stream, if the migration needs one. */
   readonly dir: string | undefined;
 }
@@ -14,7 +15,7 @@ export interface CheckOptions {
 /** Opens separate connections, because the check changes the selected database. */
 export async function findingsAbout(
   sources: Sources,
-  { skip, dir }: CheckOptions,
+  { skip, dir, isByScan }: CheckOptions,
   context: Context,
 ): Promise<readonly CheckFinding[]> {
   const open = (endpoint: Endpoint): Promise<RemoteServer> =>
@@ -23,7 +24,7 @@ export async function findingsAbout(
   try {
     for (const { endpoint } of sources.all) servers.push(await open(endpoint));
     const spoolFreeBytes = dir === undefined ? undefined : await freeBytesAt(dir);
-    return await checkMove(context, { sources: servers, skip, spoolFreeBytes });
+    return await checkMove(context, { sources: servers, skip, isByScan, spoolFreeBytes });
   } finally {
     for (const server of servers) server.close();
   }

@@ -130,7 +130,7 @@ export class MoveIn {
     const { by, skip = [] } = this.#options;
     const findings = await findingsAbout(
       sources,
-      { skip, dir: by === 'scan' ? undefined : spool.dir },
+      { skip, dir: by === 'scan' ? undefined : spool.dir, isByScan: by === 'scan' },
       context,
     );
     for (const finding of findings) reporter.say(findingText(finding));

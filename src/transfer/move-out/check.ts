@@ -2,7 +2,7 @@
 import { isList } from '../../common/reply.ts';
 import type { Context } from '../context.ts';
 import type { CheckFinding } from '../check/finding.ts';
-import { uncopiedFindings } from '../check/uncopied.ts';
+import { type Side, uncopiedFindings } from '../check/uncopied.ts';
 import { type Calls, callsAt } from '../check/used-commands.ts';
 import { nameText } from '../apply/apply-error.ts';
 import { MoveApi } from '../cluster/move-api.ts';
@@ -14,7 +14,7 @@ import { outFindings } from './findings.ts';
 import { ALL_INDEXES, isDictionary } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped } from '../indexes/compatibility.ts';
 import { isIndex } from '../indexes/differences.ts';
-import { skippingIndexes, skipsKeys } from '../skipped-keys.ts';
+import { hiddenFunctionsText, skippingIndexes, skipsKeys, skipsPart } from '../skipped-keys.ts';
 
 export function checkMoveOut(
   context: Context,
@@ -52,8 +52,17 @@ export function checkMoveOut(
       lacksFieldTimes: !abilities.hasFieldTimes && keyspace.some((text) => text.includes('volatile_items')),
       skips: skipsKeys(skip),
     });
-    return [...findings, ...(await uncopiedFindings(own.main.first, first))];
+    return [
+      ...(await hiddenFunctions(own, skip)),
+      ...findings,
+      ...(await uncopiedFindings(sourceSide(own.main.first, first), first)),
+    ];
   });
+}
+
+async function hiddenFunctions(own: RemoteStore, skip: readonly string[]): Promise<readonly CheckFinding[]> {
+  const isShown = skipsPart(skip, 'functions') || (await own.libraries()) !== undefined;
+  return isShown ? [] : [{ severity: 'obstacle', text: hiddenFunctionsText(own.name) }];
 }
 
 async function unfitIndexes(
@@ -92,7 +101,18 @@ async function wallMsAt(server: RemoteServer): Promise<number | undefined> {
 }
 
 /** Commands that moves send themselves, and that therefore do not count as used by applications. */
-const OF_MOVES = /^(piazza|ft\._catalog|ft\.config|config\|get|acl\|(users|whoami)|xrestore|hpexpiretime)\b/;
+const OF_MOVES = /^(piazza|ft\._catalog|xrestore|hpexpiretime)\b/;
+
+/**
+ * The source, which is sent no command that the target lacks. Otherwise the next check would find that command in the
+ * source's statistics, and take it for an application's.
+ */
+const sourceSide = (own: RemoteServer, other: RemoteServer): Side => ({
+  async ask(args) {
+    const known = await other.ask(['COMMAND', 'INFO', ...args.slice(0, 1)]);
+    return isList(known) && known[0] === undefined ? undefined : own.ask(args);
+  },
+});
 
 async function lackingCommands(own: RemoteServer, other: RemoteServer): Promise<Calls> {
   const used = callsAt([{ info: await own.info('commandstats') }]).filter(([name]) => !OF_MOVES.test(name));

@@ -3,7 +3,7 @@
  * the target.
  */
 import { counted, durationText } from '../../common/text/amounts.ts';
-import type { CheckFinding } from '../check/finding.ts';
+import { type CheckFinding, notChecked } from '../check/finding.ts';
 import { type Calls, callsText } from '../check/used-commands.ts';
 import { SKIP_ADVICE } from '../indexes/compatibility.ts';
 
@@ -40,13 +40,17 @@ export interface OutFacts {
   readonly skips: boolean;
 }
 
-type Rule = readonly [applies: boolean, severity: CheckFinding['severity'], text: string];
+type Rule = readonly [applies: boolean, severity: CheckFinding['severity'] | 'unchecked', text: string];
 
 /** Returns the findings, the most severe first. */
 export function outFindings(facts: OutFacts): readonly CheckFinding[] {
   return [...obstaclesOf(facts), ...misfitsOf(facts), ...warningsOf(facts)]
     .filter(([applies]) => applies)
-    .map(([, severity, text]) => ({ severity, text: `${facts.name} ${text}` }));
+    .map(([, severity, text]) =>
+      severity === 'unchecked'
+        ? notChecked(`${facts.name} ${text}`)
+        : { severity, text: `${facts.name} ${text}` },
+    );
 }
 
 function obstaclesOf({
@@ -103,9 +107,13 @@ function warningsOf(facts: OutFacts): readonly Rule[] {
   return [
     [lacking.length > 0, 'warning', `lacks ${callsText(lacking)}`],
     [evictsBy !== undefined, 'warning', `evicts keys (${evictsBy}): the move stops if it does`],
-    [!countsEvictions, 'warning', 'does not report whether it evicts keys: run compare before the cut-over'],
-    [aheadMs === undefined, 'warning', 'does not answer TIME: if its clock is ahead, keys expire early'],
-    [version === '', 'warning', `does not report its version: a move needs ${VERSION_MIN}.0 or later`],
+    [
+      !countsEvictions,
+      'unchecked',
+      'does not report whether it evicts keys: run compare before the cut-over',
+    ],
+    [aheadMs === undefined, 'unchecked', 'does not answer TIME: if its clock is ahead, keys expire early'],
+    [version === '', 'unchecked', `does not report its version: a move needs ${VERSION_MIN}.0 or later`],
     [
       dividesKeys,
       'warning',

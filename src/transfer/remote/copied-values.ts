@@ -3,15 +3,13 @@
  * files, and not through DUMP and RESTORE. So a series with a rule stops the move, which would silently lose the rule.
  */
 import { type Key, keyBytes } from '../../common/ids.ts';
-import { isList, type Reply, Simple } from '../../common/reply.ts';
 import { quoted } from '../../common/text/quoted.ts';
-import { messageOf } from '../../common/util/thrown.ts';
 import { seriesReaders } from '../../redis/datatypes/time-series/dumps/rdb-reader.ts';
 import { exactLengthOf } from '../../redis/rdb/plain.ts';
 import { MODULE_VALUE } from '../../redis/rdb/values/module.ts';
 import { moveError } from '../move-error.ts';
 import type { RemoteDatabase } from './database.ts';
-import { isOfOtherType } from './pages.ts';
+import { linksOf } from './series-links.ts';
 import { type RemoteKey, valuesOf } from './values.ts';
 
 const SERIES_IDS = [...seriesReaders.keys()].map(exactLengthOf);
@@ -22,23 +20,8 @@ const isSeries = ({ value }: RemoteKey): boolean =>
   value.payload[0] === MODULE_VALUE &&
   SERIES_IDS.some((id) => id.equals(value.payload.subarray(1, 1 + id.length)));
 
-function fieldIn(info: Reply, name: string): Reply {
-  if (!isList(info)) return undefined;
-  const at = info.findIndex((item) =>
-    item instanceof Simple ? item.text === name : Buffer.isBuffer(item) && item.toString() === name,
-  );
-  return at === -1 ? undefined : info[at + 1];
-}
-
 async function checkSeries(database: RemoteDatabase, key: Key): Promise<void> {
-  const info = await database.demand('TS.INFO', key).catch((error: unknown) => {
-    // The caller reads a key again that has been deleted or replaced since its DUMP.
-    if (!isOfOtherType(error) && !messageOf(error).includes('key does not exist')) throw error;
-    return undefined;
-  });
-  if (info === undefined) return;
-  const rules = fieldIn(info, 'rules');
-  if (fieldIn(info, 'sourceKey') === undefined && isList(rules) && rules.length === 0) return;
+  if ((await linksOf(database, key)).length === 0) return;
   throw moveError(
     `the time series ${quoted(keyBytes(key))} has a compaction rule, which a copy by DUMP would lose: remove the rule and create it again after the move, or use a dump file`,
   );

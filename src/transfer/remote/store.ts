@@ -9,16 +9,17 @@ import { parseRedisAddress } from '../../common/address.ts';
 import { EARLIER_DATABASES_MAX, type Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
-import { textsIn } from '../../redis/frontend/scripting/library-dump.ts';
 import { isDisabled } from '../cluster/databases.ts';
 import type { Context } from '../context.ts';
-import { AnswerError, RefusedError, UnreachableError } from '../../client/errors.ts';
+import { RefusedError, UnreachableError } from '../../client/errors.ts';
 import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, RemoteServer } from './server.ts';
 import { type Abilities, RemoteDatabase, NO_KEY } from './database.ts';
+import { librariesAt } from './libraries.ts';
 import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { distinct } from '../indexes/differences.ts';
 import { catalogOfPiazza, catalogOfRedis } from '../indexes/remote-catalog.ts';
+import { unlistedAt } from '../indexes/unlisted.ts';
 
 /** The minimum timeout, since a gateway answers late during a failover. */
 const SILENCE_MS_MIN = 30_000;
@@ -150,16 +151,8 @@ export class RemoteStore {
     return sum;
   }
 
-  /** The source code of the store's function libraries, sorted. Undefined if this user may not see them. */
-  async libraries(): Promise<readonly string[] | undefined> {
-    const reply = await this.main.first.ask(['FUNCTION', 'DUMP']);
-    if (reply instanceof Failure && reply.text.includes('unknown command')) return [];
-    if (reply instanceof Failure && reply.text.startsWith('NOPERM')) return undefined;
-    if (reply instanceof Failure) throw refusalOf(this.main.first.endpoint, 'FUNCTION DUMP', reply.text);
-    const texts = reply instanceof Buffer ? textsIn(reply) : undefined;
-    if (texts === undefined || texts instanceof Failure)
-      throw new AnswerError(`${this.name} does not answer FUNCTION DUMP as Redis does`);
-    return [...texts].sort();
+  libraries(): Promise<readonly string[] | undefined> {
+    return librariesAt(this.main.first);
   }
 
   /** The search indexes and aliases of all masters. `others` is the other side's catalog. */
@@ -167,6 +160,11 @@ export class RemoteStore {
     if (this.isPiazza) return catalogOfPiazza(this.main.first);
     const all = await Promise.all(this.main.servers.map((server) => catalogOfRedis(server, others)));
     return distinct(all.flat());
+  }
+
+  /** What the store may have beyond `items`, its catalog without the indexes that `skip` leaves out. */
+  async unlisted(items: readonly CatalogItem[], skip: readonly string[]): Promise<string | undefined> {
+    return this.isPiazza ? undefined : unlistedAt(this.main.first, items, skip);
   }
 
   /**

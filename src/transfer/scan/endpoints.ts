@@ -27,7 +27,7 @@ export interface ScanSource extends End {
   flush(isLast: boolean): Promise<void>;
   missing(database: number, keys: readonly Key[]): Promise<readonly Key[]>;
   read(database: number, keys: readonly Key[]): AsyncIterable<readonly RemoteKey[]>;
-  /** The function libraries, or undefined if the source does not show them. */
+  /** The function libraries, or undefined if the source does not show them, and the move may do without. */
   libraries(): Promise<readonly string[] | undefined>;
   /** The search indexes and aliases that are to be moved. */
   catalog(): Promise<readonly CatalogItem[]>;

@@ -54,7 +54,7 @@ export function scanMoverIn(context: Context, options: MoveInOptions): ScanMover
       listener,
       wallMs,
       signal,
-      isIndexSkipped: skippingIndexes(options.skip),
+      skip: options.skip,
     });
     return { source, target: new StoreDestination(own, writer, skippingIndexes(options.skip)) };
   });
@@ -72,7 +72,7 @@ export function scanMoverOut(context: Context, options: MoveOutOptions): ScanMov
     const source = await StoreSource.open({
       store: await RemoteStore.open(ownEndpoints(context), signal),
       listener: markers,
-      isIndexSkipped: skippingIndexes(options.skip),
+      skip: options.skip,
       wallMs: () => context.world.wallMs(),
       signal,
       awaitLastReports: () => markers.awaitReports(fenceId),

@@ -12,12 +12,12 @@ import type { Pages, ScanSource } from './endpoints.ts';
 import type { CatalogItem } from '../../redis/dumps/indexes/catalog-item.ts';
 import { withoutSkipped, obstacleIn } from '../indexes/compatibility.ts';
 import { moveError } from '../move-error.ts';
-import type { IsSkipped } from '../skipped-keys.ts';
+import { hiddenFunctionsText, skippingIndexes, skipsPart } from '../skipped-keys.ts';
 
 export interface SourceOptions {
   readonly store: RemoteStore;
   readonly listener: Listener;
-  readonly isIndexSkipped: IsSkipped;
+  readonly skip: readonly string[];
   readonly wallMs: () => number;
   readonly signal: AbortSignal;
   /**
@@ -80,14 +80,18 @@ export class StoreSource implements ScanSource {
   }
 
   async catalog(): Promise<readonly CatalogItem[]> {
-    const { store, isIndexSkipped } = this.#options;
-    const items = withoutSkipped(await store.catalog(), isIndexSkipped);
-    const obstacle = obstacleIn(items);
+    const { store, skip } = this.#options;
+    const items = withoutSkipped(await store.catalog(), skippingIndexes(skip));
+    const obstacle = obstacleIn(items) ?? (await store.unlisted(items, skip));
     if (obstacle !== undefined) throw moveError(obstacle);
     return items;
   }
 
-  libraries(): Promise<readonly string[] | undefined> {
-    return this.#options.store.libraries();
+  async libraries(): Promise<readonly string[] | undefined> {
+    const { store, skip } = this.#options;
+    const texts = await store.libraries();
+    if (texts === undefined && !skipsPart(skip, 'functions'))
+      throw moveError(hiddenFunctionsText(store.name));
+    return texts;
   }
 }

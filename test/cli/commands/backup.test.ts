@@ -179,10 +179,10 @@ describe('backup', () => {
         : slaves.cluster.command(args, call);
     const connect = () => Promise.resolve({ ...slaves.cluster, command });
     const { status, err } = await told(Object.assign(refusing.world, { connect }), 'backup', 'f');
-    expect([status, ...err.slice(0, 2)]).to.deep.equal([
-      0,
-      'the backup is without users: may not see them',
-      'the backup is without functions: may not see them',
+    expect([status, ...err.slice(1)]).to.deep.equal([
+      1,
+      'the backup is without users: may not see them; --without-users accepts that',
+      'the backup is without functions: may not see them; --without-functions accepts that',
     ]);
     expect(refusing.files.get('f private')?.toString('latin1')).not.to.contain('piazza-users');
   });

@@ -37,11 +37,16 @@ describe('export, from snapshots', () => {
     slaves.goneOnceAfter = '{a}2';
     const { world, piped } = worldOf(slaves);
     expect(await told(world, 'export', 'pipe')).to.include({ status: 0 });
-    expect(piped.map((line) => JSON.parse(line.toString()).key)).to.deep.equal(names);
+    const lines = piped.map((line) => JSON.parse(line.toString()));
+    expect(lines.map((line) => line.key ?? line)).to.deep.equal([
+      { export: 'begin' },
+      ...names,
+      { export: 'end', lines: 4 },
+    ]);
     expect(slaves.goneOnceAfter).to.equal(undefined);
   });
 
-  it('goes on by scan if a slave refuses a page', async () => {
+  it('goes on by scan if a slave refuses a page, and ends with status 4', async () => {
     const slaves = new Slaves();
     slaves.put('a', 'v');
     await slaves.cluster.put('a', 'v');
@@ -52,8 +57,11 @@ describe('export, from snapshots', () => {
     slaves.cluster.command = (args) =>
       args[2] === 'OPEN' || args[0] === 'FUNCTION' ? command(args) : Promise.resolve(undefined);
     expect(await told(worldOf(slaves).world, 'export', 'f')).to.deep.include({
-      status: 0,
-      err: ['1 exported'],
+      status: 4,
+      err: [
+        '1 exported',
+        'the export got no snapshots, so it may have only a part of a transaction: a slave has too little free disk space for a backup; --without-snapshots accepts that',
+      ],
     });
   });
 
@@ -69,6 +77,27 @@ describe('export, from snapshots', () => {
       '0,true, 1,true, 2,true, 3,,',
     );
   });
+});
+
+describe('import of an export', () => {
+  const [begin, end] = ['{"export":"begin"}', '{"export":"end","lines":2}'];
+  const [a, b] = ['a', 'b'].map((key) => JSON.stringify({ key, value: 'v' }));
+  for (const [what, lines, outcome] of [
+    ['that is whole', [begin, a, b, end], /^0,2 stored$/],
+    ['that announces no last line', [a], /^0,1 stored$/],
+    ['that is sorted', [begin, end, a, b], /^0,2 stored$/],
+    ['that is joined with others', [a, begin, a, b, end, begin, a, b, end, b], /^0,6 stored$/],
+    ['without its last line', [begin, a, b], /^1,2 stored,the export is cut short/],
+    ['that is cut short before another', [begin, a, begin, a, b, end], /^1,3 stored,the export is cut short/],
+    ['without a line in the middle', [begin, b, end], /^1,1 stored,the export has only 1 of its 2 lines/],
+    ['without its first lines', [b, end], /^1,1 stored,the export has only 1 of its 2 lines/],
+  ] as const)
+    it(`${what} gives ${outcome.source}`, async () => {
+      const world = stringWorld(mapCluster());
+      world.files.set('f', lines.join('\n'));
+      const { status, err } = await told(world, 'import', 'f');
+      expect([status, ...err].join()).to.match(outcome);
+    });
 });
 
 describe('import of a value in several lines', () => {

@@ -68,6 +68,24 @@ describe('restore', () => {
     expect(one.text).to.equal('user:ä=1');
   });
 
+  it('fails if no key matches the pattern, also as a check', async () => {
+    for (const option of [['--merge', 'keep'], ['--check']]) {
+      const { status, err } = await restored(dumpOf(0, 'invoices', '1'), cluster(), [
+        '--match',
+        'invoice',
+        ...option,
+      ]);
+      expect([status, err.at(-1)]).to.deep.equal([1, 'f has no key that matches "invoice"']);
+    }
+  });
+
+  it('takes a dump without a checksum, of which a check cannot say that it is whole', async () => {
+    const dump = Buffer.concat([two.subarray(0, -8), Buffer.alloc(8)]);
+    const ends = [await restored(dump), await restored(dump, cluster(), ['--check'])];
+    expect(ends.map(({ status }) => status)).to.deep.equal([0, 4]);
+    for (const { err } of ends) expect(err).to.include('f has no checksum, so not all damage would show');
+  });
+
   it('adds the users that are only in the backup, after the keys, if it is told to', async () => {
     const lines = '\0user default on #11 +@all\nuser app on #22 ~app:* -@all +get';
     const dump = dumpOf(250, 'piazza-users', lines, 0, 'a', '1');
@@ -220,11 +238,18 @@ describe('restore', () => {
     for (const { err } of [whole, partly]) expect(err[0]).to.match(/^f is only the base .*redis-cli --rdb/);
   });
 
+  it('fails if keys lose the protection of BLESS, unless it has --partly', async () => {
+    const dump = sealed(Buffer.from('REDIS0016'), 241, 0, 'a', '1', 255);
+    const [whole, partly] = [await restored(dump), await restored(dump, cluster(), ['--partly'])];
+    expect([whole.status, whole.text, partly.status]).to.deep.equal([1, 'a=1', 0]);
+    for (const { err } of [whole, partly]) expect(err.join()).to.include('f has 1 key that BLESS protects');
+  });
+
   it('takes what comes before an unknown type with --partly, and fails all the same', async () => {
     const dump = sealed(Buffer.from('REDIS0015'), 0, 'a', '1', 40, 'new', 'value', 0, 'b', '2', 255);
     const [whole, partly] = [await restored(dump), await restored(dump, cluster(), ['--partly'])];
     expect([whole.status, whole.text, partly.status, partly.text]).to.deep.equal([1, '', 1, 'a=1']);
-    for (const { err } of [whole, partly]) expect(err[0]).to.match(/^f has the key "new" of type 40/);
+    for (const { err } of [whole, partly]) expect(err.at(-1)).to.match(/^f has the key "new" of type 40/);
   });
 
   describe('of functions', () => {

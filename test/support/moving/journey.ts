@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
+import { statusUnderLoad } from './trial.ts';
 import { type Address, formatAddress } from '../../../src/common/address.ts';
 import { ClusterProcesses, HOST } from '../processes/cluster-processes.ts';
 import { piazzaServers, removeAll } from '../processes/piazza-servers.ts';
@@ -101,7 +102,8 @@ async function move(leg: Leg, dir: string, application: Application, journey: Jo
     tell(`${title}: caught up`);
     await pause(quietMs);
     const comparison = client(...steps.compare.args);
-    if ((await comparison.ended).status !== 0) throw new Error('compare has found differences');
+    const { status } = await comparison.ended;
+    expect(status, 'the status of compare').to.equal(statusUnderLoad(comparison.errors.join()));
     expect(comparison.errors.at(-1)).to.match(steps.compare.output);
     tell(`${title}: ${comparison.errors.at(-1)}`);
     const line = await client(command, ...steps.cutOver.args.slice(1), '--pause', `${pauseSeconds}`).line(

@@ -107,10 +107,13 @@ export async function disturb(
   await pause(quietMs);
 }
 
+/** The status of a `compare` that has printed this and found no difference. */
+export const statusUnderLoad = (err: string): number => (err.includes('kept changing') ? 4 : 0);
+
 export async function expectEqual({ old, cluster, tell }: Trial, when: string): Promise<void> {
   const { status, out, err } = await runClient(cluster.ports.port, 'compare', ...old.optionsAs('with'));
   tell(`compare ${when}: ${(out + err).trim()}`);
-  expect(status).to.equal(0);
+  expect(status).to.equal(statusUnderLoad(err));
 }
 
 function expectDone({ status, out, err }: ToolEnd): string {

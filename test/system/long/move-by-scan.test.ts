@@ -168,6 +168,13 @@ describeWith(VALKEY.program === undefined ? VALKEY : redis8(), 'a move by scan',
     }
   });
 
+  it('warns of a command that the target lacks only if an application has used it', async () => {
+    const check = async () => (await client('move-out', '--check', ...valkey.optionsAs('to')))[1];
+    expect((await check()) + (await check())).not.to.include('FT.CONFIG');
+    await piazza.call('FT.CONFIG', 'GET', 'TIMEOUT');
+    expect(await check()).to.match(/^warning: .* lacks .*FT\.CONFIG/m);
+  });
+
   it('lifts its fence if the target differs', async () => {
     await caughtUp(...manualStep(GOING_BACK, '--to', { ...target(), ...out() }).args);
     await valkey.first.set('session', 'overwritten');

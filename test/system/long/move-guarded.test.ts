@@ -78,6 +78,17 @@ describeWith(redis7(), 'a move from a guarded source', function (program) {
     expect(await outcomeOf(old, '--from', await hiding(old, 'Server', 'Cluster'))).to.equal('complete');
   });
 
+  for (const by of [[], ['--by', 'scan']])
+    it(`stops at functions that a scan cannot read, unless an option accepts that ${by.join(' ')}`, async () => {
+      const old = await filled();
+      await old.first.function('LOAD', "#!lua name=shop\nredis.register_function('one', function() end)");
+      const from = ['--from', await asUserWithout('function', old), ...by];
+      await old.first.call('ACL', 'SETUSER', 'mover', '-psync');
+      const { status, out, err } = await move.run('move-in', '--dir', move.spool, ...from);
+      expect([status, out + err].join()).to.match(/^1,[^]*forbids FUNCTION DUMP; --without-functions/);
+      await move.follow(...from, '--without-functions');
+    });
+
   it('is not cut over unless the operator vouches for writers that cannot be watched', async () => {
     const old = await filled();
     const url = await hiding(old, 'Persistence', 'Replication');
@@ -124,7 +135,7 @@ describeWith(redis7(), 'a move from a guarded source', function (program) {
   for (const isLinkLost of [false, true])
     it(`has status 4, and lifts the fence, if the end of the move is not confirmed${isLinkLost ? ', and the link is lost' : ''}`, async () => {
       const old = await filled();
-      const gateway = await startCuttingProxy(move.cluster.ports.port, /MOVE\r\n\$3\r\nEND/);
+      const gateway = await startCuttingProxy(move.cluster.ports.port, /MOVE\r\n\$4\r\nKEEP/);
       move.atEnd(() => gateway.stop());
       const args = ['-u', gateway.url, 'move-in', '--dir', move.spool, ...old.optionsAs('from')];
       const running = new Program('piazza-client', args);

@@ -401,12 +401,19 @@ describe('the client', function () {
       return { reply: [Buffer.from(next), [Buffer.from(`key${cursor ?? ''}`), Buffer.from([0xff]), 0]] };
     });
     const file = join(folder, 'all.ndjson');
-    const { status, err } = await program(['--connect', server.address, 'export', file]);
+    const { status, err } = await program([
+      '--connect',
+      server.address,
+      'export',
+      file,
+      '--without-snapshots',
+    ]);
     await server.close();
     expect([status, err]).to.deep.equal([0, '2 exported\n']);
     expect(readdirSync(folder)).to.deep.equal(['all.ndjson']);
     expect(readFileSync(file, 'utf8')).to.equal(
-      '{"key":"key0","value":"/w==","encoding":"base64"}\n{"key":"keyx1","value":"/w==","encoding":"base64"}\n',
+      '{"export":"begin"}\n{"key":"key0","value":"/w==","encoding":"base64"}\n' +
+        '{"key":"keyx1","value":"/w==","encoding":"base64"}\n{"export":"end","lines":2}\n',
     );
     rmSync(folder, { recursive: true });
   });

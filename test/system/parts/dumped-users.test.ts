@@ -22,7 +22,7 @@ const name = 'the users in a dump';
     const call = { signal: world.signal, timeoutMs: 1_000 };
     const context: Context = { world, cluster, call, json: false, addresses: [] };
     const writer = new DumpWriter();
-    const dump = Buffer.concat([writer.begin(await usersField(context)), writer.end()]);
+    const dump = Buffer.concat([writer.begin((await usersField(context)).fields), writer.end()]);
     expect(dump.toString('latin1')).to.contain('5e884898');
 
     const dir = mkdtempSync(join(tmpdir(), 'piazza-users-'));

@@ -92,7 +92,8 @@ describe('search indexes', function () {
     await client('backup', '--exact', file);
     await call(server, 'FLUSHALL', 'FT.CREATE work SCHEMA x TAG', 'FT.ALIASADD other work');
     expect((await server.client('restore', file)).err).to.include('has another search index "work"');
-    expect((await server.client('restore', '--merge', 'replace', file)).err).to.include('until you drop');
+    const { status, err } = await server.client('restore', '--merge', 'replace', file);
+    expect([status, err].join()).to.match(/^1,[^]*until you drop/);
     await call(server, 'FT.DROPINDEX work');
     await expectAllAt(server);
   });

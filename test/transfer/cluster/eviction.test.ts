@@ -9,7 +9,6 @@ const info = (evicted, used, policy = 'allkeys-lru') =>
   );
 
 async function load(...replies) {
-  const said: string[] = [];
   let waits = 0;
   const context = {
     cluster: {
@@ -17,10 +16,11 @@ async function load(...replies) {
         replies[0] instanceof Error ? Promise.reject(replies.shift()) : Promise.resolve(replies.shift()),
     },
     call: {},
-    world: { sleep: () => Promise.resolve((waits += 1)), complain: (line) => said.push(line) },
+    world: { sleep: () => Promise.resolve((waits += 1)) },
   };
-  const { evicts } = await watchingEviction(context, () => Promise.resolve(true));
-  return { said, evicts, waits };
+  const omissions = await watchingEviction(context, true, () => Promise.resolve([]));
+  const evicts = omissions.some(({ kind }) => kind === 'left-out');
+  return { said: omissions.map(({ text }) => text), evicts, waits };
 }
 
 describe('a load into a cache', () => {
@@ -30,7 +30,7 @@ describe('a load into a cache', () => {
     ['after which they will be', info(7, 110), 1],
     ['beyond a bound that evicts nothing', info(7, 110, 'noeviction'), 0],
   ] as const)
-    it(`${what} gives ${warnings} warnings`, async () => {
+    it(`${what} gives ${warnings} omissions`, async () => {
       const { said, evicts } = await load(info(7, 0), after);
       expect([said.length, evicts]).to.deep.equal([warnings, warnings > 0]);
     });

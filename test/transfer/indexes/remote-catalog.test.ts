@@ -8,6 +8,9 @@ import { catalogDifferences } from '../../../src/transfer/indexes/differences.ts
 import { obstacleIn } from '../../../src/transfer/indexes/compatibility.ts';
 import { listIn } from '../../../src/transfer/indexes/info-reader.ts';
 import { catalogOfRedis } from '../../../src/transfer/indexes/remote-catalog.ts';
+import { indexFindings } from '../../../src/transfer/check/index-findings.ts';
+import { findingText } from '../../../src/transfer/check/finding.ts';
+import { indexPattern, partPattern } from '../../../src/transfer/skipped-keys.ts';
 import { infoAfter, itemsOf, JOBS, NOTES } from '../../support/search-catalogs.ts';
 
 const list = (line: string): Reply[] => line.split(' ').map((arg) => Buffer.from(arg));
@@ -138,4 +141,36 @@ describe('the search indexes of a Redis', () => {
     it(`stop a move by scan with: ${why}`, async () => {
       expect(obstacleIn(await catalogOfRedis(serverWith({ ...jobs, ...replies })))).to.include(why);
     });
+});
+
+describe('what RediSearch cannot list', () => {
+  const none = { 'FT._LIST': [], 'FT.DICTDUMP piazza': [] };
+  const jobs = { ...none, 'FT._LIST': list('jobs'), 'FT.INFO jobs': infoAfter(JOBS) };
+  const words = { ...none, 'INFO commandstats': Buffer.from('cmdstat_FT.DICTADD:calls=1\r\n') };
+  const found = async (replies: Record<string, Reply>, skip: string[] = [], isByScan = true) =>
+    (await indexFindings(serverWith(replies), { skip, isByScan, lacksSearch: false }))
+      .map(findingText)
+      .join('\n');
+
+  it('is an obstacle to a move by scan', async () => {
+    expect(await found(jobs)).to.match(
+      /^obstacle: .* dictionaries and aliases, .* TEMPORARY; --without-unlisted/,
+    );
+    expect(await found({ ...jobs, 'FT.ALIASLIST jobs': [] })).to.match(
+      /^obstacle: .* dictionaries, .* TEMPORARY/,
+    );
+    expect(await found(words)).to.match(/^obstacle: old cannot list its search dictionaries; /);
+    expect(await found(jobs, [], false)).to.match(/^warning: a move by scan would stop: /);
+  });
+
+  it('is no obstacle if an option leaves it out', async () => {
+    for (const replies of [jobs, words])
+      for (const pattern of [partPattern('unlisted'), indexPattern('*')])
+        expect(await found(replies, [pattern])).to.equal('');
+  });
+
+  it('is nothing if search is unused, or is valkey-search', async () => {
+    expect(await found(none)).to.equal('');
+    expect(await found({ ...jobs, 'FT.DICTDUMP piazza': new Failure('ERR unknown command') })).to.equal('');
+  });
 });

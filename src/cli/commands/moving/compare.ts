@@ -7,14 +7,13 @@ import { RefusedError, UsageError } from '../../../client/errors.ts';
 import { awaitBarrier } from '../../../transfer/compare/barrier.ts';
 import { Comparison, type ComparisonResult } from '../../../transfer/compare/comparison.ts';
 import { SKIP_OPTION, skipOf } from './options.ts';
-import { skipping, skippingIndexes } from '../../../transfer/skipped-keys.ts';
+import { leftOut, type Omission, unverified } from '../../../transfer/omission.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
 import type { Endpoint } from '../../../transfer/remote/server.ts';
 import { inScope } from '../../../transfer/tasks.ts';
 import { ownEndpoints, RemoteStore } from '../../../transfer/remote/store.ts';
 import { keyText } from '../../../transfer/key-text.ts';
 import { ProgressBar } from '../../../transfer/progress.ts';
-import { exit, type ExitStatus } from '../../world.ts';
 import { type Command, type Context, ofAllDatabases, printJson } from '../command.ts';
 
 /**
@@ -26,7 +25,7 @@ const SETTLE_MS = 200;
 export const compare: Command = (parser, run) =>
   parser.command(
     'compare',
-    'Compare every key with a Redis, also during a move; status 1 names what differs',
+    'Compare every key with a Redis, also during a move; status 1 names what differs, and 4 what could not be compared',
     (args) =>
       args.options({
         ...endpointOptions('with', 'the other side, or any node of a Redis Cluster'),
@@ -64,30 +63,24 @@ function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): 
     const shared = await here.sharedWith(there);
     const advice = 'name the other side with --connect';
     if (shared === 'server') throw new UsageError(`${here.name} and ${there.name} are one server: ${advice}`);
-    if (shared === 'cluster')
-      sayOnce(
-        `warning: ${here.name} and ${there.name} are one cluster, or copies of its directories: ${advice}`,
-      );
-    return new Comparison({
+    const result = await new Comparison({
       here,
       there,
       signal,
       catchUp,
       wallMs: () => world.wallMs(),
-      isSkipped: skipping(skip),
-      isIndexSkipped: skippingIndexes(skip),
+      skip,
       onProgress: (keys, share) => progress.show({ keys, share }),
     }).run();
+    if (shared === undefined) return result;
+    const doubt = `${here.name} and ${there.name} are one cluster, or copies of its directories: ${advice}`;
+    return { ...result, unseen: [...result.unseen, doubt] };
   }).finally(() => progress.end());
 }
 
-async function report(context: Context, outcome: ComparisonResult): Promise<ExitStatus> {
+async function report(context: Context, outcome: ComparisonResult): Promise<readonly Omission[]> {
   const { world, json } = context;
-  const { keys, different, changing, differences, libraries = [], indexes = [] } = outcome;
-  if (outcome.libraries === undefined)
-    world.complain('functions were not compared: FUNCTION DUMP is forbidden');
-  if (outcome.indexes === undefined)
-    world.complain('search indexes were not compared: a side forbids listing them');
+  const { keys, different, changing, differences, libraries, indexes, unseen } = outcome;
   if (json) {
     const named = differences.map(({ database, key, what }) => ({
       database,
@@ -99,9 +92,13 @@ async function report(context: Context, outcome: ComparisonResult): Promise<Exit
     const lines = differences.map(({ database, key, what }) => `${keyText(database, key)}: ${what}`);
     const more = different > lines.length ? [`… and ${different - lines.length} more`] : [];
     await world.out([...lines, ...more, ...libraries, ...indexes].map((line) => `${line}\n`).join(''));
-    world.complain(summaryOf(outcome));
   }
-  return different + libraries.length + indexes.length === 0 ? exit.done : exit.refused;
+  const doubts = unseen.map(unverified);
+  const summary = summaryOf(outcome);
+  if (different + libraries.length + indexes.length > 0) return [...doubts, leftOut(summary)];
+  if (changing > 0) return [...doubts, unverified(summary)];
+  if (!json) world.complain(summary);
+  return doubts;
 }
 
 /** Encodes a key's name as `export` does. */
@@ -110,7 +107,7 @@ function nameOf(bytes: Buffer): { readonly key: string; readonly keyEncoding?: '
   return Buffer.from(key).equals(bytes) ? { key } : { key: bytes.toString('base64'), keyEncoding: 'base64' };
 }
 
-function summaryOf({ keys, different, changing, libraries = [], indexes = [] }: ComparisonResult): string {
+function summaryOf({ keys, different, changing, libraries, indexes }: ComparisonResult): string {
   return [
     `compared ${counted(keys, 'key', 'keys')}: ${different === 0 ? 'none differs' : counted(different, 'differs', 'differ')}`,
     ...(changing === 0 ? [] : [`${changing} kept changing and could not be compared`]),

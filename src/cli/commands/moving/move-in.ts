@@ -10,6 +10,7 @@ import { endpointOf, endpointOptions } from './endpoint.ts';
 import { Sources } from '../../../transfer/remote/sources.ts';
 import { recordIn } from '../../../transfer/spool/move-directory.ts';
 import { SPOOL_RECORD } from '../../../transfer/spool/spool.ts';
+import type { Outcome } from '../../outcome.ts';
 import { Misuse } from '../../run-errors.ts';
 import { plainArg } from '../../value-escaping.ts';
 import { exit, type ExitStatus } from '../../world.ts';
@@ -77,12 +78,15 @@ export const moveIn: Command = (parser, run) =>
       }),
   );
 
-async function check(context: Context, dir: string | undefined, options: MoveInOptions): Promise<ExitStatus> {
+async function check(context: Context, dir: string | undefined, options: MoveInOptions): Promise<Outcome> {
   if (options.control !== undefined)
     throw new Misuse(`--check and --${options.control.kind} cannot be given together`);
   const { endpoint } = await options.source(undefined);
   const sources = await Sources.open(endpoint, context.call);
-  return reportCheck(context, await findingsAbout(sources, { skip: options.skip ?? [], dir }, context));
+  return reportCheck(
+    context,
+    await findingsAbout(sources, { skip: options.skip ?? [], dir, isByScan: options.by === 'scan' }, context),
+  );
 }
 
 async function move(context: Context, dir: string, options: MoveInOptions): Promise<ExitStatus> {

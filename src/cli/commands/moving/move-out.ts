@@ -13,6 +13,7 @@ import { runOrControl } from '../../../transfer/move/launch.ts';
 import { CONTROL_OPTIONS, controlCommandOf, SKIP_OPTION, skipOf } from './options.ts';
 import { Reporter } from '../../../transfer/move/reporter.ts';
 import { endpointOf, endpointOptions } from './endpoint.ts';
+import type { Outcome } from '../../outcome.ts';
 import { Misuse } from '../../run-errors.ts';
 import { plainArg } from '../../value-escaping.ts';
 import { exit, type ExitStatus } from '../../world.ts';
@@ -54,7 +55,7 @@ export const moveOut: Command = (parser, run) =>
       }),
   );
 
-async function check(context: Context, options: MoveOutOptions): Promise<ExitStatus> {
+async function check(context: Context, options: MoveOutOptions): Promise<Outcome> {
   if (options.control !== undefined)
     throw new Misuse(`--check and --${options.control.kind} cannot be given together`);
   const { endpoint } = await options.target(undefined);

@@ -2,7 +2,7 @@
 import { Misuse } from '../../run-errors.ts';
 import { UsageError } from '../../../client/errors.ts';
 import type { ControlCommand } from '../../../transfer/move/control-socket.ts';
-import { indexPattern } from '../../../transfer/skipped-keys.ts';
+import { indexPattern, partPattern } from '../../../transfer/skipped-keys.ts';
 import { plainArg } from '../../value-escaping.ts';
 
 const PAUSE_SECONDS = 3;
@@ -25,14 +25,33 @@ export const SKIP_OPTION = {
     describe: 'leave out the keys that match this pattern, as in KEYS; repeat it for several',
   },
   ...SKIP_INDEX_OPTION,
+  'without-functions': {
+    type: 'boolean',
+    describe: 'do without the functions if FUNCTION DUMP is forbidden',
+  },
+  'without-unlisted': {
+    type: 'boolean',
+    describe:
+      'do without what RediSearch cannot list: dictionaries, aliases before 8.10, and options such as TEMPORARY',
+  },
 } as const;
 
-/** The patterns of `--skip` and `--skip-index` as one list, or undefined if neither is given. */
-export function skipOf({
-  skip = [],
-  'skip-index': indexes = [],
-}: Partial<Record<keyof typeof SKIP_OPTION, readonly string[] | undefined>>): readonly string[] | undefined {
-  const patterns = [...skip.map(plainArg), ...indexes.map(plainArg).map(indexPattern)];
+interface SkipArgs {
+  readonly skip?: readonly string[] | undefined;
+  readonly 'skip-index'?: readonly string[] | undefined;
+  readonly 'without-functions'?: boolean | undefined;
+  readonly 'without-unlisted'?: boolean | undefined;
+}
+
+/** The options of `SKIP_OPTION` as one list, or undefined if none is given. */
+export function skipOf(args: SkipArgs): readonly string[] | undefined {
+  const { skip = [], 'skip-index': indexes = [] } = args;
+  const parts = (['functions', 'unlisted'] as const).filter((part) => args[`without-${part}`] === true);
+  const patterns = [
+    ...skip.map(plainArg),
+    ...indexes.map(plainArg).map(indexPattern),
+    ...parts.map(partPattern),
+  ];
   return patterns.length === 0 ? undefined : patterns;
 }
 
