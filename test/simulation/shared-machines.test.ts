@@ -1,7 +1,9 @@
 /** Separate programs with default settings, and two slaves on each of three machines, which join one by one. */
 import { expect } from 'chai';
 
+import { replicasFor } from '../../src/common/config/redundancy-settings.ts';
 import { slaveId } from '../../src/common/ids.ts';
+import type { Replication } from '../../src/common/replication.ts';
 import { Failure, type Reply } from '../../src/common/reply.ts';
 import { Cluster } from './cluster.ts';
 import { USUAL_PACE } from './plan.ts';
@@ -11,7 +13,7 @@ const SETTINGS = {
   ...USUAL_PACE,
   minCopies: 1,
   tokens: 8,
-  replicas: 2,
+
   followsMachines: true,
   partitions: 8,
 };
@@ -21,20 +23,24 @@ const KEYS = [...Array(20).keys()].map((index) => Buffer.from(`k${index}`));
 class Ring {
   readonly #cluster: Cluster;
 
-  constructor(seed: number, replication: 'successor' | 'chain') {
+  constructor(seed: number, replication: Replication) {
     const arrangement = { servers: 1, readFrom: 'owner', zones: 0, graces: GRACES } as const;
-    this.#cluster = new Cluster(new World(seed), { ...SETTINGS, replication }, arrangement);
+    this.#cluster = new Cluster(
+      new World(seed),
+      { ...SETTINGS, replication, replicas: replicasFor({ ...SETTINGS, replication }, 1) },
+      arrangement,
+    );
     for (const machine of 'abc') {
       for (const name of slavesOn(machine)) this.#cluster.addSlave(name, true);
-      this.heal();
+      this.heal(machine === 'a' && replication === 'raft' ? 'degraded' : 'healthy');
     }
   }
 
-  heal(): void {
+  heal(health = 'healthy'): void {
     const { world } = this.#cluster;
     world.runUntil(world.now + 3_000);
-    world.runUntil(world.now + 30_000, () => this.#cluster.health === 'healthy');
-    expect(this.#cluster.health).to.equal('healthy');
+    world.runUntil(world.now + 30_000, () => this.#cluster.health === health);
+    expect(this.#cluster.health).to.equal(health);
   }
 
   set(change: 'crashSlave' | 'startSlave', machine: string): void {
@@ -61,7 +67,7 @@ class Ring {
 const slavesOn = (machine: string): readonly string[] => [`${machine}.1`, `${machine}.2`];
 
 describe('two slaves on each of three machines', () => {
-  for (const [seed, replication] of (['successor', 'chain'] as const).entries())
+  for (const [seed, replication] of (['successor', 'chain', 'raft'] as const).entries())
     it(`lose nothing with any machine, and acknowledge nothing on the last one, with ${replication}`, () => {
       const ring = new Ring(seed, replication);
       for (const [round, machine] of ['a', 'b', 'c'].entries()) {
@@ -72,7 +78,7 @@ describe('two slaves on each of three machines', () => {
         ring.heal();
       }
       ring.set('crashSlave', 'a');
-      ring.heal();
+      ring.heal(replication === 'raft' ? 'degraded' : 'healthy');
       ring.set('crashSlave', 'b');
       expect(ring.count()).to.deep.equal(['refused']);
     }).timeout(60_000);

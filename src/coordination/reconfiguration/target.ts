@@ -25,6 +25,7 @@ import { configurationAt, isAlive, type RingLayout, settingsOf, type State } fro
 import { avoidedIn, soundFirst } from '../health/avoidance.ts';
 import { isAnyShort } from '../membership/members-minimum.ts';
 import { isAwaited } from './fencing.ts';
+import { isQuorumAtRisk, withSpreadQuorums } from './quorum-spread.ts';
 import { sooner } from '../../common/time.ts';
 import { inOrderOfSuccession } from '../membership/succession.ts';
 
@@ -33,15 +34,16 @@ export function retarget(state: State): void {
   const { grace, now, view } = state;
   const isGraceOver = now >= state.graceEnd;
   const isSingle = settingsOf(state).partitions === 1 && isFounded(view);
-  const followsMembers = isSingle || state.stopping.size > 0;
+  const followsMembers = isSingle || state.stopping.size > 0 || isQuorumAtRisk(state);
   const isChanged = state.changedSlaves.size > 0 || (followsMembers && state.changedPartitions.size > 0);
   if (!isChanged && !isGraceOver && state.target.length > 0) return;
   giveUpDead(state);
   const slaves = vnodeSlaves(state);
   aimAt(state, slaves);
-  const wanted = isSingle
+  const placed = isSingle
     ? withTransfer(state, placeSingle(state, slaves))
     : bent(grace, state.placement, view.configurations, now);
+  const wanted = withSpreadQuorums(state, placed);
   state.target = withoutStopping(state, soundFirst(view, wanted));
   state.graceEnd = sooner(nextEnd(grace, now), transferDeadlineOf(state));
   if (isGraceOver) state.mustPlan = true;

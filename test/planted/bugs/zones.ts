@@ -3,7 +3,9 @@ import type { Bug } from '../bug.ts';
 
 const VOTES = 'src/coordination/election/voter-choice.ts';
 const PROBES = 'src/coordination/reporting/probes.ts';
+const DOMAINS = 'src/common/failure-domains.ts';
 
+const OF_REDUNDANCY = 'test/coordination/membership/redundancy.test.ts';
 const OF_VOTES = 'test/coordination/election/voter-choice-laws.test.ts';
 const OF_PROBES = 'test/coordination/reporting/probes.test.ts';
 
@@ -69,6 +71,50 @@ export const zones: readonly Bug[] = [
     test: 'test/server/config/setup.test.ts',
     edits: [
       { file: 'src/server/config/classification.ts', find: ' && !isName(valueOf(directive));', replace: ';' },
+    ],
+  },
+  {
+    name: 'slave-is-a-machine',
+    rule: 'Z7',
+    leavesOut: 'Slaves of one machine count as apart, and hold all replicas of some partitions.',
+    test: OF_REDUNDANCY,
+    edits: [
+      { file: DOMAINS, find: 'const machine = machineOf(record);', replace: 'const machine = record.id;' },
+    ],
+  },
+  {
+    name: 'ok-on-one-machine',
+    rule: 'F9',
+    leavesOut: 'Two slaves of one machine acknowledge a write.',
+    test: 'test/simulation/shared-machines.test.ts',
+    edits: [{ file: DOMAINS, find: 'machineCountOf(view, ids) === 1', replace: 'false' }],
+  },
+  {
+    name: 'quorum-on-one-machine',
+    rule: 'F9',
+    leavesOut:
+      "With raft, a dead machine's replica is rebuilt beside another, and the two acknowledge writes alone.",
+    test: 'test/simulation/shared-machines.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/reconfiguration/quorum-spread.ts',
+        find: '? live : wanted',
+        replace: '? wanted : wanted',
+      },
+    ],
+  },
+  {
+    name: 'redundancy-falls-with-a-death',
+    rule: 'F12',
+    leavesOut: 'When one of three machines dies, the ring returns to two replicas and to writes on one disk.',
+    test: OF_REDUNDANCY,
+    edits: [
+      {
+        file: 'src/coordination/membership/redundancy.ts',
+        find: 'if (machines < MACHINES_SAFE) return;',
+        replace:
+          'if (machines < MACHINES_SAFE) return setRedundancy(state, { replicas: 2, machinesMin: undefined });',
+      },
     ],
   },
 ];

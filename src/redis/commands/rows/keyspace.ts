@@ -36,7 +36,7 @@ export const ring: readonly Row[] = [
     'flushall',
     flushall,
     'Remove all keys',
-    '`--allow-flush` decides whether it is allowed, see below. At the gateway it deletes all keys, at a slave those that it owns, in a ring not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
+    '`--allow-flush no` forbids it. At the gateway it deletes all keys, at a slave those that it owns, in a ring not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
   ),
   flush(
     'flushdb',
