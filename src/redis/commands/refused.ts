@@ -34,6 +34,8 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
      arseek arset`,
     'arrays are not supported: use a list or a hash instead',
   ],
+  ['ts.nrange ts.nrevrange ts.read', 'use TS.RANGE, TS.REVRANGE or TS.MRANGE instead'],
+  ['ts.querylabels', 'use TS.MGET with WITHLABELS instead'],
 ];
 
 const advices: ReadonlyMap<string, string> = new Map(

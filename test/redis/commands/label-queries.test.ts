@@ -5,6 +5,8 @@ import fc from 'fast-check';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { EMPTY } from '../../../src/common/util/empty.ts';
 import { labelQueryOfRing } from '../../../src/redis/commands/label-queries.ts';
+import { SampleList } from '../../../src/redis/datatypes/time-series/ranges/sample-list.ts';
+import { ResultBudget } from '../../../src/redis/keyspace/result-budget.ts';
 import { argsOf, textOf } from '../datatypes/model.ts';
 
 /** Runs a query on 40 partitions, for a user who may not read the key `secret`. */
@@ -31,6 +33,19 @@ describe('a query by labels in a ring', () => {
     expect(replyTo('TS.QUERYINDEX x=1', holding({ 0: 'b', 39: 'a' }))).to.equal('~["a" "b"]');
   });
 
+  it('leaves out the series without samples only with EXCLUDEEMPTY', () => {
+    const list = new SampleList(new ResultBudget());
+    list.add(10n, [1]);
+    const partOf = (partition: number): Reply =>
+      partition === 0 ? [[Buffer.from('a'), EMPTY, list.packed]] : holding({ 1: 'b' })(partition);
+    const keysIn = (line: string): string => replyTo(line, partOf).match(/"\w"/g).join();
+    expect(keysIn('TS.MRANGE 0 15 FILTER x=1')).to.equal('"a","b"');
+    expect(keysIn('TS.MREVRANGE 0 15 EXCLUDEEMPTY FILTER x=1')).to.equal('"a"');
+    expect(replyTo('TS.MRANGE 0 15 EXCLUDEEMPTY FILTER x=1 GROUPBY x REDUCE sum', partOf)).to.equal(
+      'ERR TSDB: EXCLUDEEMPTY is not allowed with GROUPBY',
+    );
+  });
+
   it('fails if one partition does', () => {
     const lost = new Failure('CLUSTERDOWN lost');
     expect(replyTo('TS.MGET FILTER x=1', (partition) => (partition === 39 ? lost : []))).to.equal(lost.text);
@@ -45,7 +60,7 @@ describe('a query by labels in a ring', () => {
   it('is answered or refused, whatever its arguments are', () => {
     const words =
       `- + 0 5 -1 LATEST COUNT AGGREGATION avg min,,max twa EMPTY ALIGN BUCKETTIMESTAMP FILTER_BY_TS
-      FILTER_BY_VALUE WITHLABELS SELECTED_LABELS FILTER GROUPBY REDUCE x=1 x=( x!=(1,2) = != x=()`.split(
+      FILTER_BY_VALUE WITHLABELS SELECTED_LABELS FILTER GROUPBY REDUCE EXCLUDEEMPTY x=1 x=( x!=(1,2) = != x=()`.split(
         /\s+/,
       );
     const some = fc.array(fc.constantFrom(...words), { maxLength: 5 }).map((args) => args.join(' '));

@@ -27,6 +27,10 @@ export const aggregatorNamed = (name: string): Aggregator | undefined =>
 
 export const isCounting = (aggregator: Aggregator): boolean => aggregator.startsWith('count');
 
+/** The result for a bucket without samples, unless the aggregator takes it from the samples around. */
+export const emptyResultOf = (aggregator: Aggregator): number =>
+  aggregator === 'sum' || isCounting(aggregator) ? 0 : NaN;
+
 /** The start of the bucket that has this timestamp. The first bucket may begin before 0. */
 export function bucketStartOf(timestamp: bigint, { duration, alignment }: Bucketing): bigint {
   const rest = (timestamp - alignment) % duration;
@@ -100,12 +104,6 @@ export class Accumulator {
   /** The result for a bucket with samples. `twa` also takes the bucket's end, and the next sample if there is one. */
   result(end = 0n, next?: Sample): number {
     return this.aggregator === 'twa' ? this.#timeWeighted(end, next) : RESULTS[this.aggregator](this);
-  }
-
-  /** The result for a bucket without samples. */
-  get emptyResult(): number {
-    if (this.aggregator === 'last') return this.previous?.value ?? NaN;
-    return this.aggregator === 'sum' || isCounting(this.aggregator) ? 0 : NaN;
   }
 
   #timeWeighted(end: bigint, next: Sample | undefined): number {

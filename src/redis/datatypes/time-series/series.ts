@@ -38,6 +38,8 @@ const sampleOn = (page: PackedElements, place: number): Sample => ({
   value: page.bytes.readDoubleBE(page.valueStartAt(place)),
 });
 
+const isNumber = ({ value }: Sample): boolean => !Number.isNaN(value);
+
 export class Series {
   static readonly type = seriesType;
   readonly rows: SortedRows;
@@ -150,18 +152,22 @@ export class Series {
 
   /** The nearest sample before this time whose value is not NaN. */
   numberBefore(timestamp: bigint): Sample | undefined {
-    return this.#firstNumber({ from: 0n, to: timestamp - 1n }, true);
+    return this.firstIn({ from: 0n, to: timestamp - 1n }, true, isNumber);
   }
 
   /** The first sample from this time on whose value is not NaN. */
   numberFrom(timestamp: bigint): Sample | undefined {
-    return this.#firstNumber({ from: timestamp, to: INTEGER_MAX }, false);
+    return this.firstIn({ from: timestamp, to: INTEGER_MAX }, false, isNumber);
   }
 
-  #firstNumber(interval: Interval, isReversed: boolean): Sample | undefined {
+  firstIn(
+    interval: Interval,
+    isReversed: boolean,
+    isWanted: (sample: Sample) => boolean,
+  ): Sample | undefined {
     let found: Sample | undefined;
     this.visit(interval, isReversed, (sample) => {
-      if (!Number.isNaN(sample.value)) found = sample;
+      if (isWanted(sample)) found = sample;
       return found === undefined;
     });
     return found;

@@ -1,7 +1,9 @@
 /** What the commands on one time series answer, and what they write. */
 import { expect } from 'chai';
+import fc from 'fast-check';
 
 import { stamp } from '../../../../src/common/time.ts';
+import { AGGREGATORS } from '../../../../src/redis/datatypes/time-series/aggregators.ts';
 import { bytesOfEffect } from '../../../../src/redis/keyspace/entry.ts';
 import { ModuleModel } from '../module-model.ts';
 
@@ -24,6 +26,52 @@ describe('a time series', () => {
       TS.GET k → []
       TYPE k → TSDB-TYPE
     `);
+  });
+
+  it('takes first and last by time, in both directions', () => {
+    new ModuleModel().expect(`
+      TS.CREATE a → OK
+      TS.MADD a 10 100 a 20 110 → [10 20]
+      TS.REVRANGE a 0 99 AGGREGATION last 100 → [[0 110]]
+      TS.REVRANGE a 0 99 AGGREGATION first 100 → [[0 100]]
+      TS.REVRANGE a 0 99 AGGREGATION last 4 EMPTY → [[20 110] [16 100] [12 100] [8 100]]
+      TS.REVRANGE a 0 99 AGGREGATION first,last 5 EMPTY → [[20 110 110] [15 NaN 100] [10 100 100]]
+    `);
+  });
+
+  it('has empty buckets at the edges of a range, between samples that its filters keep', () => {
+    new ModuleModel().expect(`
+      TS.CREATE a → OK
+      TS.MADD a 10 100 a 20 110 → [10 20]
+      TS.RANGE a 11 16 AGGREGATION last 1 EMPTY → [[11 100] [12 100] [13 100] [14 100] [15 100] [16 100]]
+      TS.REVRANGE a 8 12 AGGREGATION last,sum 1 EMPTY → [[12 100 0] [11 100 0] [10 100 100]]
+      TS.RANGE a 18 + AGGREGATION max 1 EMPTY → [[18 NaN] [19 NaN] [20 110]]
+      TS.RANGE a 25 30 AGGREGATION count 1 EMPTY → []
+      TS.RANGE a - + FILTER_BY_VALUE 0 100 AGGREGATION last 1 EMPTY → [[10 100]]
+      TS.ADD a 12 500 → 12
+      TS.RANGE a 14 15 FILTER_BY_VALUE 0 110 AGGREGATION last,twa 2 EMPTY → [[14 100 104.5]]
+      TS.REVRANGE a 14 15 FILTER_BY_TS 10 20 AGGREGATION last 1 EMPTY → [[15 100] [14 100]]
+    `);
+  });
+
+  it('has the same buckets in both directions', () => {
+    const time = fc.nat(40);
+    const samples = fc.uniqueArray(fc.tuple(time, fc.constantFrom('1', '2', '4', 'nan')), {
+      selector: ([at]) => at,
+    });
+    const options = fc.subarray(['FILTER_BY_VALUE 1 2', 'FILTER_BY_TS 3 5 8 13 21 34', 'ALIGN 3']);
+    const aggregator = fc.constantFrom(...AGGREGATORS.filter((name) => name !== 'twa'));
+    const query = fc
+      .tuple(time, time, options, aggregator, fc.integer({ min: 1, max: 9 }), fc.constantFrom('', 'EMPTY'))
+      .map(([from, to, some, ...rest]) => [from, to, ...some, 'AGGREGATION', ...rest].join(' ').trim());
+    const property = fc.property(samples, query, (all, text) => {
+      const model = new ModuleModel().expect('TS.CREATE k → OK');
+      for (const sample of all) model.say(`TS.ADD k ${sample.join(' ')}`);
+      const bucketsOf = (name: string): string[] =>
+        model.say(`${name} k ${text}`).match(/\[[^[\]]+\]/g) ?? [];
+      expect(bucketsOf('TS.REVRANGE').reverse()).to.deep.equal(bucketsOf('TS.RANGE'));
+    });
+    fc.assert(property);
   });
 
   it('applies its duplicate policy, IGNORE and its retention', () => {

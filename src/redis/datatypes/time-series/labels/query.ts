@@ -27,11 +27,22 @@ export type LabelQuery = { readonly filter: LabelFilter } & (
       readonly shown: Shown;
       readonly range: RangeQuery;
       readonly grouping: Grouping | undefined;
+      /** Whether the reply leaves out the series without samples. */
+      readonly excludesEmpty: boolean;
     }
 );
 
 /** The options that end the names after SELECTED_LABELS. */
-const KEYWORDS = ['aggregation', 'limit', 'groupby', 'reduce', 'filter_by_value', 'filter_by_ts', 'count'];
+const KEYWORDS = [
+  'aggregation',
+  'limit',
+  'groupby',
+  'reduce',
+  'filter_by_value',
+  'filter_by_ts',
+  'count',
+  'excludeempty',
+];
 
 const SELECTED_MAX = 50;
 
@@ -57,7 +68,8 @@ function lastQueryIn(args: readonly Buffer[]): LabelQuery {
 }
 
 /**
- * `TS.MRANGE from to … FILTER expression … [GROUPBY label REDUCE reducer]`, with the options of TS.RANGE and TS.MGET.
+ * `TS.MRANGE from to … [EXCLUDEEMPTY] FILTER expression … [GROUPBY label REDUCE reducer]`, with the options of
+ * TS.RANGE and TS.MGET.
  */
 function rangesQueryIn(args: readonly Buffer[], isReversed: boolean): LabelQuery {
   const all = new Options(args, 3);
@@ -65,14 +77,17 @@ function rangesQueryIn(args: readonly Buffer[], isReversed: boolean): LabelQuery
   const leading = filterAt === -1 ? args : args.slice(0, filterAt);
   const range = rangeQueryIn(leading, 1, isReversed);
   if (filterAt === -1) throw refusal('missing FILTER argument');
-  const shown = shownIn(new Options(leading, 3));
+  const options = new Options(leading, 3);
+  const shown = shownIn(options);
   const groupAt = all.indexOf('groupby');
   if (groupAt >= 0 && groupAt < filterAt) throw refusal('GROUPBY should always come after filter');
   const expressions = args.slice(filterAt + 1, groupAt === -1 ? args.length : groupAt);
   if (expressions.length === 0) throw refusal('missing labels for filter argument');
   const filter = filterOf(expressions);
+  const excludesEmpty = options.has('excludeempty');
+  if (excludesEmpty && groupAt >= 0) throw refusal('EXCLUDEEMPTY is not allowed with GROUPBY');
   const grouping = groupAt === -1 ? undefined : groupingIn(all, range);
-  return { kind: 'range', filter, shown, range, grouping };
+  return { kind: 'range', filter, shown, range, grouping, excludesEmpty };
 }
 
 function groupingIn(options: Options, range: RangeQuery): Grouping {

@@ -64,7 +64,9 @@ function listedOf(query: WithSamples, found: readonly Match[], budget: ResultBud
   }
   const names = query.kind === 'range' ? (query.range.aggregation?.aggregators ?? []) : [];
   const aggregators = new Pairs([['aggregators', names.map((name) => Buffer.from(name))]]);
-  return found.map(([name, encoded, packed]) => {
+  const excludesEmpty = query.kind === 'range' && query.excludesEmpty;
+  const kept = excludesEmpty ? found.filter(([, , packed]) => packed.length > 0) : found;
+  return kept.map(([name, encoded, packed]) => {
     const labels = labelsReplyOf(encoded.length > 0 ? decodePairs(encoded) : [], query.shown, budget);
     const samples = query.kind === 'last' ? sampleReply(packed) : samplesReply(packed, widthOf(query.range));
     const resp2 = [labels, samples];

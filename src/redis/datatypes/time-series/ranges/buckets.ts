@@ -1,25 +1,30 @@
 /**
  * Aggregates the samples of a query, bucket by bucket.
  *
- * A reversed query takes its samples from the latest to the earliest, so `first` is a bucket's latest value, as in
- * Redis. Its accumulators get negated times, which then rise as they expect.
+ * A reversed query takes its samples from the latest to the earliest, and has the same buckets as any other. Its
+ * accumulators get negated times, which then rise as they expect, and `first` and `last` change places.
  */
 import { checkCount } from '../../../keyspace/result-budget.ts';
 import { INTEGER_MAX } from '../../../resp/parse/integer.ts';
-import { Accumulator, bucketStartOf, higherOf, interpolated, lowerOf } from '../aggregators.ts';
+import {
+  Accumulator,
+  type Aggregator,
+  bucketStartOf,
+  emptyResultOf,
+  higherOf,
+  interpolated,
+  lowerOf,
+} from '../aggregators.ts';
 import type { Sample } from '../layout.ts';
 import type { Series } from '../series.ts';
+import { Neighbours } from './neighbours.ts';
 import type { Aggregation, RangeQuery } from './query.ts';
 import type { SampleList } from './sample-list.ts';
 
-/** The nearest samples around a time whose values are not NaN. `after` may be at that very time. */
-interface Neighbours {
-  readonly before: Sample | undefined;
-  readonly after: Sample | undefined;
-}
+const REVERSED: Partial<Record<Aggregator, Aggregator>> = { first: 'last', last: 'first' };
 
 export class Buckets {
-  readonly #series: Series;
+  readonly #neighbours: Neighbours;
   readonly #query: RangeQuery;
   readonly #aggregation: Aggregation;
   readonly #list: SampleList;
@@ -29,16 +34,17 @@ export class Buckets {
   #accumulators: readonly Accumulator[];
   /** The current bucket, and the edge through which the query enters it. `end` is exclusive. */
   #bucket: { readonly start: bigint; readonly end: bigint; readonly entry: bigint } | undefined;
-  #neighbours: Neighbours | undefined;
 
   constructor(series: Series, query: RangeQuery, aggregation: Aggregation, list: SampleList) {
-    this.#series = series;
+    this.#neighbours = new Neighbours(series, query);
     this.#query = query;
     this.#aggregation = aggregation;
     this.#list = list;
     this.#hasTwa = aggregation.aggregators.includes('twa');
     this.#step = query.isReversed ? -aggregation.duration : aggregation.duration;
-    this.#accumulators = aggregation.aggregators.map((aggregator) => new Accumulator(aggregator));
+    this.#accumulators = aggregation.aggregators.map(
+      (aggregator) => new Accumulator(query.isReversed ? (REVERSED[aggregator] ?? aggregator) : aggregator),
+    );
   }
 
   /** Returns whether more samples are wanted. */
@@ -57,9 +63,9 @@ export class Buckets {
     const { from, to, isReversed } = this.#query;
     const start = this.#bucket?.start;
     if (start !== undefined) this.#close(start, this.#outside(start, !isReversed));
-    if (!this.#hasTwa || from > to) return;
+    if (from > to) return;
     const beyond = bucketStartOf(isReversed ? from : to, this.#aggregation) + this.#step;
-    this.#fill(start === undefined ? this.#firstStart : start + this.#step, beyond);
+    this.#fillEdge(start === undefined ? this.#firstStart : start + this.#step, beyond);
   }
 
   get #hasRoom(): boolean {
@@ -79,8 +85,8 @@ export class Buckets {
     if (earlier !== undefined) {
       this.#close(earlier, sample);
       this.#fill(earlier + this.#step, start);
-    } else if (this.#hasTwa) {
-      this.#fill(this.#firstStart, start);
+    } else {
+      this.#fillEdge(this.#firstStart, start);
       const outside = this.#outside(start, isReversed);
       for (const one of this.#accumulators)
         if (one.aggregator === 'twa') one.previous = outside && this.#directed(outside);
@@ -94,30 +100,36 @@ export class Buckets {
     const { isReversed } = this.#query;
     const accumulators = this.#accumulators;
     const exit = isReversed ? -this.#edgeOf(start, false) : this.#edgeOf(start, true);
-    const valueOf = (one: Accumulator): number =>
-      one.count > 0 ? one.result(exit, next && this.#directed(next)) : this.#emptyValueOf(one, start);
+    const valueOf = (aggregator: Aggregator, place: number): number => {
+      const one = accumulators[place];
+      const hasSamples = one !== undefined && one.count > 0;
+      return hasSamples
+        ? one.result(exit, next && this.#directed(next))
+        : this.#emptyValueOf(aggregator, start);
+    };
     if (this.#aggregation.hasEmpty || accumulators.some(({ count }) => count > 0))
-      this.#report(start, accumulators.map(valueOf));
+      this.#report(start, this.#aggregation.aggregators.map(valueOf));
     this.#accumulators = accumulators.map(
-      ({ aggregator, count, previous }) =>
-        new Accumulator(aggregator, count > 0 || aggregator === 'last' ? previous : undefined),
+      ({ aggregator, count, previous }) => new Accumulator(aggregator, count > 0 ? previous : undefined),
     );
   }
 
-  /**
-   * Reports the empty buckets from `first` up to, but excluding, `beyond`. `twa` needs samples on both sides of them.
-   */
+  /** Reports the empty buckets from `first` up to, but excluding, `beyond`. */
   #fill(first: bigint, beyond: bigint): void {
-    const count = Math.min(Number((beyond - first) / this.#step), this.#query.count - this.#list.size);
     if (!this.#aggregation.hasEmpty) return;
-    if (!this.#hasTwa) checkCount(count);
-    for (let done = 0, start = first; done < count; done += 1, start += this.#step) {
-      if (this.#hasTwa && this.#interpolatedIn(start) === undefined) return;
+    const count = Math.min(Number((beyond - first) / this.#step), this.#query.count - this.#list.size);
+    checkCount(count);
+    for (let done = 0, start = first; done < count; done += 1, start += this.#step)
       this.#report(
         start,
-        this.#accumulators.map((one) => this.#emptyValueOf(one, start)),
+        this.#aggregation.aggregators.map((aggregator) => this.#emptyValueOf(aggregator, start)),
       );
-    }
+  }
+
+  /** Reports the empty buckets at an edge of the query's interval, if the series has samples on both sides of them. */
+  #fillEdge(first: bigint, beyond: bigint): void {
+    const hasBuckets = this.#aggregation.hasEmpty && (beyond - first) / this.#step > 0n;
+    if (hasBuckets && this.#interpolatedIn(first) !== undefined) this.#fill(first, beyond);
   }
 
   #report(start: bigint, values: readonly number[]): void {
@@ -125,14 +137,17 @@ export class Buckets {
     if (this.#hasRoom) this.#list.add(timestamp, values);
   }
 
-  #emptyValueOf(accumulator: Accumulator, start: bigint): number {
-    return accumulator.aggregator === 'twa' ? (this.#interpolatedIn(start) ?? NaN) : accumulator.emptyResult;
+  #emptyValueOf(aggregator: Aggregator, start: bigint): number {
+    if (aggregator === 'twa') return this.#interpolatedIn(start) ?? NaN;
+    if (aggregator === 'last')
+      return this.#neighbours.around(this.#edgeOf(start, false)).before?.value ?? NaN;
+    return emptyResultOf(aggregator);
   }
 
   /** The mean of the line between the samples around an empty bucket. */
   #interpolatedIn(start: bigint): number | undefined {
     const low = this.#edgeOf(start, false);
-    const { before, after } = this.#around(low);
+    const { before, after } = this.#neighbours.around(low);
     if (before === undefined || after === undefined) return undefined;
     return (interpolated(before, after, low) + interpolated(before, after, this.#edgeOf(start, true))) / 2;
   }
@@ -146,19 +161,8 @@ export class Buckets {
   /** For `twa`, the nearest sample after or before a bucket, even if it is not in the query's interval. */
   #outside(start: bigint, isAfter: boolean): Sample | undefined {
     if (!this.#hasTwa) return undefined;
-    if (!isAfter) return this.#around(this.#edgeOf(start, false)).before;
-    return this.#around(lowerOf(start + this.#aggregation.duration, this.#query.to + 1n)).after;
-  }
-
-  /** The result is kept, so that a long run of NaN is not searched again for each of its buckets. */
-  #around(time: bigint): Neighbours {
-    const known = this.#neighbours;
-    if (known && (known.before?.timestamp ?? -1n) < time && time <= (known.after?.timestamp ?? time))
-      return known;
-    return (this.#neighbours = {
-      before: this.#series.numberBefore(time),
-      after: this.#series.numberFrom(time),
-    });
+    if (!isAfter) return this.#neighbours.around(this.#edgeOf(start, false)).before;
+    return this.#neighbours.around(lowerOf(start + this.#aggregation.duration, this.#query.to + 1n)).after;
   }
 
   #directed(sample: Sample): Sample {

@@ -26,6 +26,10 @@ export interface RangeQuery extends Interval {
   readonly timestamps: readonly bigint[] | undefined;
 }
 
+/** Whether FILTER_BY_VALUE, if it is given, keeps the value. */
+export const keepsValue = ({ values }: RangeQuery, value: number): boolean =>
+  values === undefined || (value >= values.min && value <= values.max);
+
 const AGGREGATORS_MAX = AGGREGATORS.length + 1;
 const AGGREGATORS_BYTES_MAX = 256;
 

@@ -4,7 +4,7 @@ import type { Sample } from '../layout.ts';
 import { openSampleOf } from '../rules/compaction.ts';
 import type { Named } from '../rules/links.ts';
 import { Buckets } from './buckets.ts';
-import type { RangeQuery } from './query.ts';
+import { keepsValue, type RangeQuery } from './query.ts';
 import { SampleList } from './sample-list.ts';
 
 /** The number of values in each sample of a query's result. */
@@ -20,10 +20,9 @@ export function lastSampleOf(named: Named, isLatest: boolean, budget: ResultBudg
 export function samplesOf(named: Named, query: RangeQuery, budget: ResultBudget): Buffer {
   const list = new SampleList(budget);
   const buckets = query.aggregation && new Buckets(named.series, query, query.aggregation, list);
-  const { min, max } = query.values ?? {};
   visit(named, query, (sample) => {
     const { timestamp, value } = sample;
-    if (min !== undefined && max !== undefined && !(value >= min && value <= max)) return true;
+    if (!keepsValue(query, value)) return true;
     if (buckets !== undefined) return buckets.add(sample);
     list.add(timestamp, [value]);
     return list.size < query.count;
