@@ -26,6 +26,9 @@ export const COMBINATION_PRESET: Combination = {
 /** The results of both queries are merged without a pause. */
 export const WINDOW_MAX = 10_000;
 
+/** As in RediSearch. */
+const CONSTANT_MAX = 100_000;
+
 /** A document's place in the results of one query, from 1 on, and its score there. */
 export interface Hit {
   readonly rank: number;
@@ -59,7 +62,8 @@ export function readCombination(args: Arguments): Combination {
 
 function readParameter(list: Arguments, method: Combination['method']): Partial<Combination> {
   if (list.accept('YIELD_SCORE_AS')) return { scoreName: list.text('YIELD_SCORE_AS') };
-  if (method === 'RRF' && list.accept('CONSTANT')) return { constant: list.double('CONSTANT') };
+  if (method === 'RRF' && list.accept('CONSTANT'))
+    return { constant: list.double('CONSTANT', 0, CONSTANT_MAX) };
   if (method === 'LINEAR' && list.accept('ALPHA')) return { alpha: list.double('ALPHA') };
   if (method === 'LINEAR' && list.accept('BETA')) return { beta: list.double('BETA') };
   if (!list.accept('WINDOW')) throw list.unknown(method);

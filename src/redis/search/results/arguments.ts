@@ -53,9 +53,10 @@ export class Arguments {
     return this.bytes(option).toString('latin1');
   }
 
-  double(option: string): number {
+  double(option: string, min = -Infinity, max = Infinity): number {
     const value = finiteIn(this.bytes(option));
     if (value === undefined) throw badArguments(option, NO_NUMBER);
+    if (value < min || value > max) throw badArguments(option, OUT_OF_BOUNDS);
     return value;
   }
 

@@ -53,6 +53,8 @@ describe('FT.HYBRID', () => {
     'SEARCH tea VSIM @v $q DIALECT 2': 'DIALECT is not supported',
     'SEARCH tea VSIM @v $q WITHCURSOR': 'not supported',
     'SEARCH tea VSIM @v $q COMBINE LINEAR 2 ALPHA 1': 'Missing value for BETA',
+    'SEARCH tea VSIM @v $q COMBINE RRF 2 CONSTANT -1': 'outside acceptable bounds',
+    'SEARCH tea VSIM @v $q COMBINE RRF 2 CONSTANT 100001': 'outside acceptable bounds',
     'SEARCH tea VSIM @v $q COMBINE RRF 2 WINDOW 10001': 'LIMIT',
     'SEARCH tea YIELD_SCORE_AS s VSIM @v $q YIELD_SCORE_AS s': 'more than once',
     'SEARCH @v:[VECTOR_RANGE\t1\t$q] VSIM @v $q': 'not allowed',
