@@ -95,16 +95,22 @@ export function residentBytes(): number {
   return lastResidentBytes;
 }
 
+/** `status` is the text of `/proc/PID/status`. */
+export function anonymousBytesIn(status: string): number | undefined {
+  const [, anonymous] = /^RssAnon:\s*(\d+) kB$/m.exec(status) ?? [];
+  const [, pageTables = 0] = /^VmPTE:\s*(\d+) kB$/m.exec(status) ?? [];
+  return anonymous === undefined ? undefined : (Number(anonymous) + Number(pageTables)) * 1_024;
+}
+
 let lastAnonymousBytes: number | undefined;
 
 /**
  * The memory that counts against the limit. Resident memory also includes the store's mapped pages, which Linux drops
- * when it needs room.
+ * when it needs room. It keeps their page tables, though, and charges them to the control group.
  */
 export function anonymousBytes(): number {
   try {
-    const [, kibibytes] = /^RssAnon:\s*(\d+) kB$/m.exec(readFileSync('/proc/self/status', 'latin1')) ?? [];
-    if (kibibytes !== undefined) lastAnonymousBytes = Number(kibibytes) * 1_024;
+    lastAnonymousBytes = anonymousBytesIn(readFileSync('/proc/self/status', 'latin1')) ?? lastAnonymousBytes;
   } catch {
     // Not Linux, or no descriptor is left.
   }

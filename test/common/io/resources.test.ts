@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import {
+  anonymousBytesIn,
   hardLimitV1,
   residentBytes,
   resourcesOf,
@@ -8,6 +9,11 @@ import {
 } from '../../../src/common/io/resources.ts';
 
 describe('the memory of a process', () => {
+  it('includes its page tables, but not the mapped pages', () => {
+    const status = 'RssAnon:\t   1000 kB\nRssFile:\t 500000 kB\nVmPTE:\t  40960 kB\n';
+    expect(anonymousBytesIn(status)).to.equal(41_960 * 1_024);
+  });
+
   it('is the last known one while no file can be opened', () => {
     const memoryBytes = residentBytes();
     const { memoryUsage } = process;
