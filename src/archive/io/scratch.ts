@@ -9,6 +9,7 @@ import { open, type RootDatabase } from 'lmdb';
 
 import { takeStored } from '../../storage/checks.ts';
 import { DATA, FREE_LIST, SMALL_PAGES } from '../../storage/lmdb/io/lmdb-environment.ts';
+import { checkDirectory } from '../../storage/lmdb/io/lmdb-header.ts';
 import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { orUsage } from '../../transfer/files/files.ts';
@@ -21,6 +22,11 @@ export class DiskScratch implements Scratch {
 
   constructor(dir: string) {
     this.#dir = dir;
+    try {
+      checkDirectory(dir);
+    } catch (error) {
+      throw this.#cannotHold(error);
+    }
     this.#db = open({
       path: dir,
       noSubdir: false,
@@ -59,11 +65,15 @@ export class DiskScratch implements Scratch {
     } catch (error) {
       // The library's errors have numbers as their codes.
       if (!(error instanceof Error && 'code' in error && typeof error.code === 'number')) throw error;
-      throw new ArchiveError(
-        `${this.#dir} cannot hold the data (${messageOf(error)}): give another --dir`,
-        'final',
-      );
+      throw this.#cannotHold(error);
     }
+  }
+
+  #cannotHold(error: unknown): ArchiveError {
+    return new ArchiveError(
+      `${this.#dir} cannot hold the data (${messageOf(error)}): give another --dir`,
+      'final',
+    );
   }
 
   close(): Promise<void> {

@@ -14,7 +14,12 @@ export interface Koffi {
   load(path: string): { func(definition: string): unknown };
   proto(definition: string): unknown;
   pointer(type: unknown): unknown;
+  /**
+   * Outside a call through `koffi`, as from libuv's loop, the callback runs in a plain handle scope: no promise job runs
+   * after it, and nobody catches what it throws.
+   */
   register(callback: () => void, type: unknown): bigint;
+  /** The thread's own `errno`, not a saved copy. Read it before anything else that may make a system call. */
   errno(): number;
   address(bytes: Uint8Array): bigint;
 }

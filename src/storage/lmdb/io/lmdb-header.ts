@@ -1,6 +1,6 @@
 /**
- * Checks a data directory before LMDB opens it. If LMDB cannot open a file, its library ends the process with a
- * segmentation fault, and the user would not learn why.
+ * Checks a data directory before LMDB opens it. After a failed open, its library reads memory that it has freed
+ * (`closeEnv` in `env.cpp`), and on a full disk it faults in its mapped lock file. The user would not learn why.
  */
 import {
   closeSync,
