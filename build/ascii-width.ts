@@ -1,15 +1,14 @@
 /**
- * Gives the package `string-width` a fast path for printable ASCII, and loads the package only for other text.
+ * Replaces the package `string-width`, with which yargs lays out the help. Each character of our help takes one column.
  *
- * yargs lays out the help of every subcommand that it runs, although nobody reads it. To measure that text by Unicode's
- * rules would take a good part of the time of a short command.
+ * The package uses `Intl.Segmenter`, which crashes a Node.js without the full data of ICU. It would also take a good
+ * part of the time of a short command, since yargs lays out the help of every subcommand that it runs.
  */
 import type { Plugin } from 'esbuild';
 
 const NAME = 'ascii-width';
 
-const WRAPPER = `export default (text, options) =>
-  typeof text === 'string' && /^[ -~]*$/.test(text) ? text.length : require('string-width').default(text, options);`;
+const STAND_IN = String.raw`export default (text) => (typeof text === 'string' ? text.replace(/[\0-\x1f]/g, '').length : 0);`;
 
 export const asciiWidth: Plugin = {
   name: NAME,
@@ -18,6 +17,6 @@ export const asciiWidth: Plugin = {
       path,
       namespace: NAME,
     }));
-    bundler.onLoad({ filter: /^/, namespace: NAME }, () => ({ contents: WRAPPER, resolveDir: '.' }));
+    bundler.onLoad({ filter: /^/, namespace: NAME }, () => ({ contents: STAND_IN }));
   },
 };

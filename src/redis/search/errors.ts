@@ -31,6 +31,12 @@ export function unparsableSchema({ failure }: CommandError): CommandError {
   );
 }
 
+/** The error of a search whose index lacks this document. Both texts are binary (latin1) strings. */
+export function omittedDocument(name: string, cause: string): CommandError {
+  const why = lineOf(cause.replace(/^(ERR|LIMIT) /, ''));
+  return searchLimit(`the index cannot take the document "${lineOf(name)}" (${why}): change or delete it`);
+}
+
 /** The error for a RediSearch feature that is not implemented. Such features are never silently ignored. */
 export const unsupported = (feature: string): CommandError => searchError(`ERR ${feature} is not supported`);
 

@@ -157,11 +157,11 @@ describe('a document with many indexed values', () => {
   const FOUND = 'FT.SEARCH i * NOCONTENT';
   afterEach(() => limitMemoryTo(Infinity));
 
-  it('is left out if its values exceed their share of the memory', () => {
+  it('fails searches if its values exceed their share of the memory', () => {
     const slave = slaveWith('JSON.SET small $ [1]');
     limitMemoryTo(4 * MIB);
     const [, found, info] = slave.say(CREATE, FOUND, 'FT.INFO i');
-    expect(found).to.equal('*2 :1 small');
+    expect(found).to.match(/^-LIMIT the index cannot take the document "j"/);
     expect(info).to.contain('may take a quarter of the memory');
   });
 

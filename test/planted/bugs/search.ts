@@ -171,6 +171,19 @@ export const search: readonly Bug[] = [
     ],
   },
   {
+    name: 'search-misses-large-document',
+    rule: 'V3',
+    leavesOut: 'A search answers without a document that is too large for its index.',
+    test: 'test/redis/search/index/omissions.test.ts',
+    edits: [
+      {
+        file: `${SEARCH}/index/snapshot-builder.ts`,
+        find: '    this.omission = this.#committedOmission(writeSet, changed);\n',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'saved-index-of-another-history',
     rule: 'Q20',
     leavesOut: 'An index is loaded whose log had other entries at the same positions.',

@@ -68,6 +68,7 @@ describe('the indexes of a table', () => {
     const fields = Array.from({ length: 100 }, (_, n) => `t AS t${n} TEXT`).join(' ');
     slave.say(`FT.CREATE i SCHEMA ${fields}`, `HSET d t ${'a'.repeat(200_000)}`, COUNT);
     expect(slave.say('FT.INFO i')[0]).to.include('LIMIT the indexed values of a document');
+    slave.write('DEL d');
     for (const part of ['a?', 'a*'])
       expect(slave.say(`FT.SEARCH i w'${part.repeat(600)}' DIALECT 2`)[0]).to.match(/^-LIMIT a wildcard/);
   });

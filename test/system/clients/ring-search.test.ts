@@ -192,6 +192,17 @@ describe('search in a ring', function () {
     expect(names.size).to.equal(DOCUMENTS);
   });
 
+  it('fails while a document has more indexed values than an index takes', async () => {
+    await say('FT.CREATE large PREFIX 1 large: SCHEMA t TEXT');
+    await say('HSET large:1 t tea');
+    await say(`HSET large:2 t ${'a'.repeat(17 << 20)}`);
+    expect(String(await say('FT.SEARCH large tea'))).to.match(/LIMIT .* the document "large:2"/);
+    expect(String(await say('FT.INFO large'))).to.include('large:2');
+    await say('DEL large:2');
+    expect(await say('FT.SEARCH large tea NOCONTENT')).to.deep.equal([1, 'large:1']);
+    await say('FT.DROPINDEX large DD');
+  });
+
   it('finds the writes before it in a pipeline, and none behind it', async () => {
     const writes = Array.from({ length: 40 }, (_, at) => `HSET p:${at} n ${at}`);
     const count = 'FT.SEARCH other * LIMIT 0 0';

@@ -27,7 +27,7 @@ import { WILDCARD_BYTES_MAX } from '../../../src/redis/search/structures/expansi
 import { SHARES } from './shares.ts';
 import { count, ERROR, LIMIT, type Limits, mebibytes, seconds, size } from './table.ts';
 
-const NOT_INDEXED = 'an indexing failure';
+const NOT_INDEXED = '[searches fail](search.md#a-document-that-is-too-large)';
 
 export const indexLimits: Limits = ({ bytes }) => [
   [

@@ -45,7 +45,8 @@ export const ftInfo: SearchCommand = (call) => {
   function* query({ count }: Snapshot): Work<Reply> {
     return infoReply(call, target, segment, { documents: count, progress: reached });
   }
-  return runJob(call, jobOf(host, builder, { settings: settingsOf(call), timeoutMs: 0, query }));
+  const querying = { settings: settingsOf(call), timeoutMs: 0, allowsOmissions: true, query };
+  return runJob(call, jobOf(host, builder, querying));
 };
 
 /** The progress of the build after FT.ALTER, if the segment that answers is the former one. */

@@ -30,6 +30,8 @@ export interface Querying {
   readonly target: Target;
   readonly settings: SearchSettings;
   readonly timeoutMs?: number | undefined;
+  /** Whether the query may run although the index lacks a document, as FT.INFO may, which reports that. */
+  readonly allowsOmissions?: boolean | undefined;
   readonly query: (snapshot: Snapshot) => Work<Reply>;
 }
 
@@ -144,12 +146,14 @@ function fromDocuments(
 export function jobOf(
   host: SearchHost,
   builder: SnapshotBuilder,
-  { settings, timeoutMs = settings.timeoutMs, query }: Omit<Querying, 'target'>,
+  { settings, timeoutMs = settings.timeoutMs, allowsOmissions = false, query }: Omit<Querying, 'target'>,
 ): Job {
   const memory = new MemoryAccount(host.state.pool);
   let frozen: ReturnType<SearchHost['freeze']> | undefined;
   function* work(): Work<Reply> {
-    return yield* query(yield* builder.snapshot(settings, memory));
+    const snapshot = yield* builder.snapshot(settings, memory);
+    if (builder.omission !== undefined && !allowsOmissions) throw builder.omission;
+    return yield* query(snapshot);
   }
   return {
     work: work(),

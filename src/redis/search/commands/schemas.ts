@@ -13,6 +13,7 @@ import { aliasKeyOf, catalogOf, commandsIn, schemaKeyOf, isSchemaKey, nameIn, st
 import { type IndexSchema, fieldNamed, isOfRedis8, isPhonetic } from '../schema/index-schema.ts';
 import { textOf } from '../schema/info.ts';
 import { CHINESE } from '../schema/languages.ts';
+import { checkDividable } from '../text/chinese.ts';
 import { alteredBy, parseSchema } from '../schema/parser.ts';
 import { argsOf, SKIP_SCAN } from '../schema/create-command.ts';
 import { searchError } from '../errors.ts';
@@ -42,6 +43,7 @@ export function define({ writeSet, host }: Call, schema: IndexSchema): void {
     throw tooEarly('search index with synonyms, PHONETIC, Chinese or SKIPINITIALSCAN');
   if (schema.fields.some(isOfRedis8) && !writeSet.supports('redis-8-vectors'))
     throw tooEarly('field of SVS-VAMANA, INT8 or UINT8');
+  checkDividable(schema.language);
   const args = argsOf(schema);
   // Check that the stored command parses. Every replica parses it on commit, and an error would make the index unusable.
   parseSchema(args);

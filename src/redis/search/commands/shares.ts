@@ -25,7 +25,7 @@ import { progressOf, statsOf } from './info.ts';
 import type { Job } from './jobs.ts';
 import { fieldsOf } from './legacy.ts';
 import { noteUse, tagFieldOf } from './queries.ts';
-import { builderOf, jobOf } from './querying.ts';
+import { builderOf, jobOf, type Querying } from './querying.ts';
 import { runJob } from './running.ts';
 import { queried, type Target } from './target.ts';
 
@@ -40,8 +40,7 @@ interface Sharing {
   readonly output: Output;
 }
 
-interface ShareQuery {
-  readonly timeoutMs?: number | undefined;
+interface ShareQuery extends Pick<Querying, 'timeoutMs' | 'allowsOmissions'> {
   run(snapshot: Snapshot, builder: SnapshotBuilder): Work<Summary>;
 }
 
@@ -55,7 +54,8 @@ export function beginShare(call: Call, { question, isResp3 }: ShareRequest): Sha
   const query = function* (snapshot: Snapshot): Work<Reply> {
     return encoded(SUMMARY, yield* share.run(snapshot, builder));
   };
-  const querying = { settings: settingsOf(call), timeoutMs: share.timeoutMs, query };
+  const { timeoutMs, allowsOmissions } = share;
+  const querying = { settings: settingsOf(call), timeoutMs, allowsOmissions, query };
   const job: ShareJob = { rows, ...jobOf(call.host, builder, querying) };
   return stepOf(runJob(call, job), rows);
 }
@@ -113,7 +113,11 @@ function shareQueryOf(sharing: Sharing, question: Question): ShareQuery {
     case 'ft.spellcheck':
       return spellingShareOf(parseSpellcheck(...parsed));
     case 'ft.info':
-      return { timeoutMs: 0, run: (snapshot, builder) => infoShare(sharing, snapshot, builder) };
+      return {
+        timeoutMs: 0,
+        allowsOmissions: true,
+        run: (snapshot, builder) => infoShare(sharing, snapshot, builder),
+      };
     case 'ft.tagvals':
       return {
         run: (snapshot) =>

@@ -2,11 +2,18 @@
 import { unreachable } from '../../../common/invariant.ts';
 import { CommandError } from '../../keyspace/command-error.ts';
 import type { SearchDocument } from '../document.ts';
+import { searchLimit } from '../errors.ts';
 import type { Field, GeoField, IndexSchema, VectorField } from '../schema/index-schema.ts';
 import { isUnsupportedLanguage, languageNamed } from '../schema/languages.ts';
+import { checkDividable } from '../text/chinese.ts';
 import { VectorReader } from '../vectors/reading.ts';
 import { pointsOf } from './geo-index.ts';
-import type { FieldValues, IndexedValues, IndexingFailure } from './indexed-values.ts';
+import {
+  failureAfter,
+  type FieldValues,
+  type IndexedValues,
+  type IndexingFailure,
+} from './indexed-values.ts';
 import { readRefusably, withReadLimit } from './read-limit.ts';
 import { type ParsedField, ValueReader, type Values } from './values.ts';
 
@@ -22,7 +29,7 @@ export const DOCUMENT_MIB_MAX = 16;
 const VALUE_BYTES = 8;
 const VECTOR_BYTES = 64;
 
-const TOO_LARGE = `LIMIT the indexed values of a document have at most ${DOCUMENT_MIB_MAX} MiB`;
+const TOO_LARGE = searchLimit(`the indexed values of a document have at most ${DOCUMENT_MIB_MAX} MiB`);
 
 /** A field's values, an error message, or undefined if the document lacks the field. */
 type Reading = FieldValues | string | undefined;
@@ -57,13 +64,13 @@ export class DocumentReader {
         if (typeof reading === 'string') return { field, message: reading };
         if (reading !== undefined) values.fields.push(reading);
         values.bytes += reading === undefined ? 0 : bytesOf(reading);
-        if (values.bytes > DOCUMENT_MIB_MAX << 20) return { field, message: TOO_LARGE };
+        if (values.bytes > DOCUMENT_MIB_MAX << 20) throw TOO_LARGE;
+        if (reading?.kind === 'TEXT') checkDividable(values.language);
         if (field.flags.has('INDEXMISSING') && !reader.isIn(unlimited)) values.missing.push(field);
       }
       return values;
     } catch (thrown) {
-      // A JSON path that exceeds its limits fails only this document, not the whole index.
-      if (thrown instanceof CommandError) return { field: current, message: thrown.failure.text };
+      if (thrown instanceof CommandError) return failureAfter(thrown, current);
       throw thrown;
     }
   }

@@ -1,7 +1,9 @@
 /** The values that an index takes from one version of a document. */
+import { withoutPromise } from '../../../common/fault.ts';
 import { BUFFER_BYTES, draw } from '../../../common/memory/drawing.ts';
 import { xxh64 } from '../../../common/util/xxh3.ts';
 import type { Point } from '../../datatypes/geo/geohash.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
 import type {
   Field,
   GeoField,
@@ -29,7 +31,19 @@ export interface IndexingFailure {
   readonly field: Field | undefined;
   /** The error message, as a binary (latin1) string. */
   readonly message: string;
+  /**
+   * Set if the document may fit the schema, but exceeds a limit or cannot be read here. RediSearch would have it, so no
+   * search may answer without it (protocol, V3).
+   */
+  readonly isOmission?: boolean;
 }
+
+/** The failure of a document whose reading has thrown this error. Ordinary errors are those of Redis, too. */
+export const failureAfter = ({ failure }: CommandError, field?: Field): IndexingFailure => ({
+  field,
+  message: withoutPromise(failure) ?? failure.text,
+  isOmission: failure.kind !== 'ordinary',
+});
 
 export interface IndexedValues {
   /** The fields that the document has, in the order of the schema. */

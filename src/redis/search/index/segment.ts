@@ -10,7 +10,7 @@
  *
  * Invariants
  *   1. Once `isFilled` is set, every committed document of the index either is stale (queued for indexing, or being
- *      added) or has exactly one live doc, with its current values.
+ *      added), or has exactly one live doc, with its current values, or is in `omissions`.
  *   2. Stale keys get new docs in the order of their last writes, after all existing docs (protocol, Q14).
  *   3. Any error other than one document's indexing failure sets `broken`, after which no query is answered.
  */
@@ -24,7 +24,12 @@ import type { IndexSchema } from '../schema/index-schema.ts';
 import { filterOf } from '../expressions/index-filter.ts';
 import { DocumentReader } from '../fields/document-reader.ts';
 import { FieldIndexes } from '../fields/field-indexes.ts';
-import { digestOf, type IndexedValues, type IndexingFailure } from '../fields/indexed-values.ts';
+import {
+  digestOf,
+  failureAfter,
+  type IndexedValues,
+  type IndexingFailure,
+} from '../fields/indexed-values.ts';
 import { MemoryAccount, type MemoryPool } from '../../../common/memory/account.ts';
 import type { ImageReader, ImageWriter } from '../structures/image.ts';
 import { DocTable } from './doc-table.ts';
@@ -34,6 +39,7 @@ import { Expiries, type ExpiryTimes, expiryTimesOf } from './expiries.ts';
 import type { GuardedView } from './guarded-view.ts';
 import { type KeyState, KeyTable } from './key-table.ts';
 import { LiveDocs } from './live-docs.ts';
+import { Omissions } from './omissions.ts';
 import { PartitionDocs, type PartitionOf } from './partition-docs.ts';
 import { ProvisionalDocs, versionOf } from './provisional-docs.ts';
 import type { Work } from '../work.ts';
@@ -45,6 +51,9 @@ const ABSENT: KeyState = { docId: undefined, digest: 0, weight: 0 };
 
 /** A document as a query sees it. The parts are valid until the query pauses. */
 type SeenDocument = () => { readonly entry: Entry; readonly view: ReadView };
+
+/** Why a document has no doc. Undefined if the index's FILTER rejects it. */
+export type Rejection = IndexingFailure | undefined;
 
 export class Segment {
   readonly schema: IndexSchema;
@@ -58,6 +67,7 @@ export class Segment {
   readonly expiries: Expiries;
   /** By key id: the hashes that have no doc, but may pass the FILTER or fit the schema once a field has expired. */
   readonly rejectedExpiries: Expiries;
+  readonly omissions: Omissions;
   /**
    * Whether `keys` holds every key under the index's prefixes, of any type, so that the KEYS command can use it (Q17).
    * False if a prefix is empty: that matches all keys, so every SET would have to update the index.
@@ -91,6 +101,7 @@ export class Segment {
     this.fields = new FieldIndexes(schema, memory);
     this.expiries = new Expiries(memory);
     this.rejectedExpiries = new Expiries(memory);
+    this.omissions = new Omissions(memory);
     this.#writer = new DocWriter(schema, this.fields, this.docs, memory);
     this.#provisional = new ProvisionalDocs(memory);
     this.partitions = partitionOf && new PartitionDocs(partitionOf, this);
@@ -177,8 +188,8 @@ export class Segment {
     committed.guard?.end();
   }
 
-  /** Returns a provisional (not live) doc for a document as one query sees it, or undefined if the index rejects it. */
-  *provisionalDocIdOf(name: Key, seen: SeenDocument): Work<number | undefined> {
+  /** Returns a provisional (not live) doc for a document as one query sees it, or else why the index has none. */
+  *provisionalDocIdOf(name: Key, seen: SeenDocument): Work<number | Rejection> {
     const known = this.#provisional.find(name, seen().entry);
     if (known !== undefined) return known.docId;
     yield* this.#complete(this.#writer.unfinished);
@@ -233,9 +244,9 @@ export class Segment {
     }
   }
 
-  #beginProvisional(name: Key, { entry, view }: ReturnType<SeenDocument>): number | undefined {
+  #beginProvisional(name: Key, { entry, view }: ReturnType<SeenDocument>): number | Rejection {
     const values = this.#read(name, entry, view);
-    if (values === undefined || 'message' in values) return undefined;
+    if (values === undefined || 'message' in values) return values;
     const { end } = this;
     const version = versionOf(entry);
     const digest = digestOf(values);
@@ -272,6 +283,7 @@ export class Segment {
     const entry = entryAt(name, committed);
     const wasOvertaken = this.overtaken.size > 0 && this.overtaken.delete(name);
     this.rejectedExpiries.delete(id);
+    this.omissions.delete(id);
     this.keys.noteFailure(id, false);
     if (entry === undefined) this.#setKey(id, ABSENT);
     else if (isOfKeyType(entry, this.schema)) this.#refreshDocument(id, name, entry, committed);
@@ -289,10 +301,7 @@ export class Segment {
     const failure = values === undefined || 'message' in values ? values : values.warning;
     if (failure !== undefined) this.onFailure?.(name, failure);
     this.keys.noteFailure(id, failure !== undefined);
-    if (values === undefined || 'message' in values) {
-      if (isTimed(entry)) this.rejectedExpiries.set(id, times);
-      return this.#setKey(id, withoutDoc(name));
-    }
+    if (values === undefined || 'message' in values) return this.#reject(id, name, entry, values);
     const digest = digestOf(values);
     const old = this.keys.docIdOf(id);
     if (old !== undefined && digest === this.keys.digestOf(id)) return this.expiries.set(old, times);
@@ -302,6 +311,13 @@ export class Segment {
       this.#setDoc(id, name, { docId, digest }, times);
     };
     this.#writer.begin({ keyId: id, onAdded }, values, committed);
+  }
+
+  #reject(id: number, name: Key, entry: Entry, rejection: Rejection): void {
+    const times = expiryTimesOf(entry);
+    if (rejection?.isOmission === true) this.omissions.add(id, { times, message: rejection.message });
+    if (isTimed(entry)) this.rejectedExpiries.set(id, times);
+    this.#setKey(id, withoutDoc(name));
   }
 
   #setDoc(id: number, name: Key, { docId, digest }: Doc, times: ExpiryTimes): void {
@@ -321,14 +337,13 @@ export class Segment {
     this.keys.set(id, state);
   }
 
-  /** Returns undefined if the index's FILTER rejects the document. */
-  #read(name: Key, entry: Entry, view: ReadView): IndexedValues | IndexingFailure | undefined {
+  #read(name: Key, entry: Entry, view: ReadView): IndexedValues | Rejection {
     try {
       const document = documentOf(name, entry, view);
       return this.#filter?.(name, document) === false ? undefined : this.#reader.read(document);
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      return { field: undefined, message: error.message };
+      return failureAfter(error);
     }
   }
 }

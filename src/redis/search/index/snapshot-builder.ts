@@ -17,8 +17,10 @@ import { isGone, lifetimeOf } from '../../keyspace/field-times.ts';
 import { isPast } from '../../keyspace/time.ts';
 import type { ReadView, WriteSet } from '../../keyspace/write-set.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
+import type { CommandError } from '../../keyspace/command-error.ts';
+import { omittedDocument } from '../errors.ts';
 import type { Work } from '../work.ts';
-import type { Segment } from './segment.ts';
+import type { Rejection, Segment } from './segment.ts';
 import { documentOf, entryAt, isOfKeyType } from './documents.ts';
 import { endOf, type ExpiryTimes } from './expiries.ts';
 import type { LiveDocs } from './live-docs.ts';
@@ -39,6 +41,8 @@ export class SnapshotBuilder {
   readonly segment: Segment;
   /** Called after each step of work on a key's provisional doc. It may throw to end the query. */
   onStep: ((name: Key) => void) | undefined;
+  /** The error for a document that the command sees and the snapshot lacks. It is final once the snapshot is taken. */
+  omission: CommandError | undefined;
   /**
    * The view from which documents are read: the command's write set, until a pause replaces it with a frozen view of
    * the same data.
@@ -69,6 +73,7 @@ export class SnapshotBuilder {
     }
     this.#expire(writeSet);
     this.#reconsiderRejected(writeSet, changed);
+    this.omission = this.#committedOmission(writeSet, changed);
   }
 
   /** Keeps the snapshot valid across a pause. Must be called before any further write is committed. */
@@ -83,7 +88,8 @@ export class SnapshotBuilder {
     for (const name of this.#pending) {
       const docId = yield* this.#provisionalDocIdOf(name);
       if (segment.broken !== undefined) throw segment.broken.error;
-      if (docId !== undefined) this.#docIds.add(docId, fields.lengthOf(docId));
+      if (typeof docId === 'number') this.#docIds.add(docId, fields.lengthOf(docId));
+      else if (docId?.isOmission === true) this.omission ??= omittedDocument(name, docId.message);
       this.onStep?.(name);
       yield;
     }
@@ -108,7 +114,7 @@ export class SnapshotBuilder {
     };
   }
 
-  *#provisionalDocIdOf(name: Key): Work<number | undefined> {
+  *#provisionalDocIdOf(name: Key): Work<number | Rejection> {
     const work = this.segment.provisionalDocIdOf(name, () => ({
       entry: this.#entryAt(name),
       view: this.#view,
@@ -154,6 +160,19 @@ export class SnapshotBuilder {
       const name = keys.nameOf(id);
       if (!written.has(keyIn(writeSet.databaseMap.stored(0), name))) this.#pending.push(name);
     }
+  }
+
+  /** A document that is written, or has lost fields to expiry, is judged anew with its provisional doc. */
+  #committedOmission(writeSet: WriteSet, written: Changed): CommandError | undefined {
+    const { omissions, keys, partitions } = this.segment;
+    for (const [id, { message, times }] of omissions.byKeyId) {
+      if (this.#lapseOf(writeSet, id, times) !== undefined) continue;
+      const name = keys.nameOf(id);
+      const isCovered = partitions === undefined || this.#scope?.clocks.has(partitions.ofKey(id)) !== false;
+      if (isCovered && !written.has(keyIn(writeSet.databaseMap.stored(0), name)))
+        return omittedDocument(name, message);
+    }
+    return undefined;
   }
 
   #latestTimeOf({ expiredUpTo }: WriteSet): number {

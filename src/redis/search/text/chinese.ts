@@ -2,7 +2,9 @@
  * Splits a Chinese text into words. `Intl.Segmenter` divides each run of ideographs by its dictionary. The text between
  * the runs is split as in other languages, and also at line breaks and at Chinese punctuation.
  */
+import { definiteError } from '../../../common/fault.ts';
 import { noteProgress } from '../../../common/progress.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { CHINESE } from '../schema/languages.ts';
 import { isSeparator, Tokenizer, type Words } from './tokenizer.ts';
 
@@ -18,7 +20,28 @@ const PUNCTUATION =
 const CHARACTER_BYTES_MAX = 4;
 const BACKSLASH = 0x5c;
 
+const NO_DICTIONARY = new CommandError(
+  definiteError(
+    'LANGUAGE chinese needs a Node.js with the full data of ICU: install it, for example by the package nodejs-full-i18n or icu-data-full, and restart the server',
+  ),
+);
+
 const lazy: { segmenter?: Intl.Segmenter } = {};
+
+/**
+ * Some systems give Node.js only the English data of ICU. Those lack the rules for dividing text, too, and `segment` is
+ * then a segmentation fault (nodejs/node, issue 51752). So the segmenter is used only if ICU has the Chinese locale.
+ */
+function segmenter(): Intl.Segmenter {
+  if (lazy.segmenter === undefined && Intl.Segmenter.supportedLocalesOf('zh').length === 0)
+    throw NO_DICTIONARY;
+  return (lazy.segmenter ??= new Intl.Segmenter('zh', { granularity: 'word' }));
+}
+
+/** @throws CommandError if this server cannot divide texts of the language into words. */
+export function checkDividable(language: string): void {
+  if (language === CHINESE) segmenter();
+}
 
 export const tokenizerOf = (text: Buffer, language: string): Words =>
   language === CHINESE ? new ChineseTokenizer(text) : new Tokenizer(text);
@@ -63,8 +86,7 @@ export class ChineseTokenizer implements Words {
       end += length;
     }
     if (count === 0) return [];
-    lazy.segmenter ??= new Intl.Segmenter('zh', { granularity: 'word' });
-    const segments = lazy.segmenter.segment(this.text.toString('utf8', this.from, end));
+    const segments = segmenter().segment(this.text.toString('utf8', this.from, end));
     const lengths = Array.from(segments, ({ segment }) => Buffer.byteLength(segment));
     // The last word of a run that was cut may be incomplete, and is read again with what follows it.
     if (count === RUN_LENGTH_MAX && lengths.length > 1) lengths.pop();

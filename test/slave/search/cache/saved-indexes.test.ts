@@ -130,6 +130,15 @@ describe('saved indexes', () => {
     expect(slave.indexNamed('i').bytes).to.be.closeTo(bytes, 1_000);
   });
 
+  it('still know of a document that is too large for them', () => {
+    const slave = saved(`${CREATE} ${Array.from({ length: 100 }, (_, n) => `t AS t${n} TEXT`).join(' ')}`);
+    slave.write(`HSET d:large t ${'a'.repeat(200_000)}`, ...documents(60).map((line) => `${line}0`));
+    slave.settle();
+    const { loads, count } = restarted(slave);
+    expect(loads).to.equal(1);
+    expect(count).to.include('the index cannot take the document "d:large"');
+  });
+
   it('have a new format number whenever their bytes change', () => {
     const random = prng(1);
     const slave = new CachingSlave();
