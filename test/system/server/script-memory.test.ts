@@ -21,6 +21,10 @@ const documentOf = (bytes: number): string => JSON.stringify({ id: 'i'.repeat(36
 
 const TIME_LIMIT = ['--script-time-limit', `${HOARD_MS}`];
 
+/** All keys that the tests write, and the replies when these and the libraries are deleted. */
+const KEYS = ['k', 'declared', 'undeclared'];
+const EMPTIED = /^OK,\d$/;
+
 interface Servers {
   readonly host: string;
   readonly port: number;
@@ -96,10 +100,11 @@ for (const [title, start, seeds] of [
 
     /** Fails if a server has ended, and otherwise empties the servers. */
     async function expectAlive(): Promise<void> {
-      const replies = [await outcomeOf(['FUNCTION', 'FLUSH']), await outcomeOf(['FLUSHALL'])].join();
+      const replies = [await outcomeOf(['FUNCTION', 'FLUSH']), await outcomeOf(['DEL', ...KEYS])].join();
       const ended = servers?.programs.filter(({ isOver }) => isOver).map(({ tail }) => tail);
-      if (replies !== 'OK,OK' || ended?.length !== 0) await stop();
-      expect([replies, ended]).to.deep.equal(['OK,OK', []]);
+      if (!EMPTIED.test(replies) || ended?.length !== 0) await stop();
+      expect(ended).to.deep.equal([]);
+      expect(replies).to.match(EMPTIED);
     }
 
     after(stop);
