@@ -66,7 +66,7 @@ export const work: readonly Bug[] = [
     name: 'transaction-publishes-after-its-commit',
     rule: 'L12',
     leavesOut: "The client's server publishes for a transaction that writes, so its death loses the message.",
-    test: 'test/system/server/messages.test.ts',
+    test: 'test/redis/frontend/session/dispatcher.test.ts',
     edits: [
       {
         file: 'src/redis/frontend/pubsub/transactions.ts',
