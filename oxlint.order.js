@@ -27,6 +27,7 @@ const USES = {
     'slave',
     'client',
     'transfer',
+    'archive',
     'testing',
   ],
 };

@@ -7,6 +7,7 @@ import { StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { readOffline } from '../../slave/io/store/read-offline.ts';
 import { dataKey, firstIdOf, restOfName } from '../../slave/log/store-layout.ts';
+import type { WholeCopy } from '../../slave/serving/backup/whole-copy.ts';
 import { encodeRecord } from '../../slave/tables/record.ts';
 import { snapshotPart } from '../../slave/tables/snapshot-part.ts';
 import type { Table } from '../../slave/tables/tables.ts';
@@ -22,8 +23,14 @@ import { rollForward } from '../roll-forward.ts';
 
 const PART = { records: 4_096, bytes: 4 << 20 };
 
+interface ExtractOptions extends DumpFile {
+  /** If given, the directory must have a member of each partition, and the dump gets the functions. */
+  readonly whole?: WholeCopy;
+}
+
 /** `from` is the data directory (`--dir`) of a `piazza-server` or a `slave-server`. */
-export async function extract(onlooker: Onlooker, from: string, options: DumpFile): Promise<Made> {
+export async function extract(onlooker: Onlooker, from: string, options: ExtractOptions): Promise<Made> {
+  const { family, whole } = options;
   const places = [join(from, 'piazza-server', 'slave'), join(from, 'slave'), from];
   const dir = places.find((place) => existsSync(join(place, 'data.mdb')));
   if (dir === undefined)
@@ -32,12 +39,14 @@ export async function extract(onlooker: Onlooker, from: string, options: DumpFil
   try {
     const made = await withScratch(options.dir, async (store) => {
       const tables = await readOffline(dir, (tableStore, found, former) => {
+        if (whole !== undefined && found.length - former !== whole.partitions)
+          throw new ArchiveError(`${dir} has ${found.length - former} of ${whole.partitions} partitions`);
         if (former > 0) onlooker.world.complain(formerText(former));
         return found.map((one) => copied(tableStore, one, store));
       });
       store.transact(() => rollForward(store, tables));
       const at = Math.max(0, ...tables.map(({ stamp }) => stamp));
-      return writeTables(onlooker, sink, { store, tables, at, family: options.family });
+      return writeTables(onlooker, sink, { store, tables, at, family, libraries: whole?.libraries });
     });
     await sink.finish();
     return made;

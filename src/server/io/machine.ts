@@ -117,13 +117,14 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   });
   void loaded.then(() => signal.aborted || announceReadiness(setup, log));
   return {
-    stop: async (why) => {
+    stop: async (why, untimed) => {
       slave.announceStop();
       stopping.abort();
       service.stopping();
       saves.saver.stop();
-      await stopMachine({ coordination, slave, boundMs: stopMsOf(config), log, saves }, why);
+      const failure = await stopMachine({ ...started, boundMs: stopMsOf(config), untimed }, why);
       await noteStop(home, log);
+      if (failure !== undefined) ending.fail(failure);
     },
   };
 }

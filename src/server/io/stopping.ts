@@ -8,11 +8,15 @@
  * In the second case the coordination server stops first, so that it cannot remove this slave from its partitions.
  * Otherwise, in a cluster of three, only the last server to stop would have the newest data, and the other two could
  * not continue if they were restarted first.
+ *
+ * A last dump is read from the cluster before all that, or from the slave's store at the end. While the dump is
+ * owed, the slave does not step down, so that its store stays current.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { now } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
+import type { Untimed } from '../../common/io/process.ts';
 import type { RunningSlave } from '../../slave/io/running-slave.ts';
 import type { Saves } from '../saving/io/saves.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
@@ -25,18 +29,23 @@ export interface Stopped {
   /** The longest wait for the slave to step down. With 0, it does not step down. */
   readonly boundMs: number;
   readonly log: Pick<Log, 'warn'>;
-  readonly saves?: Pick<Saves, 'end'>;
+  readonly saves: Pick<Saves, 'beforeStop' | 'afterStop'>;
+  readonly untimed: Untimed;
 }
 
-export async function stopMachine(machine: Stopped, why: string): Promise<void> {
-  const { coordination, slave } = machine;
-  await stepDown(machine);
-  await machine.saves?.end(slave.hasSteppedDown);
+/** Resolves with a message for the user if the last dump could not be written. */
+export async function stopMachine(machine: Stopped, why: string): Promise<string | undefined> {
+  const { coordination, slave, saves, untimed, boundMs } = machine;
+  const mayStepDown = boundMs > 0 && (await coordination.isDispensable());
+  const isSaved = await untimed(saves.beforeStop(mayStepDown));
+  // The others may have stopped during the dump.
+  if (mayStepDown && isSaved && (await coordination.isDispensable())) await stepDown(machine);
   await slave.dismissClients();
   const { hasSteppedDown } = slave;
   if (hasSteppedDown) await slave.close();
   await coordination.stop(why);
   if (!hasSteppedDown) await slave.close();
+  return untimed(saves.afterStop(hasSteppedDown));
 }
 
 /**
@@ -44,7 +53,6 @@ export async function stopMachine(machine: Stopped, why: string): Promise<void> 
  * since they may be stopping too.
  */
 async function stepDown({ coordination, slave, boundMs, log }: Stopped): Promise<void> {
-  if (boundMs === 0 || !(await coordination.isDispensable())) return;
   slave.stepDown();
   for (const end = now() + boundMs; now() < end; await pause(LOOK_MS))
     if (slave.hasSteppedDown || !(await coordination.isDispensable())) return;

@@ -101,6 +101,8 @@ export class Saver implements Saving {
   /** Set by SHUTDOWN NOSAVE. As in Redis, it does not affect the append-only files. */
   #isNosave = false;
   #isRewriteDue = false;
+  /** Whether SHUTDOWN SAVE has written the final dump already. */
+  #hasLast = false;
 
   constructor(settings: SaverSettings, deps: SaverDeps) {
     this.settings = settings;
@@ -191,8 +193,8 @@ export class Saver implements Saving {
   }
 
   /**
-   * Writes a dump before SHUTDOWN, if one is needed. With several servers, only SHUTDOWN SAVE waits for it. Otherwise a
-   * server that has lost its quorum, and so cannot read the data, could never stop.
+   * Writes a dump before SHUTDOWN, if one is needed. With several servers, only SHUTDOWN SAVE fails without
+   * it, and otherwise the stop writes it. So a server that has lost its quorum can still be stopped.
    */
   beforeShutdown(lastDump: LastDump, then: (isDone: boolean) => void): void {
     this.#isNosave = lastDump === 'nosave';
@@ -201,10 +203,17 @@ export class Saver implements Saving {
     else then(true);
   }
 
-  /** Whether a final dump is needed at shutdown: saving is enabled, and there are changes since the last dump. */
+  /**
+   * Whether a final dump is needed at shutdown: saving is enabled, and there may be changes since the last dump. One
+   * of several machines counts a change only some time after it was acknowledged, so it always assumes one.
+   */
   get needsLast(): boolean {
-    const isBehind = this.#written !== undefined && this.#deps.changes() > this.#written.changes;
-    return isBehind && this.#points.length > 0 && !this.#deps.isFilling();
+    if (this.#written === undefined || this.#points.length === 0 || this.#deps.isFilling()) return false;
+    return this.#deps.changes() > this.#written.changes || (this.#deps.machines > 1 && !this.#hasLast);
+  }
+
+  get lastTargets(): Targets {
+    return this.#targetsOf(new Set(['stop']));
   }
 
   /** Ends the schedule, and cancels any running or queued dump that no client is waiting for. Called at shutdown. */
@@ -227,6 +236,7 @@ export class Saver implements Saving {
     const resume = isAlone ? this.#deps.pauseWrites() : undefined;
     const end = (failure: string | undefined): void => {
       if (failure !== undefined && !this.#isStopping) resume?.();
+      this.#hasLast = failure === undefined;
       then(failure === undefined);
     };
     const changes = this.#deps.changes();
@@ -295,7 +305,7 @@ export class Saver implements Saving {
     const earlyMs = (this.lastSave + 1) * 1_000 - clock.wall();
     if (job.reasons.has('bgsave') && earlyMs > 0 && earlyMs <= 1_000)
       return void clock.after(earlyMs, () => this.#startNext());
-    const targets = this.#targetsOf(job);
+    const targets = this.#targetsOf(job.reasons);
     const since = clock.now();
     const changes = this.#deps.changes();
     const running: Running = { targets, since, changes, cancel: () => undefined, isCancelled: false, ...job };
@@ -306,7 +316,7 @@ export class Saver implements Saving {
     );
   }
 
-  #targetsOf({ reasons }: Job): Targets {
+  #targetsOf(reasons: ReadonlySet<Reason>): Targets {
     const isAsked = reasons.has('save') || reasons.has('bgsave');
     const isScheduled = this.#wantsDumps && (reasons.has('schedule') || reasons.has('stop'));
     return {

@@ -304,6 +304,19 @@ export const fences: readonly Bug[] = [
     ],
   },
   {
+    name: 'last-dump-from-a-part',
+    rule: 'F8',
+    leavesOut: 'A machine that has only some partitions takes its store for the whole of the data.',
+    test: 'test/slave/serving/backup/whole-copy.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/backup/whole-copy.ts',
+        find: 'view.configurations.every(',
+        replace: 'view.configurations.some(',
+      },
+    ],
+  },
+  {
     name: 'all-but-one-step-down',
     rule: 'F8',
     leavesOut:

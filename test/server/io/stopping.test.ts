@@ -8,12 +8,14 @@ interface Scene {
   readonly majority: readonly boolean[];
   readonly isReleased?: boolean;
   readonly boundMs?: number;
+  readonly isDumpOwed?: boolean;
 }
 
 async function stepsOf({
   majority,
   isReleased = false,
   boundMs = 60_000,
+  isDumpOwed = false,
 }: Scene): Promise<readonly string[]> {
   const steps: string[] = [];
   const replies = [...majority];
@@ -34,7 +36,12 @@ async function stepsOf({
     isDispensable: () => Promise.resolve((replies.length > 1 ? replies.shift() : replies[0]) === true),
     stop: step('coordination'),
   };
-  await stopMachine({ coordination, slave, boundMs, log: { warn: () => steps.push('warns') } }, 'SIGTERM');
+  const saves = {
+    beforeStop: () => Promise.resolve(!isDumpOwed),
+    afterStop: () => Promise.resolve(isDumpOwed ? void steps.push('dump') : undefined),
+  };
+  const log = { warn: () => steps.push('warns') };
+  await stopMachine({ coordination, slave, boundMs, log, saves, untimed: (work) => work }, 'SIGTERM');
   return steps;
 }
 
@@ -52,10 +59,16 @@ describe('a machine that stops', () => {
   });
 
   it('does the same when another one stops meanwhile', async () => {
-    expect(await stepsOf({ majority: [true, true, false] })).to.deep.equal(['asks', ...frozenFirst]);
+    expect(await stepsOf({ majority: [true, true, true, false] })).to.deep.equal(['asks', ...frozenFirst]);
+    expect(await stepsOf({ majority: [true, false] })).to.deep.equal(frozenFirst);
   });
 
   it('does the same when the time is over, and says so', async () => {
     expect(await stepsOf({ majority: [true], boundMs: 1 })).to.deep.equal(['asks', 'warns', ...frozenFirst]);
+  });
+
+  it('stays a member if the cluster has not given its last dump, and reads that from its store', async () => {
+    const steps = await stepsOf({ majority: [true], isReleased: true, isDumpOwed: true });
+    expect(steps).to.deep.equal([...frozenFirst, 'dump']);
   });
 });

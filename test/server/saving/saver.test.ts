@@ -174,6 +174,14 @@ describe('the saver', () => {
     expect(bench.writes.map(({ targets }) => targets)).to.deep.equal([{ dump: false, appendOnly: true }]);
   });
 
+  it('writes a last dump at one of several machines although it has counted no change, but only once', () => {
+    const bench = new Bench('60 1', { machines: 3 });
+    expect(bench.saver.needsLast).to.equal(true);
+    bench.saver.beforeShutdown('save', () => undefined);
+    bench.end();
+    expect(bench.saver.needsLast).to.equal(false);
+  });
+
   it('holds writes back for the last dump, repeats that for those under way, and goes on after a failure', () => {
     const bench = new Bench('60 1');
     const outcomes: boolean[] = [];

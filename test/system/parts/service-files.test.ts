@@ -87,7 +87,10 @@ describe('service files in deploy/systemd', () => {
     it(`give time enough for a stop: ${name}`, () => {
       const config = configOf(file);
       const drainMs = 'drainTimeoutMs' in config ? Number(config.drainTimeoutMs) : 0;
-      expect(Number(valuesOf(file, 'TimeoutStopSec')[0])).to.be.at.least(drainMs / 1_000 + REST_OF_STOP_S);
+      const [limit] = valuesOf(file, 'TimeoutStopSec');
+      expect(limit === 'infinity' ? Infinity : Number(limit)).to.be.at.least(
+        drainMs / 1_000 + REST_OF_STOP_S,
+      );
     });
   }
 

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 
 import { expect } from 'chai';
+import { Redis } from 'ioredis';
 
 import { newReader } from '../../../src/transfer/files/dump-file.ts';
 import { DumpWriter } from '../../../src/redis/dumps/writer.ts';
@@ -88,5 +89,65 @@ describe('the dumps of piazza-server', () => {
     expect(await ask(asked, 'DBSIZE')).to.equal(':0');
     await until('replaced', () => savedAt(asked) === '');
     expect(savedAt(asked, 'dump.rdb.before-piazza')).to.equal('order=new');
+  });
+});
+
+describe('the last dump of piazza-server', function () {
+  this.timeout(90_000);
+  const SAVING = ['--save', '3600 1'];
+  let servers: readonly PiazzaServer[] = [];
+  afterEach(() => removeAll(servers));
+
+  /** Each machine has a dump with the value `old`, and the cluster has `new`. */
+  async function startBehind(count: number, args: readonly string[] = []): Promise<readonly PiazzaServer[]> {
+    servers = await startPiazzaServers(count, [...SAVING, ...args]);
+    const [first] = servers as [PiazzaServer];
+    await ask(first, 'SET order old');
+    await Promise.all(servers.map(async (server) => expect(await ask(server, 'SAVE')).to.equal('+OK')));
+    expect(await ask(first, 'SET order new')).to.equal('+OK');
+    return servers;
+  }
+
+  it('has the last write if all machines stop together', async () => {
+    await startBehind(3);
+    expect(await Promise.all(servers.map((server) => server.stop()))).to.deep.equal([0, 0, 0]);
+    expect(servers.map((server) => savedAt(server))).to.deep.equal(servers.map(() => 'order=new'));
+  });
+
+  it('has the keys, functions and indexes of a ring whose other machines are gone', async () => {
+    servers = await startPiazzaServers(3, [...SAVING, '--partitions', '16']);
+    const [last, ...others] = servers as [PiazzaServer, PiazzaServer];
+    const redis = new Redis({ host: last.host, port: last.port });
+    await redis.function('LOAD', "#!lua name=l\nredis.register_function('f', function() return 7 end)");
+    await redis.call('FT.CREATE', 'orders', 'SCHEMA', 'name', 'TEXT');
+    await redis.mset('a', 1, 'b', 2);
+    redis.disconnect();
+    await Promise.all(others.map((other) => other.kill()));
+    expect(await last.stop(), last.program.tail).to.equal(0);
+
+    rmSync(join(last.dir, 'piazza-server'), { recursive: true });
+    last.args = [];
+    await last.start();
+    const replies = await Promise.all(['MGET a b', 'FCALL f 0', 'FT._LIST'].map((line) => ask(last, line)));
+    expect(replies).to.deep.equal(['*2 $1 1 $1 2', ':7', '*1 +orders']);
+  });
+
+  it('is reported as missing, and the earlier one stays, if the store has only some partitions', async () => {
+    const [last, ...others] = (await startBehind(3, ['--partitions', '16', '--replicas', '2'])) as [
+      PiazzaServer,
+    ];
+    await Promise.all(others.map((other: PiazzaServer) => other.kill()));
+    expect(await last.stop()).to.equal(1);
+    expect(last.program.errors.at(-1)).to.include('no last dump was written');
+    expect(savedAt(last)).to.equal('order=old');
+  });
+
+  it('is reported as missing, and the earlier one stays, if it cannot be written', async () => {
+    const [server] = (await startBehind(1)) as [PiazzaServer];
+    mkdirSync(join(server.dir, 'dump.rdb.piazza-tmp'));
+    expect(await server.stop()).to.equal(1);
+    expect(savedAt(server)).to.equal('order=old');
+    await server.start();
+    expect(await ask(server, 'GET order')).to.equal('$3 new');
   });
 });

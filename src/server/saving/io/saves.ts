@@ -1,10 +1,11 @@
 /**
  * The I/O layer of `saver.ts`: writes a dump and moves it into place. Dumps run in the same kind of child process as
- * `redis-cli --rdb`, to spare this thread and heap. Only the dump at shutdown runs here, since it cannot wait for a
- * process to start.
+ * `redis-cli --rdb`, to spare this thread and heap. Only the dump at shutdown runs here, since an upgrade may have
+ * replaced the child's program by then. It is read from the cluster, or from the store of the stopped slave.
  */
 import { once } from 'node:events';
 import { stat, statfs } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 
 import { idleClock } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
@@ -15,18 +16,21 @@ import { type BackupJob, type DumpFile, writeDumpFile } from '../../../gateway/i
 import type { Live } from '../../../redis/settings/settings.ts';
 import { reserveOf } from '../../../slave/io/disk-space.ts';
 import type { RunningSlave } from '../../../slave/io/running-slave.ts';
+import type { WholeCopy } from '../../../slave/serving/backup/whole-copy.ts';
 import type { RedisSettings } from '../../config/redis-settings.ts';
 import type { OwnClient } from '../../io/own-client.ts';
 import { Saver, type Targets } from '../saver.ts';
 import { pointsIn } from '../schedule.ts';
 import { checkRoom } from './dump-sink.ts';
 import { type Places, SavedFiles } from './saved-files.ts';
+import { writeStoreDump } from './store-dump.ts';
 
 /** The disk space that a dump leaves free, as a multiple of the reserve below which the slave refuses writes. */
 const SPARE_RESERVES = 1.5;
 
-/** The time limit for the dump at shutdown: half of the time allowed for stopping. */
-const AT_STOP_MS = 4_000;
+/** How long the cluster may be silent during the dump at shutdown: longer than a usual failover. */
+const SILENCE_MS_MAX = 3_000;
+const ASK_EVERY_MS = 250;
 
 /** How long a dump waits for the cluster to answer. This is longer than any failover. */
 const READABLE_MS = 10_000;
@@ -61,8 +65,11 @@ export class Saves {
   readonly saver: Saver;
   readonly #options: Options;
   #source: SaveDeps | undefined;
-  #current: AbortController | undefined;
+  /** Ends all dumps from the cluster, once the stop has given that up. */
+  readonly #unreadable = new AbortController();
   #ended: Promise<void> | undefined;
+  /** The state of the shutdown dump. `early`: other machines may have taken writes since it began. */
+  #last: 'owed' | 'early' | 'complete' = 'complete';
 
   constructor(options: Options) {
     const { redis, machines } = options;
@@ -82,8 +89,8 @@ export class Saves {
       },
       write: (targets, isLast, then) => {
         const stopping = new AbortController();
-        this.#current = stopping;
-        this.#ended = this.#attempt(targets, isLast, stopping.signal).then(then);
+        const signal = AbortSignal.any([stopping.signal, this.#unreadable.signal]);
+        this.#ended = this.#attempt(targets, isLast, signal).then(then);
         return () => stopping.abort();
       },
       pauseWrites: () => this.#source?.clients.forDumps.pauseWrites() ?? (() => undefined),
@@ -114,23 +121,61 @@ export class Saves {
     this.saver.begin({ changes, files, savedAt: dump?.savedAt });
   }
 
-  /** Writes the shutdown dump, if one is needed and the cluster can still be read. Gives up after `AT_STOP_MS`. */
-  async end(hasSteppedDown: boolean): Promise<void> {
-    const isServing = hasSteppedDown || this.#options.machines === 1;
-    const { saver } = this;
-    if (!saver.needsLast) return;
-    const isDone =
-      isServing &&
-      (await new Promise<boolean>((resolve) => {
-        saver.saveAtStop(resolve);
-        idleClock.after(AT_STOP_MS, () => resolve(false));
-      }));
-    this.#current?.abort();
+  /**
+   * Reads the shutdown dump from the cluster, if one is needed. That is skipped at one of several machines that will
+   * keep a whole copy to the end. Resolves with false while the dump is still owed.
+   */
+  async beforeStop(mayStepDown: boolean): Promise<boolean> {
+    if (!this.saver.needsLast) return true;
+    const isAlone = this.#options.machines === 1;
+    const isLeftToStore = !isAlone && !mayStepDown && this.#needed.clients.forDumps.wholeCopy() !== undefined;
+    const isDone = !isLeftToStore && (await this.#saveFromCluster());
+    this.#last = !isDone ? 'owed' : isAlone ? 'complete' : 'early';
+    return isDone;
+  }
+
+  /**
+   * Reads the shutdown dump from the store of the stopped slave, if that may have more. Resolves with a message for
+   * the user if there is no such dump at all.
+   */
+  async afterStop(hasSteppedDown: boolean): Promise<string | undefined> {
+    if (this.#last === 'complete') return undefined;
+    const { places, log } = this.#options;
+    const copy = hasSteppedDown ? undefined : this.#needed.clients.forDumps.wholeCopy();
+    const failure =
+      copy === undefined ? 'this machine lacks a current replica' : await this.#saveFromStore(copy);
+    if (failure === undefined) return undefined;
+    if (this.#last === 'owed')
+      return `no last dump was written to ${places.dir}: ${failure}. An earlier dump there may lack writes, which the cluster's stores have`;
+    log.info(`the dump in ${places.dir} is from the beginning of the stop: ${failure}`);
+    return undefined;
+  }
+
+  /** Takes as long as it must, while the cluster answers. */
+  async #saveFromCluster(): Promise<boolean> {
+    const ended = new AbortController();
+    const watch = untilUnreadable(this.#needed, ended.signal).then(() => this.#unreadable.abort());
+    const isDone = await new Promise<boolean>((resolve) => this.saver.saveAtStop(resolve));
+    ended.abort();
+    await watch;
+    return isDone;
+  }
+
+  /** Resolves with the reason for a failure, or undefined on success. */
+  async #saveFromStore(copy: WholeCopy): Promise<string | undefined> {
+    const { places, log } = this.#options;
+    // A client's SAVE may still wait for the cluster, and has the same temporary file.
+    this.#unreadable.abort();
     await this.#ended;
-    if (!isDone)
-      this.#options.log.warn(
-        `the dump in ${this.#options.places.dir} lacks the latest writes, which only the store has: SHUTDOWN SAVE waits for a last dump`,
+    try {
+      await this.#publish(this.saver.lastTargets, (file) =>
+        writeStoreDump(file, { ...copy, home: places.home, log }),
       );
+      log.info(`DB saved on disk, in ${places.dir}, from this machine's replica`);
+      return undefined;
+    } catch (error) {
+      return messageOf(error);
+    }
   }
 
   async #lookAround(isNew: boolean): ReturnType<SavedFiles['dump']> {
@@ -175,8 +220,19 @@ export class Saves {
   }
 
   async #write(targets: Targets, isLast: boolean, signal: AbortSignal): Promise<void> {
-    const source = this.#needed;
-    const files = this.#filesOf(source);
+    signal.throwIfAborted();
+    await this.#publish(targets, async (file) => {
+      const source = this.#needed;
+      if (this.#options.machines > 1) await untilReadable(source, signal, READABLE_MS);
+      await untilAborted(source.onDump(), signal);
+      await (isLast ? source.client(signal).save(file) : writeDumpFile({ file, ...source.job() }, signal));
+      signal.throwIfAborted();
+    });
+  }
+
+  /** Has `write` fill the temporary file, and moves that into place. */
+  async #publish(targets: Targets, write: (file: DumpFile) => Promise<void>): Promise<void> {
+    const files = this.#filesOf(this.#needed);
     // A crash may have left a temporary file.
     await files.removeTemporary();
     const file = {
@@ -185,11 +241,8 @@ export class Saves {
       family: await files.family(),
     };
     await checkRoom(this.#options.places.dir, 0, file.spareBytes);
-    if (this.#options.machines > 1) await untilReadable(source, signal);
-    await untilAborted(source.onDump(), signal);
     try {
-      await (isLast ? source.client(signal).save(file) : writeDumpFile({ file, ...source.job() }, signal));
-      signal.throwIfAborted();
+      await write(file);
       await files.publish(targets);
     } finally {
       await files.removeTemporary();
@@ -207,17 +260,29 @@ export class Saves {
  * Fails early if the cluster does not answer. The dump itself would wait for minutes, which suits a failover but not a
  * lost quorum.
  */
-async function untilReadable({ client }: SaveDeps, signal: AbortSignal): Promise<void> {
-  const late = AbortSignal.timeout(READABLE_MS);
+async function untilReadable({ client }: SaveDeps, signal: AbortSignal, withinMs: number): Promise<void> {
+  const late = AbortSignal.timeout(withinMs);
   try {
     await client(AbortSignal.any([signal, late])).withContext(({ cluster, call }) =>
       cluster.command(['DBSIZE'], { ...call, purpose: 'read' }),
     );
   } catch (error) {
     if (!late.aborted) throw error;
-    throw new Error(`the cluster has not answered for ${READABLE_MS} ms: see piazza-client status`, {
+    throw new Error(`the cluster has not answered for ${withinMs} ms: see piazza-client status`, {
       cause: error,
     });
+  }
+}
+
+/** Resolves when the cluster does not answer, or `signal` is aborted. */
+async function untilUnreadable(source: SaveDeps, signal: AbortSignal): Promise<void> {
+  try {
+    for (;;) {
+      await untilReadable(source, signal, SILENCE_MS_MAX);
+      await pause(ASK_EVERY_MS, undefined, { signal });
+    }
+  } catch {
+    // Whatever has failed, the dump that waits for the cluster has its own outcome.
   }
 }
 
