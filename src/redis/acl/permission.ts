@@ -152,11 +152,15 @@ function denialOfKeys(
 }
 
 /**
- * Whether the user may read some keys but not all, and so must not learn the names of others' search indexes from the
- * status. A user without any key is one for monitoring, who needs them.
+ * Whether the user may not read all keys, and so must not learn the names of others' search indexes from the status. A
+ * user for monitoring needs them: it has no key, and its rules name the status.
  */
-export const isLimitedToSomeKeys = ({ grants }: User): boolean =>
-  grants.some(({ keys }) => keys.length > 0) && !grants.some(mayReadAll);
+export function isLimitedToSomeKeys({ grants }: User): boolean {
+  const isMonitor =
+    grants.every(({ keys }) => keys.length === 0) &&
+    grants.some(({ commands }) => commands.includes('+piazza|status'));
+  return !isMonitor && !grants.some(mayReadAll);
+}
 
 const mayReadAll = ({ keys }: Grant): boolean => keys.some(({ glob, mayRead }) => glob === '*' && mayRead);
 

@@ -7,6 +7,7 @@ import { until } from '../../support/processes/program.ts';
 
 const USERS = {
   tenant: '~a:* +@all',
+  publisher: '&* +@all -@dangerous',
   reader: '~* +@read +@search -@write +piazza|status',
   monitor: '+piazza|status',
 };
@@ -41,8 +42,9 @@ describe('a limited user', function () {
   }
 
   it('sees no index in the status that FT._LIST hides, unlike a user for monitoring', async () => {
-    for (const text of await statusesOf('tenant'))
-      expect(text).to.include('healthy').and.not.include('payroll');
+    for (const user of ['publisher', 'tenant'])
+      for (const text of await statusesOf(user))
+        expect(text, user).to.include('healthy').and.not.include('payroll');
     expect(await redis.call('FT._LIST')).to.eql([]);
     for (const user of ['reader', 'monitor'])
       for (const text of await statusesOf(user)) expect(text, user).to.include('payroll');
