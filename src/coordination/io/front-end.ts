@@ -37,7 +37,9 @@ import { Settings } from '../../redis/settings/settings.ts';
 import type { Accounts } from '../../redis/acl/accounts.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
 import { linesOf, usersFrom } from '../../redis/acl/users.ts';
-import type { AdminRefusal, SharedCommand } from '../membership/order.ts';
+import { type AdminRefusal, type SharedCommand, unconfirmedText } from '../membership/order.ts';
+import { SILENCE_MS } from '../../common/message/servers.ts';
+import { inTime } from './timeout.ts';
 import { replyTimeoutMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import {
@@ -289,7 +291,16 @@ export class FrontEnd {
     const { leader, runner } = this.#options;
     const { elsewhere } = leader;
     if (elsewhere !== undefined) return refusalIn(await leader.ask(elsewhere, forwardedRequestOf(order), by));
-    return (await runner.order(order, by)) ?? (await leader.usersUnheard(order.kind));
+    const refusal = (await runner.order(order, by)) ?? (await leader.usersUnheard(order.kind));
+    return refusal ?? (order.kind === 'users' ? this.#unconfirmedHere() : undefined);
+  }
+
+  /** Waits for the commands of changed users at the leader's own gateway, as slaves and standbys do for theirs (S1). */
+  async #unconfirmedHere(): Promise<AdminRefusal> {
+    const { running } = this.#options.accounts;
+    const ended = new Promise<true>((resolve) => running.whenCurrent(() => resolve(true)));
+    if (await inTime(ended, SILENCE_MS)) return undefined;
+    return unconfirmedText('users', 'coordination servers', ['the leader']);
   }
 
   /** Restarts the gateway when the cluster's actual settings differ from those that the gateway was started with. */

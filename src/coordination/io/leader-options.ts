@@ -5,6 +5,7 @@ import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
+import type { RunningCommands } from '../../redis/acl/running-commands.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import type { UsersRecord } from '../journal.ts';
@@ -32,6 +33,8 @@ export interface LeaderOptions {
   /** Called when the leader, or the set of other servers, may have changed. */
   readonly changed: () => void;
   readonly users: (users: UsersRecord) => void;
+  /** The commands at this server's gateway that must end before it confirms a change of users. */
+  readonly running: RunningCommands;
   /** Runs a request that another coordination server has forwarded. */
   readonly forwardedRequest: (args: readonly Buffer[], by: string) => Promise<Reply | undefined>;
   /** Called with a pub/sub message that a client of another server has published. */

@@ -119,6 +119,7 @@ export class Leader {
       declarations: this.#journals.declarations,
       declared: (declarations) => this.#runner?.feed({ kind: 'declarations', declarations }),
       usage: options.usage,
+      running: options.running,
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
       level: () => featureVersionIn(directory.store),

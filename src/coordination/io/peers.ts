@@ -38,6 +38,7 @@ import { LOST, Standby, type StandbyEvents } from './standby.ts';
 import type { HeardDeclarations } from '../settings/io/declarations.ts';
 import type { Declarations } from '../settings/machine-files.ts';
 import { rereadForwardedRequestOf } from './forwarded-requests.ts';
+import type { RunningCommands } from '../../redis/acl/running-commands.ts';
 import type { Reply } from '../../common/reply.ts';
 import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-lateness.ts';
 import type { ServerPosition } from '../election/server-position.ts';
@@ -61,6 +62,7 @@ export interface PeersOptions {
   readonly isRegistered: (slave: SlaveId) => boolean;
   readonly ports: () => ServerPorts;
   readonly usage: () => Usage | undefined;
+  readonly running: RunningCommands;
   readonly declarations: HeardDeclarations;
   /** Called when the ACL users defined in any server's config files have changed. */
   readonly declared: (all: Declarations) => void;
@@ -133,8 +135,10 @@ export class Peers {
       ...events,
       users: (users) => {
         events.users(users);
-        this.#users = users.version;
-        this.#others.tellAll(this.#sign());
+        options.running.whenCurrent(() => {
+          this.#users = users.version;
+          this.#others.tellAll(this.#sign());
+        });
       },
       tell: (server, message) => this.#others.tell(server, message),
     });

@@ -64,7 +64,8 @@ export class AllKeysCommands<C extends Client> {
     if (forwarder.isStopping) return connection.reply(stopping);
     // The client's earlier commands go first.
     role.batchTaken({ connection });
-    const held = suspendUntilReply(connection, connection.defer());
+    const onEnd = role.dispatcher.accounts.running.begin(connection.user);
+    const held = suspendUntilReply(connection, connection.defer(), onEnd);
     const ticket = isFlushing ? this.#flushing(held) : held;
     runScatterGather(host, { scatterGather, client: connection.id, ticket });
   }

@@ -17,6 +17,7 @@ import { AclLog, type Refused } from './acl-log.ts';
 import { type Denial, denialText, refusalOf } from './permission.ts';
 import type { Place } from './databases.ts';
 import { LoginThrottle } from './login-throttle.ts';
+import { RunningCommands } from './running-commands.ts';
 import type { Hash } from './rules.ts';
 import type { User } from '../keyspace/rights.ts';
 import { DEFAULT_USER, SERVER } from './user.ts';
@@ -79,6 +80,7 @@ interface Login {
 
 export class Accounts {
   readonly log = new AclLog();
+  readonly running = new RunningCommands(() => this.#users);
   readonly passwords: Passwords;
   readonly throttle: LoginThrottle;
   readonly isProtected: boolean;

@@ -137,6 +137,33 @@ export const users: readonly Bug[] = [
     edits: [{ file, find: 'passwordsOf(all, names)', replace: 'passwordsOf(all, [])' }],
   },
   {
+    name: 'all-replaced-passwords-stay',
+    rule: 'S4',
+    leavesOut: 'A user keeps every password that edits have replaced, if it has no other.',
+    test,
+    edits: [{ file: 'src/coordination/settings/users-edit.ts', find: '.slice(-1)', replace: '' }],
+  },
+  {
+    name: 'edited-machine-takes-old-password',
+    rule: 'S4',
+    leavesOut: 'A password works at the machine whose file has replaced it.',
+    test: 'test/coordination/settings/own-file.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/settings/own-file.ts',
+        find: '...allPasswordsOf(last?.users)',
+        replace: '...[]',
+      },
+    ],
+  },
+  {
+    name: 'flush-outlives-its-user',
+    rule: 'S1',
+    leavesOut: 'The deletion of a user is answered while its flush still deletes keys.',
+    test: 'test/redis/acl/running-commands.test.ts',
+    edits: [{ file: 'src/redis/acl/running-commands.ts', find: 'this.#commands.add(command);', replace: '' }],
+  },
+  {
     name: 'greeting-has-no-names',
     rule: 'S6',
     leavesOut: 'A script runs a disabled command at an owner with another file.',

@@ -36,12 +36,12 @@ describe('a cluster with passwords', function () {
     );
 
   before(async () => {
-    const secret = ['--secret-file', fileOf('secret', 's'.repeat(44))];
+    const shared = ['--secret-file', fileOf('secret', 's'.repeat(44)), '--allow-flush', 'yes'];
     cluster = await ClusterProcesses.start({
       slaves: 2,
       password: 'first',
-      coordination: [...secret, '--password-file', fileOf('password', 'first')],
-      slave: secret,
+      coordination: [...shared, '--password-file', fileOf('password', 'first')],
+      slave: shared,
     });
   });
 
@@ -119,6 +119,28 @@ describe('a cluster with passwords', function () {
         "NOPERM User app has no permissions to run the 'get' command",
       );
   });
+
+  for (const [command, place] of [
+    ['KEYS none*', 'the gateway'],
+    ['FLUSHDB', 'the gateway'],
+    ['FLUSHDB', 's1'],
+  ] as const)
+    it(`answers the deletion of a user only when its ${command} at ${place} has ended`, async () => {
+      const admin = clientAt(cluster.ports.port);
+      await admin.call('ACL', 'SETUSER', 'gone', 'on', '>pw', '~*', '+@all');
+      const user = clientAt(
+        place === 'the gateway' ? cluster.ports.port : cluster.location(place).port,
+        'pw',
+        'gone',
+      );
+      await Promise.all([admin.select(1), user.select(1)]);
+      await Promise.all(Array.from({ length: 5_000 }, (_, at) => admin.set(`${at}`, '')));
+      const [name = '', ...args] = command.split(' ');
+      const ended = user.call(name, ...args);
+      // A busy machine may not confirm in time, and says so.
+      await until('it is deleted', async () => (await errorOf(admin.call('ACL', 'DELUSER', 'gone'))) === '');
+      expect(await Promise.race([ended, admin.ping()])).to.deep.equal(name === 'KEYS' ? [] : 'OK');
+    });
 
   it('replaces the password without an error at any client', async () => {
     const steady = clientAt(cluster.ports.port);

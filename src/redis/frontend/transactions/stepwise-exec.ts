@@ -95,11 +95,13 @@ export class StepwiseExec {
     const { connection } = this.#deps;
     this.#early.begin(this.#step.kind === 'execute' && this.#step.watches.length > 0);
     const ticket = connection.defer();
+    const onEnd = this.#deps.accounts.running.begin(connection.user);
     const exec = suspend(connection, (why) => {
+      if (why === 'closed') onEnd();
       this.#wasUserDeleted ||= why === 'user-deleted';
     });
     const replyCapture = (connection.replyCapture = new ReplyCapture());
-    replyCapture.runAll(this.#steps(), (reply) => {
+    replyCapture.runAll(this.#steps(onEnd), (reply) => {
       connection.replyCapture = undefined;
       if ('raw' in reply) ticket.answerRaw(reply.raw);
       else ticket.answer(reply.reply);
@@ -108,7 +110,8 @@ export class StepwiseExec {
     });
   }
 
-  *#steps(): Steps<CapturedReply> {
+  /** `onEnd` is called when the early effects are final. The later steps check the user themselves, and may change it. */
+  *#steps(onEnd: () => void): Steps<CapturedReply> {
     const { connection, subscribers } = this.#deps;
     if (this.#early.areShared)
       yield () => {
@@ -116,11 +119,10 @@ export class StepwiseExec {
         connection.reply(undefined);
       };
     const theirs = yield* this.#atOwner();
-    if (!isList(theirs)) {
-      this.#early.takeBack();
-      // A RESP3 null has no type, so turn it back into a null array.
-      return { reply: theirs ?? NO_LIST };
-    }
+    if (!isList(theirs)) this.#early.takeBack();
+    onEnd();
+    // A RESP3 null has no type, so turn it back into a null array.
+    if (!isList(theirs)) return { reply: theirs ?? NO_LIST };
     const parts: Buffer[] = [Buffer.from(`*${this.#plan.all.length}\r\n`)];
     const keyless = new KeylessReplies();
     for (const [place, command] of this.#plan.all.entries()) {

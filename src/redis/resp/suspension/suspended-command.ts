@@ -123,16 +123,20 @@ export const suspend = (
   onInterruption?: (why: Interruption) => void,
 ): SuspendedCommand => new SuspendedCommand(client, onInterruption).suspend();
 
-/** Suspends a deferred command until the returned ticket has its reply. */
-export function suspendUntilReply(client: Suspendable, ticket: Ticket): Ticket {
-  const command = suspend(client);
+/** Suspends a deferred command until the returned ticket has its reply. Calls `onEnd` then, or if the client has gone. */
+export function suspendUntilReply(client: Suspendable, ticket: Ticket, onEnd?: () => void): Ticket {
+  const command = suspend(client, (why) => {
+    if (why === 'closed') onEnd?.();
+  });
   return {
     answer(reply) {
       ticket.answer(reply);
+      onEnd?.();
       command.resume();
     },
     answerRaw(raw) {
       ticket.answerRaw(raw);
+      onEnd?.();
       command.resume();
     },
   };

@@ -54,12 +54,19 @@ const restless = fault(
 );
 
 /** Runs SCAN, KEYS or RANDOMKEY after the client's earlier commands. Later commands wait until it is answered. */
-export function lookAtOwned(client: SlaveClient, deps: Omit<Looking, 'since' | 'answer' | 'restarts'>): void {
+export function lookAtOwned(
+  client: SlaveClient,
+  deps: Omit<Looking, 'since' | 'answer' | 'restarts'>,
+  onEnd: () => void,
+): void {
   const { connection } = client;
   const ticket = connection.defer();
-  const command = new SuspendedCommand(connection);
+  const command = new SuspendedCommand(connection, (why) => {
+    if (why === 'closed') onEnd();
+  });
   const answer = (reply: Reply): void => {
     ticket.answer(reply);
+    onEnd();
     command.resume();
   };
   deps.data.behindAll(client, (since) => lookThrough({ since, answer, restarts: 0, ...deps }, []));

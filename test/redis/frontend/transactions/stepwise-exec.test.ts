@@ -68,6 +68,19 @@ describe('a transaction that runs in steps', () => {
     expect(slave.say()[0]).to.include('*2 :1 -NOPERM');
   });
 
+  it('has taken its setting back before the deletion of its user is confirmed', () => {
+    const { dispatcher, data } = slave.commands;
+    const seen: unknown[] = [];
+    dispatcher.accounts.replace(usersFrom([ANN]));
+    slave.client.say('AUTH ann any', 'MULTI', 'CONFIG SET set-max-intset-entries 1', 'SADD s 1 2', 'EXEC');
+    dispatcher.accounts.replace(usersFrom([]));
+    dispatcher.accounts.running.whenCurrent(() => seen.push(other.say('CONFIG GET set-max-intset-entries')));
+    expect(seen).to.deep.equal([]);
+    data.stop();
+    slave.say();
+    expect(seen).to.have.length(1);
+  });
+
   it('takes a setting back if the owner refuses it', () => {
     slave.client.say('MULTI', 'CONFIG SET set-max-intset-entries 1', 'SADD s 1 2');
     slave.commands.data.stop();
