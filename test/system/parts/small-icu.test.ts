@@ -23,7 +23,12 @@ describe('a Node.js without the full data of ICU', () => {
     const [server] = piazzaServers(1);
     server.prefix = ['env', SMALL_ICU];
     await server.start();
-    const redis = new Redis({ host: server.host, port: server.port, protocol: 2 });
+    const redis = new Redis({
+      host: server.host,
+      port: server.port,
+      protocol: 2,
+      retryStrategy: () => undefined,
+    });
     const say = (line: string): Promise<unknown> => {
       const [name, ...args] = line.split(' ');
       return redis.call(name, ...args).catch(({ message }) => message);

@@ -179,7 +179,9 @@ describe('vector graphs at a real server', () => {
   });
 
   it("give nobody another client's messages when they are dropped", async () => {
-    const [admin, subscriber] = [0, 1].map(() => new Redis(server.port, server.host, { lazyConnect: true }));
+    const [admin, subscriber] = [0, 1].map(
+      () => new Redis(server.port, server.host, { lazyConnect: true, retryStrategy: () => undefined }),
+    );
     await admin.config('SET', 'requirepass', 'secret');
     await admin.call('FT.DROPINDEX', 'next');
     subscriber.options.password = 'secret';

@@ -111,7 +111,7 @@ describe('a piazza-server with little memory', function () {
     expect(await errorOf(clients[0], 'FCALL', 'read', '1', 'key')).to.equal('no error');
   });
 
-  it('leaves a document of 14 MB out of its index, at three machines of 1 GiB', async () => {
+  it('fails searches while a document of 14 MB does not fit its index, at three machines of 1 GiB', async () => {
     await start(3, smallMachine(1_024));
     const [client] = clients;
     const tags = arrayOf('"a"', 1_800_000);
@@ -122,11 +122,11 @@ describe('a piazza-server with little memory', function () {
     await client.call('JSON.SET', 'j:1', '$', `{"g":${tags},"h":${tags}}`);
     await client.call('JSON.SET', 'j:2', '$', '{"g":["a"]}');
     for (const one of clients)
-      expect(await one.call('FT.SEARCH', 'j', '@g:{a}', 'NOCONTENT').then(JSON.stringify))
-        .to.contain('j:2')
-        .and.not.contain('j:1');
+      expect(await errorOf(one, 'FT.SEARCH', 'j', '@g:{a}')).to.match(/^LIMIT .* the document "j:1"/);
     expect(JSON.stringify(await client.call('FT.INFO', 'j'))).to.contain('LIMIT the values');
     expect(await client.call('JSON.ARRLEN', 'j:1', '.g')).to.equal(1_800_000);
+    await client.call('DEL', 'j:1');
+    expect(await client.call('FT.SEARCH', 'j', '@g:{a}', 'NOCONTENT').then(JSON.stringify)).to.contain('j:2');
   });
 
   it('refuses to increment a million numbers, at each of three machines of 512 MiB', async () => {
