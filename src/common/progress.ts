@@ -5,12 +5,13 @@
  *
  * Work in proportion to a command's size need not note progress: each command gets a time allowance for that.
  *
- * Nothing in the main thread acts on any of this, so a state machine that notes progress stays deterministic.
+ * No state machine acts on any of this, so one that notes progress stays deterministic.
  */
 
 const COUNT = 0;
 const COMMAND = 1;
 const ALLOWANCE = 2;
+const BUSY_MS = 3;
 
 /** The number of 32-bit shared cells. It must be even, to align the 64-bit fields in the same buffer. */
 export const PROGRESS_CELLS = 4;
@@ -59,6 +60,14 @@ export function noteTurn(): void {
 export function noteProgressIn(shared: Uint32Array): void {
   cells = shared;
 }
+
+/** For the heartbeat thread: adds to the time for which it has seen the main thread busy. */
+export function noteBusyIn(shared: Uint32Array, ms: number): void {
+  shared[BUSY_MS] = (shared[BUSY_MS] ?? 0) + ms;
+}
+
+/** For how long this thread was seen busy so far. That includes its waits for a disk in the middle of long work. */
+export const busyMs = (): number => cells[BUSY_MS] ?? 0;
 
 export interface Progress {
   /** A counter that changes whenever the main thread makes progress. */

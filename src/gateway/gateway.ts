@@ -31,7 +31,6 @@
  *   6. A client's unanswered commands to a partition are all in the lane, or all at one replica. In the latter case all
  *      are reads.
  */
-import type { Deque } from '../common/util/deque.ts';
 import { EMPTY } from '../common/util/empty.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
@@ -43,7 +42,6 @@ import {
   block,
   breakLink,
   epochOf,
-  giveUp,
   lostPartition,
   onReply,
   ownerLink,
@@ -56,7 +54,7 @@ import { tellAgain } from './reply-acks.ts';
 import { newMerge } from './scatter-gather/merge.ts';
 import { askForSteps } from './step-links.ts';
 import { expireOverdue, noteSignOfLife } from './timeouts.ts';
-import { breakReadLink, enterOrAsk, forgetReaders, onReadLinkOpened, onReadReplies } from './readers.ts';
+import { breakReadLink, enterOrAsk, onReadLinkOpened, onReadReplies } from './readers.ts';
 import { failure, TOO_MANY } from './refusal.ts';
 import { isWrite, type Routed } from './routing.ts';
 import { askAside, askOwner } from './snapshots.ts';
@@ -76,6 +74,7 @@ import {
   queuedOf,
   type State,
 } from './state.ts';
+import { isWithdrawal, onWithdrawal, sweep, type Withdrawal } from './withdrawals.ts';
 
 export type { Config, Effect, State } from './state.ts';
 export { DEADLINE_GRAIN_MS } from './timeouts.ts';
@@ -90,8 +89,7 @@ export type Input =
       readonly commands: readonly Routed[];
       readonly now: Instant;
     }
-  /** The client has closed or half-closed its connection. Its commands that have not been sent yet are abandoned. */
-  | { readonly kind: 'client-closed'; readonly client: number; readonly isStillReading?: boolean }
+  | Withdrawal
   /** A fire-and-forget command for the partition's owner. It bypasses the lane, and is dropped if no link is open. */
   | { readonly kind: 'tell'; readonly partition: Partition; readonly bytes: Buffer; readonly now: Instant }
   /** The cross-partition transaction that has held the partition's lane has ended. */
@@ -132,8 +130,6 @@ export type Input =
       readonly slackMs?: number | undefined;
       readonly busyAt?: Instant | undefined;
     }
-  /** Fails the commands that have never been sent, as if they had timed out. */
-  | { readonly kind: 'withdraw' }
   /** The gateway is closing. Every unanswered command fails as if it had timed out. */
   | { readonly kind: 'stop'; readonly now: Instant };
 
@@ -145,6 +141,7 @@ export function init(config: Config): State {
 
 export function step(state: State, input: Input): readonly Effect[] {
   if (isOfReadLink(input)) dispatchReadLink(state, input);
+  else if (isWithdrawal(input)) onWithdrawal(state, input);
   else dispatch(state, input);
   return takeEffects(state);
 }
@@ -171,12 +168,10 @@ type ReadLinkInput = Extract<
 const isOfReadLink = (input: Input): input is ReadLinkInput =>
   input.kind === 'read-replies' || input.kind === 'read-link-opened' || input.kind === 'read-link-closed';
 
-function dispatch(state: State, input: Exclude<Input, ReadLinkInput>): void {
+function dispatch(state: State, input: Exclude<Input, ReadLinkInput | Withdrawal>): void {
   switch (input.kind) {
     case 'commands':
       return onCommands(state, input.client, input.commands, input.now);
-    case 'client-closed':
-      return onClientClosed(state, input.client, input.isStillReading === true);
     case 'tell':
       return tellOwner(state, input.partition, input.bytes, input.now);
     case 'lane-released':
@@ -191,8 +186,6 @@ function dispatch(state: State, input: Exclude<Input, ReadLinkInput>): void {
       return onView(state, input);
     case 'tick':
       return onTick(state, input);
-    case 'withdraw':
-      return onWithdraw(state);
     case 'stop':
       return onStop(state, input.now);
     default:
@@ -340,32 +333,6 @@ function laneOf(state: State, partition: Partition): Lane {
   const lane = state.lanes[partition];
   invariant(lane !== undefined, () => `partition ${partition} is none of ours`);
   return lane;
-}
-
-function onClientClosed(state: State, client: number, isStillReading: boolean): void {
-  // A closed client's commands must not pile up here, nor pop an element that nobody gets.
-  const isTheirs = (forward: Forward): boolean => forward.client === client;
-  for (const lane of state.troubled) {
-    sweep(state, lane.returned, isTheirs);
-    sweep(state, lane.waiting, isTheirs);
-  }
-  const wait = state.waits.get(client);
-  if (wait !== undefined) wait.isAbandoned = true;
-  if (!isStillReading) forgetReaders(state, client);
-}
-
-function onWithdraw(state: State): void {
-  for (const lane of state.troubled) sweep(state, lane.waiting, () => true);
-}
-
-/** Fails the queued commands that match. The others keep their order. */
-function sweep(state: State, queue: Deque<Forward>, matches: (forward: Forward) => boolean): void {
-  for (let left = queue.length; left > 0; left -= 1) {
-    const forward = queue.shift();
-    if (forward === undefined) return;
-    if (matches(forward)) giveUp(state, forward);
-    else queue.push(forward);
-  }
 }
 
 function onReplies(state: State, slave: LinkName, replies: readonly Buffer[], now: Instant): void {

@@ -133,7 +133,8 @@ export interface Forward {
   /** The first slave whose link broke while this command was in flight. */
   lostAt: SlaveId | undefined;
   /**
-   * True for a blocking command whose client has left. It is not resent, or it would pop an element that nobody gets.
+   * True if the client has given the command up, or has left while it blocked. The command is not resent, or it would
+   * overwrite a later write, or pop an element that nobody gets.
    */
   isAbandoned: boolean;
   /**

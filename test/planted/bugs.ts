@@ -29,6 +29,7 @@ import { sharing } from './bugs/sharing.ts';
 import { stores } from './bugs/stores.ts';
 import { streams } from './bugs/streams.ts';
 import { twoPhase } from './bugs/two-phase.ts';
+import { hangUps } from './bugs/hang-ups.ts';
 import { waits } from './bugs/waits.ts';
 import { work } from './bugs/work.ts';
 import { writes } from './bugs/writes.ts';
@@ -45,6 +46,7 @@ export const bugs: readonly Bug[] = [
   ...direct,
   ...work,
   ...waits,
+  ...hangUps,
   ...crossPartition,
   ...search,
   ...ringSearch,

@@ -59,6 +59,7 @@ export const longUnitFiles: readonly string[] = [
   ...below('simulation', [
     'archiving',
     'busy',
+    'hang-ups',
     'lab/lab-world',
     'leaving',
     'moving',

@@ -232,3 +232,15 @@ export class Connection implements DispatcherConnection {
     });
   }
 }
+
+/** The server closes the connection so much later, and the other end hears of it unless the network is cut. */
+export function endAtServer(
+  server: { readonly process: Process; hangUp(connection: Connection): void },
+  connection: Connection,
+  inMs: number,
+): void {
+  server.process.world.in(inMs, () => {
+    server.hangUp(connection);
+    if (connection.reaches(true)) connection.ended();
+  });
+}

@@ -92,6 +92,8 @@ export class GatewayDispatcher {
   readonly process: Process;
   /** When a slave was last known to be busy. */
   busyAt = LONG_AGO;
+  /** Called before commands leave for a slave. */
+  beforeSend: () => void = () => undefined;
   readonly #slaves: ReadonlyMap<SlaveId, SlaveProcess>;
   readonly #name: Place;
   readonly #id: () => string;
@@ -128,6 +130,10 @@ export class GatewayDispatcher {
 
   get isUp(): boolean {
     return this.process.isUp;
+  }
+
+  get dispatcher(): GatewayCommands['dispatcher'] {
+    return this.#commands.dispatcher;
   }
 
   get isStandalone(): boolean {
@@ -238,6 +244,24 @@ export class GatewayDispatcher {
       const link = this.#links.get(nameOf(slave.id, purpose));
       if (link?.connection !== undefined) this.process.to(() => this.#lose(link));
     }
+  }
+
+  dropCommandLinks(): void {
+    for (const link of this.#commandLinks()) this.#lose(link);
+  }
+
+  /** The commands that leave during `happen` take so much longer. */
+  delayCommands(ms: number, happen: () => void): void {
+    const usual = this.#commandLinks().flatMap(({ connection }) =>
+      connection === undefined ? [] : [[connection, connection.delayOf] as const],
+    );
+    for (const [connection] of usual) connection.delayOf = (isReply) => (isReply ? 0 : ms);
+    happen();
+    for (const [connection, delayOf] of usual) connection.delayOf = delayOf;
+  }
+
+  #commandLinks(): readonly SlaveLink[] {
+    return [...this.#links.values()].filter(({ purpose }) => purpose !== 'changes' && purpose !== 'reads');
   }
 
   /** Nothing else times out a link for changes that a cut has silenced. A real one is mended or ended by TCP. */
@@ -427,7 +451,10 @@ export class GatewayDispatcher {
       answer: (effect) => this.#commands.answer(effect),
       notice: ({ raw }) => this.#commands.waits.onNotice(raw),
       'waits-lost': ({ partitions }) => this.#commands.waits.doubt(partitions),
-      send: ({ slave, parts }) => this.#send(slave, Buffer.concat(parts)),
+      send: ({ slave, parts }) => {
+        this.beforeSend();
+        this.#send(slave, Buffer.concat(parts));
+      },
       ask: ({ slave, parts }) => this.#send(nameOf(slave, 'reads'), Buffer.concat(parts)),
       drop: ({ slave }) => lose(slave),
       'hang-up': ({ slave }) => lose(nameOf(slave, 'reads')),

@@ -8,6 +8,7 @@
  * `--store` tries the storage engine alone, on a disk that fails much more often (`storage/trial.ts`).
  * `--reverts` puts machines back to snapshots, while DNS is slow (`reverts.ts`).
  * `--waits` has clients that block and watch at every machine of one Redis (`waits.ts`).
+ * `--hang-ups` has clients that send and close, or give up at a server that hangs (`hang-ups.ts`).
  * `--search` has clients that write documents and search there (`searches.ts`).
  * `--ring-search` has such clients at the gateways of a ring (`ring-searches.ts`).
  * `--transactions` has clients that use keys of several partitions together (`transactions/trial.ts`).
@@ -35,6 +36,7 @@ import { type Frame, SpaceTime } from './space-time.ts';
 import { storyOf } from './story.ts';
 import { attempt, complaintOf, type Outcome } from './trial.ts';
 import { runStoreTrials } from './storage/run.ts';
+import { HangUpTrial } from './hang-ups.ts';
 import { WaitTrial } from './waits.ts';
 import { runMachineTrials } from './three-machines.ts';
 import { SearchTrial } from './searches.ts';
@@ -49,6 +51,7 @@ const { values } = parseArgs({
     story: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     reverts: { type: 'boolean', default: false },
+    'hang-ups': { type: 'boolean', default: false },
     waits: { type: 'boolean', default: false },
     'ring-search': { type: 'boolean', default: false },
     search: { type: 'boolean', default: false },
@@ -221,6 +224,7 @@ const replications = REPLICATIONS.filter((one) => (values.replication ?? one) ==
 if (values.store) process.exitCode = runStoreTrials(seeds(), values.story) ? 0 : 1;
 else if (values.reverts) process.exitCode = runRevertTrials(seeds(), replications) ? 0 : 1;
 else if (values.waits) process.exitCode = runMachineTrials(WaitTrial, seeds(), replications) ? 0 : 1;
+else if (values['hang-ups']) process.exitCode = runMachineTrials(HangUpTrial, seeds(), replications) ? 0 : 1;
 else if (values.search) process.exitCode = runMachineTrials(SearchTrial, seeds(), replications) ? 0 : 1;
 else if (values['ring-search'])
   process.exitCode = runMachineTrials(RingSearchTrial, seeds(), replications) ? 0 : 1;

@@ -5,7 +5,7 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { REPLICATIONS, traits } from '../../src/common/replication.ts';
+import { REPLICATIONS } from '../../src/common/replication.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { pause, until } from '../support/processes/program.ts';
 
@@ -62,15 +62,12 @@ describe('an owner that slept', function () {
       }
       expect(replies, cluster.story).not.to.include('old');
       expect(later, cluster.story).not.to.include('old');
-      const late = await gateway.get('{k}late');
-      // Where every slave takes every command, the sleeper may pass the write on to the new owner when it wakes.
-      if (replies.includes('OK'))
-        expect([traits[replication].isServedAnywhere, late], cluster.story).to.deep.equal([true, 'taken']);
-      else if (!traits[replication].isServedAnywhere) expect(late).to.equal(null);
+      expect([replies.includes('OK'), await gateway.get('{k}late')], cluster.story).to.eql([false, null]);
       expect(await gateway.get('{k}colour')).to.equal('new');
       await cluster.reach('healthy, with the sleeper', ({ state, slaves }) => {
         return state === 'healthy' && slaves.filter((slave) => slave.state === 'alive').length === 3;
       });
+      expect([replies.includes('OK'), await gateway.get('{k}late')], cluster.story).to.eql([false, null]);
       expect(await gateway.get('{k}colour')).to.equal('new');
     });
 });

@@ -168,6 +168,11 @@ export class CrossPartition {
       this.#runner.feed({ kind: 'client-closed', client, isStillReading });
   }
 
+  abandon(client: number): void {
+    if (this.#runner.state.tasks.size > 0)
+      this.#runner.feed({ kind: 'client-closed', client, isStillReading: false });
+  }
+
   stop(): void {
     this.#runner.feed({ kind: 'stop' });
   }

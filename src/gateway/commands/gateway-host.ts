@@ -39,7 +39,10 @@ export interface GatewayHost {
   /** Passes an input to the gateway's state machine. */
   feed(
     input: UntimedInput<
-      Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'tell' | 'lane-released' }>
+      Extract<
+        Input,
+        { readonly kind: 'commands' | 'client-closed' | 'client-gave-up' | 'tell' | 'lane-released' }
+      >
     >,
   ): void;
   /** Answers `PIAZZA subcommand …`. */

@@ -12,6 +12,7 @@ import { SlaveConnections } from './slave-connections.ts';
 
 /** The events of a link. They have the same meaning as `ConnectionEvents` in `slave-connections.ts`. */
 export interface LinkEvents {
+  beforeWrite(): void;
   opened(link: LinkName): void;
   /** An empty list means that a long command or reply is making progress, so the slave is not silent. */
   replies(link: LinkName, replies: readonly Buffer[]): void;
@@ -27,6 +28,7 @@ export class CommandLinks {
     const connections = (nameOf: (slave: SlaveId) => LinkName, isBusy: boolean): SlaveConnections =>
       new SlaveConnections(greeting, secret, {
         isBusy,
+        beforeWrite: () => events.beforeWrite(),
         opened: (slave) => events.opened(nameOf(slave)),
         replies: (slave, replies) => events.replies(nameOf(slave), replies),
         progressed: (slave) => events.replies(nameOf(slave), []),
@@ -53,6 +55,10 @@ export class CommandLinks {
     if (isLargeLink(link)) this.#large.drop(slaveOf(link), why);
     else if (isStepLink(link)) this.#steps.drop(slaveOf(link), why);
     else this.#usual.drop(link, why);
+  }
+
+  dropAll(why: string): void {
+    for (const connections of [this.#usual, this.#large, this.#steps]) connections.dropAll(why);
   }
 
   close(): void {

@@ -31,7 +31,6 @@ import { decisionBytesMaxOf, turnOf, widensTurn } from './turns.ts';
 import {
   besideReplies,
   copiesFor,
-  mayBlock,
   nextAttemptOf,
   noteCopied,
   refusalOfReplies,
@@ -138,9 +137,6 @@ function allowMoreTime(txn: Txn, tookMs: number): void {
   txn.deadline = deadlineFrom(txn.context);
 }
 
-/** A blocking command would take an element that nobody gets. */
-const isUnwanted = (txn: Txn): boolean => txn.isAbandoned && mayBlock(txn);
-
 function* decide(
   txn: Txn,
   { host, others }: Plan,
@@ -152,7 +148,7 @@ function* decide(
   const locks = results.filter((result) => isOutcome(result, 'ran'));
   others.forEach((other, place) => noteReplies(other, locks[place]?.replies ?? []));
   trace(txn, 'locked');
-  const refusal = isUnwanted(txn) ? hasLeft : refusalOfReplies(txn);
+  const refusal = txn.isAbandoned ? hasLeft : refusalOfReplies(txn);
   if (refusal !== undefined) return { setbacks: [refusal] };
   const [first = undecided] = yield resultsOf({
     kind: 'decide',

@@ -34,7 +34,7 @@ import {
 } from './procedure.ts';
 import { readWithoutLocks } from './reading.ts';
 import { recover } from './settling.ts';
-import { type CopiesSize, NO_COPIES, type Txn, txnOf } from './txn.ts';
+import { mayBlock, type CopiesSize, NO_COPIES, type Txn, txnOf } from './txn.ts';
 
 export interface Config {
   readonly gateway: GatewayName;
@@ -181,7 +181,8 @@ function onClientClosed({ tasks, mgets, effects }: State, client: number, isStil
   for (const { request, job } of unwanted ?? [])
     effects.push({ kind: 'answer', request, job, reply: hasLeft, copies: NO_COPIES, hasStrayed: false });
   for (const { txn } of tasks.values())
-    if (txn?.job.client === client && !(isStillReading && txn.isRead)) txn.isAbandoned = true;
+    if (txn?.job.client === client && (!isStillReading || (mayBlock(txn) && !txn.isRead)))
+      txn.isAbandoned = true;
 }
 
 function beginTxn(state: State, asked: JobRequest): void {

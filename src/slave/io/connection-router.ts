@@ -10,7 +10,7 @@
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { Request, RespConnection, RespHandler } from '../../redis/frontend/connections/io/server.ts';
 import type { ServersShare } from '../../redis/frontend/session/io/process-info.ts';
-import { isGreeting } from '../serving/commands/greeting.ts';
+import { isGreeting } from '../../redis/resp/piazza/subcommands.ts';
 import { WaitQueue } from '../../redis/resp/suspension/wait-queue.ts';
 
 /** The dispatcher that serves a connection. `isNew` means that the connection has sent nothing yet. */

@@ -19,7 +19,7 @@ import { processorMs } from '../../common/io/clock.ts';
 import { residentBytes } from '../../common/io/resources.ts';
 import { contentOf, isSignedWith, signed } from '../../common/io/signed-datagram.ts';
 import { openUdp } from '../../common/io/udp.ts';
-import { progressIn } from '../../common/progress.ts';
+import { noteBusyIn, progressIn } from '../../common/progress.ts';
 import { decodeHeartbeatReply, encodeHeartbeat } from '../../common/wire/datagram.ts';
 import { LATE_MS, type Usage, Watchdog } from '../control/watchdog.ts';
 import { isDocument, NO_WORK, type Work } from '../quarantine/crash-record.ts';
@@ -127,19 +127,22 @@ main.postMessage('started' satisfies FromWorker);
 function keep({ heartbeatMs, looksPerBeat, turnMsMax }: HeartbeatPace): void {
   watchdog.turnMsMax = turnMsMax;
   clearInterval(timer);
-  timer = setInterval(look, heartbeatMs / looksPerBeat, looksPerBeat);
+  timer = setInterval(look, heartbeatMs / looksPerBeat, looksPerBeat, heartbeatMs / looksPerBeat);
 }
 
 /**
  * Runs the watchdog, and sends a heartbeat when due, or at once if the main loop has become busy.
  */
-function look(looksPerBeat: number): void {
+function look(looksPerBeat: number, intervalMs: number): void {
   const before = watchdog.verdict;
   const { command, ...progress } = progressIn(cells);
   const work = crashMonitor?.workDuring(command) ?? command;
   watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, work, ...progress });
   const { isBusy } = watchdog.verdict;
-  if (isBusy) noteNow(memory, 'busyAt');
+  if (isBusy) {
+    noteNow(memory, 'busyAt');
+    noteBusyIn(cells, intervalMs);
+  }
   looks += 1;
   clearTimeout(glancing);
   glance(undefined, looks % looksPerBeat === 0 || (isBusy && !before.isBusy));

@@ -1,8 +1,11 @@
 /** A client that hangs up while its commands are held back, with real sockets. */
 import { expect } from 'chai';
 
-import { SOCKETS } from '../../support/fakes/echo-server.ts';
-import { until } from '../../support/processes/program.ts';
+import { fault } from '../../../src/common/fault.ts';
+import { OK } from '../../../src/common/reply.ts';
+import { GIVEN_UP_MS } from '../../../src/redis/frontend/connections/input-end.ts';
+import { settled, SOCKETS } from '../../support/fakes/echo-server.ts';
+import { pause, until } from '../../support/processes/program.ts';
 import { echoScene } from './echo-scene.ts';
 
 for (const kind of SOCKETS)
@@ -24,5 +27,54 @@ for (const kind of SOCKETS)
       await until('it has hung up', () => connection.hasHungUp());
       connection.closeAfterReplies();
       expect([await client.gone(), scene.echo.handed]).to.deep.equal(['', 1]);
+    });
+
+    /** A client has sent these commands behind one that is not answered, and only that one may be open. */
+    async function stalledWith(commands: readonly string[][]) {
+      await serve({ commandsMax: 1 });
+      const client = await join();
+      client.send(['LATER', 'a'], ...commands);
+      await until('the first is handed over', () => scene.echo.handed === 1);
+      return client;
+    }
+
+    // Node's sockets lose what they have not read when the connection is reset.
+    for (const count of kind === 'net' ? [50] : [50, 90])
+      it(`has all of ${count} kB run after a reset, before a new client's command`, async () => {
+        const client = await stalledWith(Array(count).fill(['ECHO', 'e'.repeat(1_000)]));
+        await until('all is sent', () => client.socket.writableLength === 0);
+        client.socket.resetAndDestroy();
+        await settled();
+        const next = await join();
+        next.send(['ECHO', 'next']);
+        await handed(1);
+        scene.echo.tickets[0].answer(OK);
+        expect(await next.hear(10)).to.equal('$4\r\nnext\r\n');
+        expect(scene.echo.handed).to.equal(count + 2);
+        await until('the first client is forgotten', () => scene.echo.ends === 1);
+      });
+
+    it("holds no other server's greeting back", async () => {
+      (await stalledWith([['ECHO', 'b']])).socket.destroy();
+      await settled();
+      (await join()).send(['PIAZZA', 'READER']);
+      await handed(2);
+    });
+
+    it('has the rest dropped after the cluster has failed one of its commands', async () => {
+      (await stalledWith([['ECHO', 'b']])).socket.destroy();
+      await settled();
+      scene.echo.tickets[0].answer(fault('CLUSTERDOWN'));
+      await until('it is forgotten', () => scene.echo.ends === 1);
+      expect(scene.echo.handed).to.equal(1);
+    });
+
+    it('has given up if it has waited before it hangs up', async () => {
+      const client = await stalledWith([['ECHO', 'b']]);
+      let hasGivenUp = false;
+      scene.echo.connections[0].onGivenUp = () => (hasGivenUp = true);
+      await pause(GIVEN_UP_MS + 20);
+      client.socket.destroy();
+      await until('the handler is told', () => hasGivenUp);
     });
   });

@@ -115,8 +115,9 @@ for (const kind of SOCKETS)
         client.send(['LATER', 'a']);
         await handed(1);
         client.socket.resetAndDestroy();
-        while (scene.echo.ends === 0) await settled();
+        while (!scene.echo.connections[0].isClosing) await settled();
         scene.echo.tickets[0]?.answer(OK);
+        while (scene.echo.ends === 0) await settled();
         expect(scene.echo.connections[0]?.pending).to.equal(0);
         expect(scene.server.connections.size).to.equal(0);
       });
@@ -333,7 +334,7 @@ for (const kind of SOCKETS)
         expect(await link.hear(14)).to.equal('$1\r\na\r\n$1\r\nb\r\n');
       });
 
-      it('unanswered of one that leaves makes room for the others', async () => {
+      it('unanswered of one that has left takes room until it is answered', async () => {
         await serve({ processRequestBytesMax: 10_000 });
         const [first, second] = [await join(), await join()];
         first.send(['LATER', 'x'.repeat(10_000)]);
@@ -341,6 +342,8 @@ for (const kind of SOCKETS)
         second.send(['ECHO', 'a']);
         await handed(1);
         first.socket.resetAndDestroy();
+        await handed(1);
+        scene.echo.tickets[0]?.answer(OK);
         expect(await second.hear(7)).to.equal('$1\r\na\r\n');
       });
 

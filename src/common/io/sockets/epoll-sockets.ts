@@ -18,10 +18,13 @@ import {
   socketReads,
   type Sockets,
 } from './socket.ts';
-import { BROKEN, type Client, GONE, LATER, READABLE, WRITABLE } from './system.ts';
+import { BROKEN, type Client, ENDED, GONE, LATER, READABLE, WRITABLE } from './system.ts';
 
 /** The most bytes that one read takes from a client. */
 const INPUT_BYTES = 64 * 1024;
+
+/** The most reads from a failed connection: 32 MiB, the largest receive buffer that Linux gives by default. */
+const REST_READS_MAX = 512;
 
 /** Pending buffers up to this total size are concatenated, since a copy costs less than another system call. */
 const JOINED_BYTES_MAX = 16 * 1024;
@@ -31,6 +34,8 @@ const ACCEPTED_MAX = 100;
 
 /** How long to wait when no client can be accepted, for instance because the machine has too many files open. */
 const FULL_MS = 100;
+
+const INPUT = READABLE | ENDED;
 
 /** A shared empty list, which is never appended to. */
 const NOTHING: Buffer[] = [];
@@ -140,15 +145,37 @@ class EpollSocket implements PlainSocket, Watched {
 
   open(events: SocketEvents): void {
     this.#events = events;
-    this.#wanted = this.#isPaused ? 0 : READABLE;
+    this.#wanted = this.#isPaused ? 0 : INPUT;
     if (!this.#epoll.add(this.file, this, this.#wanted)) this.destroy();
   }
 
   onReady(isReadyFor: number): void {
     if ((isReadyFor & WRITABLE) !== 0) this.#send();
     if (this.#isClosed) return;
-    if ((isReadyFor & this.#wanted & READABLE) !== 0) this.#read();
-    else if ((isReadyFor & GONE) !== 0) this.destroy();
+    if ((isReadyFor & this.#wanted & READABLE) === 0) {
+      if ((isReadyFor & GONE) !== 0) this.#readRest();
+      return;
+    }
+    this.#read();
+    // The end is reported in the turn of the last bytes, and so before any input that has arrived after it.
+    if ((isReadyFor & this.#wanted & ENDED) !== 0 && this.#isReading) this.#read();
+  }
+
+  get #isReading(): boolean {
+    return !this.#isClosed && !this.#isPaused && !this.#hasInputEnded;
+  }
+
+  /** Hands over what the kernel has received on a failed connection, even during a pause, and closes the socket. */
+  #readRest(): void {
+    // The peer may still be sending, if only our sending has failed.
+    for (let reads = 0; reads < REST_READS_MAX && !this.#isClosed; reads += 1) {
+      const length = this.#epoll.system.receive(this.file, this.#input);
+      if (length <= 0) break;
+      this.#events?.received({ bytes: this.#input, at: 0, end: length });
+    }
+    if (this.#isClosed) return;
+    this.destroy();
+    this.#events?.failed?.();
   }
 
   #read(readsLeft = this.#events?.readsPerTurn ?? 1): void {
@@ -158,8 +185,7 @@ class EpollSocket implements PlainSocket, Watched {
     socketReads.count += 1;
     if (length === 0) return this.#onInputEnded();
     this.#events?.received({ bytes: this.#input, at: 0, end: length });
-    if (readsLeft > 1 && length === INPUT_BYTES && !this.#isClosed && !this.#isPaused)
-      this.#read(readsLeft - 1);
+    if (readsLeft > 1 && length === INPUT_BYTES && this.#isReading) this.#read(readsLeft - 1);
   }
 
   #onInputEnded(): void {
@@ -190,7 +216,7 @@ class EpollSocket implements PlainSocket, Watched {
 
   /** Sends as much of the pending output as the kernel accepts. */
   #send(): void {
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.#output === 'ended') return;
     const isShort = this.#waiting.length > 1 && this.waitingBytes <= JOINED_BYTES_MAX;
     const pieces = isShort ? [Buffer.concat(this.#waiting)] : this.#waiting;
     this.#waiting = NOTHING;
@@ -198,7 +224,7 @@ class EpollSocket implements PlainSocket, Watched {
     for (const piece of pieces) {
       left -= 1;
       const sent = this.#epoll.system.send(this.file, piece, left > 0);
-      if (sent === BROKEN) return this.#fail();
+      if (sent === BROKEN) return this.#onBrokenOutput();
       const taken = Math.max(0, sent);
       this.waitingBytes -= taken;
       if (taken < piece.length)
@@ -208,6 +234,13 @@ class EpollSocket implements PlainSocket, Watched {
     this.#updateWanted();
     if (this.#output === 'ending') this.#endOutput();
     else this.#events?.drained();
+  }
+
+  /** The input is handed over later, since the caller of `write` may be in the middle of handling some. */
+  #onBrokenOutput(): void {
+    this.#error = this.#epoll.system.failure;
+    this.#output = 'ended';
+    setImmediate(() => this.#readRest());
   }
 
   #onFull(rest: Buffer[]): void {
@@ -227,7 +260,7 @@ class EpollSocket implements PlainSocket, Watched {
   }
 
   #updateWanted(): void {
-    const wanted = (this.#isPaused || this.#hasInputEnded ? 0 : READABLE) | (this.#isFull ? WRITABLE : 0);
+    const wanted = (this.#isPaused || this.#hasInputEnded ? 0 : INPUT) | (this.#isFull ? WRITABLE : 0);
     if (wanted === this.#wanted || this.#isClosed || this.#events === undefined) return;
     this.#wanted = wanted;
     this.#epoll.system.change(this.file, wanted);
@@ -261,6 +294,7 @@ class EpollSocket implements PlainSocket, Watched {
   #fail(): void {
     this.#error = this.#epoll.system.failure;
     this.destroy();
+    this.#events?.failed?.();
   }
 
   destroy(): void {

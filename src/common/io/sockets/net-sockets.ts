@@ -84,6 +84,7 @@ export class NetSocket implements PlainSocket {
       // Many clients end with a reset or a broken pipe. A 'close' event follows.
       .on('error', (error) => {
         this.#error = codeOf(error) ?? error.message;
+        this.#events?.failed?.();
       })
       .on('close', () => this.#events?.closed(this.#error));
   }

@@ -21,6 +21,8 @@ export interface SocketEvents {
   received(input: Input): void;
   /** The peer has closed its side of the connection (EOF). */
   ended(): void;
+  /** The connection has failed, and no more input comes. This is told at once, whereas `closed` follows later. */
+  failed?(): void;
   /** The kernel has accepted all written bytes. This call may be skipped if a write has left no `waitingBytes`. */
   drained(): void;
   /** Everything was sent, and our side of the connection has ended. */
@@ -49,7 +51,7 @@ export interface ClientSocket {
   open(events: SocketEvents): void;
   /** The pieces must not be changed afterwards. */
   write(pieces: readonly Buffer[]): void;
-  /** Stops reading until `resume`. */
+  /** Stops reading until `resume`, or until the connection fails. */
   pause(): void;
   resume(): void;
   /** Flushes the output, and then half-closes the connection. Reading continues. */

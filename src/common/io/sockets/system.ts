@@ -13,6 +13,8 @@ import { type Call, type Koffi, native } from '../native.ts';
 /** The epoll event flags EPOLLIN and EPOLLOUT. */
 export const READABLE = 0x1;
 export const WRITABLE = 0x4;
+/** EPOLLRDHUP: the peer has ended its side of the connection. Its last bytes may still be unread. */
+export const ENDED = 0x2000;
 /** EPOLLERR | EPOLLHUP: the connection has failed, or both sides have closed it. epoll always reports these events. */
 export const GONE = 0x18;
 

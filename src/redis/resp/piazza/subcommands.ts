@@ -239,3 +239,10 @@ export function innermostAt(args: readonly Buffer[]): number {
   }
   return at;
 }
+
+/** Whether these are the arguments of a greeting. */
+export const isGreeting = ([name, arg]: readonly Buffer[] = []): boolean =>
+  name !== undefined &&
+  arg !== undefined &&
+  isKeyword(name, 'piazza') &&
+  piazzaSubcommandOf(arg)?.isGreeting === true;

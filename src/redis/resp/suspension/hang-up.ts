@@ -8,6 +8,8 @@ export interface PolledClient extends Suspendable {
   readonly isClosing: boolean;
   /** Absent where there is no socket. */
   hasHungUp?(): boolean;
+  /** Called when the client may have given up its unanswered commands. Set by a gateway. */
+  onGivenUp?: (() => void) | undefined;
   closeAfterReplies(): void;
 }
 

@@ -5,16 +5,8 @@ import { MEANT_FOR } from '../../../common/address.ts';
 import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/resp/errors.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
-import { piazzaSubcommandOf } from '../../../redis/resp/piazza/subcommands.ts';
 import type { WriterId } from '../../log/dedup-lines.ts';
 import type { Sender } from '../links/link-order.ts';
-
-/** Whether these are the arguments of a greeting. */
-export const isGreeting = ([name, arg]: readonly Buffer[] = []): boolean =>
-  name !== undefined &&
-  arg !== undefined &&
-  isKeyword(name, 'piazza') &&
-  piazzaSubcommandOf(arg)?.isGreeting === true;
 
 export const badNumber = new Failure('ERR a write has a number from 0 to 2^48 - 1');
 export const badGreeting = new Failure('ERR a gateway must send its id (16 hex digits) and its start number');

@@ -24,6 +24,12 @@ const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
  */
 const LONG_MS = 1_000;
 
+/**
+ * How much of a stalled client's input is read, to see whether it has hung up. More is read while a long wait polls for
+ * that. Node's own sockets lose what is unread when the client resets its connection.
+ */
+const READ_AHEAD_BYTES = { usual: 64 << 10, polled: 8 << 20 };
+
 interface BackpressureDeps {
   readonly limits: ConnectionLimits;
   readonly clientMemory: { readonly isRoomy: boolean };
@@ -45,6 +51,8 @@ interface Sender {
 }
 
 export class Backpressure {
+  /** Whether the client's command is in a wait that polls for its hang-up. */
+  isPolled = false;
   readonly #replies: ReplyQueue<WireRequest>;
   readonly #queryBuffer: QueryBuffer;
   readonly #open: OpenCommands;
@@ -149,6 +157,13 @@ export class Backpressure {
     if (outputBytes < limits.outputPauseBytes * (isStalled ? 0.5 : 1)) return true;
     if (this.#open.isForMany) return false;
     return this.#queryBuffer.bytes >= limits.requestBytesMax || !clientMemory.isRoomy;
+  }
+
+  /** Whether a stalled connection's socket is read. With `hasServers`, only its unread replies stall it. */
+  readsAhead(hasServers: boolean, isStranger: boolean): boolean {
+    if (this.#open.isForMany) return false;
+    if (this.isPolled) return this.#queryBuffer.bytes < READ_AHEAD_BYTES.polled;
+    return hasServers || (!isStranger && this.#queryBuffer.bytes < READ_AHEAD_BYTES.usual);
   }
 
   /** Counts the bytes of a push message. If too many are unread, ends the connection and returns false. */

@@ -20,7 +20,7 @@ const NO_LOG = { bytes: Infinity, entriesMax: 0 };
 
 const OVER_LIMIT = 'it leaves more unread than client-output-buffer-limit allows';
 
-const isServer = ({ user, open }: Holder): boolean => user === SERVER || open.isForMany;
+export const isServer = ({ user, open }: Holder): boolean => user === SERVER || open.isForMany;
 
 export class ClientGuard<One extends Holder & Limited> {
   limits: ClientLimits;

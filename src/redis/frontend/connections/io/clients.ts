@@ -19,7 +19,7 @@ import { ExcessConnection, tooManyClients } from './excess-connection.ts';
 import type { Encryption } from './tls-or-plain.ts';
 import { isKeyword } from '../../../resp/parse/keyword.ts';
 import { CLIENTS_MAX } from '../../../../common/limits.ts';
-import { ClientGuard } from './client-guard.ts';
+import { ClientGuard, isServer } from './client-guard.ts';
 import type { Latencies } from '../../../../common/latencies.ts';
 import { SERVER } from '../../../acl/user.ts';
 import { ClientMemory, type HoldingLimits } from '../client-memory.ts';
@@ -31,6 +31,9 @@ import { RespConnection, type RespHandler } from './connection.ts';
 import { LargeCommands } from './large-commands.ts';
 import { InFlight, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
+import { Departures } from '../departures.ts';
+import { idleClock } from '../../../../common/io/clock.ts';
+import type { Clock } from '../../../../common/runner.ts';
 import { HANDSHAKE_MS_MAX } from '../../../../common/io/cluster-secret.ts';
 
 export interface RespLimits extends ConnectionLimits, HoldingLimits {
@@ -59,6 +62,9 @@ const tooMany = encodeReply(tooManyClients, 2);
 const SURPLUS_MAX = 256;
 
 const IDLE_LOOK_MS = 500;
+
+/** The system's queues of new connections are empty after this many turns without one: a turn may poll them once. */
+const QUIET_TURNS = 3;
 
 /** The properties of the port at which a client arrived. */
 interface Entrance {
@@ -90,10 +96,14 @@ export class Clients {
   rejected = 0;
   readonly traffic: Traffic = { read: 0, reads: 0, written: 0 };
   #emptied: () => void = () => undefined;
+  /** Called before any input is handled. */
+  beforeInput: () => void = () => undefined;
+  /** How many more new connections may have waited through a standstill, and the turns since the last of them. */
+  readonly #stale = { left: 0, quietTurns: 0 };
 
-  constructor(limits: RespLimits, { handler, latencies, encryption, log, nextId }: ClientsOptions) {
+  constructor(limits: RespLimits, options: ClientsOptions, turn = new TickEnd(), clock: Clock = idleClock) {
+    const { handler, latencies, encryption, log, nextId } = options;
     this.#nextId = nextId ?? (() => this.accepted);
-    const turn = new TickEnd();
     const cut = (connection: RespConnection, why: string): void => this.#cut(connection, why);
     this.#cuts = log && new RateLimitedLog(log);
     this.#refusals = log && new RateLimitedLog(log);
@@ -107,6 +117,9 @@ export class Clients {
       handler,
       pool: new SegmentPool(),
       turn,
+      clock,
+      departures: new Departures(clock),
+      beforeInput: () => this.beforeInput(),
       throttle: new PortThrottle(),
       inFlight: new InFlight(limits, turn),
       large: new LargeCommands(limits.largeBytesMax, turn),
@@ -145,7 +158,33 @@ export class Clients {
     }, IDLE_LOOK_MS);
   }
 
+  /**
+   * Closes the connections of all clients, and drops their commands (E14). So it does with the connections that the
+   * system has queued, of which there are at most `queuedMax`.
+   */
+  dropAll(queuedMax: number): void {
+    for (const connection of this.connections.values()) {
+      if (isServer(connection)) continue;
+      if (connection.pending > 0) connection.onGivenUp?.();
+      connection.destroy();
+    }
+    this.#stale.left = queuedMax;
+    this.#stale.quietTurns = 0;
+    this.#deps.turn.add(this.#countQuietTurn);
+  }
+
+  readonly #countQuietTurn = (): void => {
+    if ((this.#stale.quietTurns += 1) > QUIET_TURNS) this.#stale.left = 0;
+    else this.#deps.turn.add(this.#countQuietTurn);
+  };
+
   accept(socket: ClientSocket, entrance: Entrance): void {
+    this.beforeInput();
+    if (this.#stale.left > 0) {
+      this.#stale.left -= 1;
+      this.#stale.quietTurns = 0;
+      return socket.destroy();
+    }
     const host = hostIn(socket.remoteAddress);
     const places = {
       max: this.#connectionsMax,
@@ -230,8 +269,8 @@ export class Clients {
   /** Closes the client that has been here longest without logging in. Returns false if there is none. */
   #expelStranger(mayGo: (connection: RespConnection) => boolean = () => true): boolean {
     for (const connection of this.connections.values()) {
-      const isServer = this.#hasSecret && connection.isFromServer;
-      if (connection.user !== undefined || isServer || !mayGo(connection)) continue;
+      const isProven = this.#hasSecret && connection.isFromServer;
+      if (connection.user !== undefined || isProven || !mayGo(connection)) continue;
       connection.destroy();
       this.#remove(connection);
       return true;

@@ -38,6 +38,8 @@ export class ConnectionOutput {
   readonly #backlog = new OutputBacklog();
   /** Once set, nothing more is written. */
   isEnding = false;
+  /** Whether the socket has closed, so that what is written is thrown away. */
+  isGone = false;
   /** The bytes written since the connection opened. */
   writtenBytes = 0;
   #cut: NodeJS.Timeout | undefined;
@@ -50,7 +52,7 @@ export class ConnectionOutput {
 
   /** Bytes that the system has not taken yet. */
   get waitingBytes(): number {
-    return this.#writer.size + this.#backlog.size + this.#socket.waitingBytes;
+    return this.isGone ? 0 : this.#writer.size + this.#backlog.size + this.#socket.waitingBytes;
   }
 
   /** Whether `send` is to be called when the socket has sent what it was given. */
@@ -63,6 +65,10 @@ export class ConnectionOutput {
    * be called again in the next turn, because the system took everything at once and so no drain event will come.
    */
   send(): boolean {
+    if (this.isGone) {
+      this.#writer.take();
+      return false;
+    }
     const { size } = this.#writer;
     if (size > 0) {
       const pieces = this.#writer.take();
@@ -105,6 +111,11 @@ export class ConnectionOutput {
       if (this.waitingBytes < waitingBytes) this.#cutIfIdle();
       else this.#socket.destroy();
     }, FLUSH_MS_MAX).unref();
+  }
+
+  discard(): void {
+    this.isGone = true;
+    this.close();
   }
 
   /** The connection is gone. Forgets what was written. */

@@ -19,7 +19,8 @@
  *      Or it holds a command back, with all after it, and is given them again later.
  *   2. While there is no room for another command, what has arrived stays in the parser.
  *   3. A paused client socket resumes once its pending commands are answered, whether or not the client reads.
- *   4. After `destroy`, or once the connection has closed, replies are ignored.
+ *   4. After `destroy`, replies are ignored.
+ *   5. A client's connection outlives its socket until the commands that have arrived are answered (`input-end.ts`).
  */
 import type { Mark } from '../../../../common/mark.ts';
 import type { User } from '../../../keyspace/rights.ts';
@@ -38,16 +39,16 @@ import { WireRequest } from '../../../resp/request.ts';
 import { failureOf, QueryBuffer, type Offence } from '../query-buffer.ts';
 import { RespWriter } from '../../../resp/writer.ts';
 import { Backpressure } from './backpressure.ts';
+import { isServer } from './client-guard.ts';
 import { DispatchBatch, restartTiming } from './batch.ts';
 import { CommandLogs, NO_ARGS } from './command-logs.ts';
 import type { Dismiss, Handler } from './handler.ts';
+import { type FastPath, handleInPlace } from './fast-path.ts';
 import { ConnectionOutput } from './connection-output.ts';
 import { type Arrival, countRead, OpenCommands, requestLimitsOf, type Traffic, type Work } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
+import { InputEnd } from '../input-end.ts';
 import type { SuspendedCommand } from '../../../resp/suspension/suspended-command.ts';
-
-/** How many bytes of a held-back client's input are read to see whether it has hung up. */
-const READ_AHEAD_MAX = 8 << 20;
 
 export type RespHandler = Handler<RespConnection>;
 
@@ -75,6 +76,8 @@ export class RespConnection implements Holder {
   onOversized: (() => void) | undefined;
   /** Called in each turn in which a deferred reply has come. Set by the handler. */
   onAnswered: (() => void) | undefined;
+  /** Called when the client may have given up its unanswered commands. Set by the handler. */
+  onGivenUp: (() => void) | undefined;
   /** Whether the client connected to a read-only port. */
   readonly isForReads: boolean;
   /** Whether the client has asked for reads from replicas. */
@@ -115,8 +118,8 @@ export class RespConnection implements Holder {
   readonly #received = { read: 0, reads: 0 };
   /** Whether the socket is not read because there is no room for more commands. */
   #stalled = false;
-  /** Whether the client has ended its side of the connection. */
-  #inputOver = false;
+  readonly #inputEnd: InputEnd;
+  readonly #fastPath: FastPath<RespConnection>;
 
   constructor({ id, isForReads }: Arrival, socket: ClientSocket, deps: ConnectionDeps<RespConnection>) {
     this.id = id;
@@ -127,12 +130,15 @@ export class RespConnection implements Holder {
     this.localAddress = socket.localAddress;
     this.#logs = new CommandLogs<RespConnection>(this, deps);
     this.#input = new QueryBuffer(deps.limits.request);
+    this.#inputEnd = new InputEnd(this, deps);
     this.#writer = new RespWriter(deps.pool);
     this.#output = new ConnectionOutput(socket, this.#writer, deps);
     this.#replies = new ReplyQueue(this.#writer, (...settled) => this.#onSettling(...settled));
     this.#replies.onMeasured = (command, bytes) => this.#logs.noteSizes(command, bytes);
     this.open = new OpenCommands(deps.inFlight);
     this.#backpressure = new Backpressure(this.#replies, this.#input, this.open, deps);
+    const parts = { queryBuffer: this.#input, replies: this.#replies, writer: this.#writer, deps };
+    this.#fastPath = { batch: this.#batch, logs: this.#logs, hasRoom: () => this.#hasRoom(), ...parts };
   }
 
   /**
@@ -279,13 +285,14 @@ export class RespConnection implements Holder {
     if (this.replyCapture !== undefined) return this.replyCapture.suspend();
     this.isSuspended = true;
     this.#blocked = dismiss && { command: this.#batch.last, dismiss };
-    if (this.#inputOver || this.#stage !== 'open') dismiss?.(this.#inputOver);
+    if (this.#inputEnd.isOver || this.#stage !== 'open') dismiss?.(this.#inputEnd.isOver);
   }
 
   /** Polls a held-back client. From then on its input is read ahead, since the end comes after all that was sent. */
   hasHungUp(): boolean {
-    if (this.#stage === 'open' && this.#input.bytes < READ_AHEAD_MAX) this.#socket.resume();
-    return this.#inputOver;
+    this.#backpressure.isPolled = true;
+    if (this.#stage === 'open' && this.#readsOn()) this.#socket.resume();
+    return this.#inputEnd.isOver;
   }
 
   /**
@@ -306,6 +313,7 @@ export class RespConnection implements Holder {
     if (!this.isSuspended) return;
     this.isSuspended = false;
     this.#blocked = undefined;
+    this.#backpressure.isPolled = false;
     this.#deps.turn.add(this.#work);
   }
 
@@ -314,6 +322,7 @@ export class RespConnection implements Holder {
    * Anything that is answered after this call, such as the rest of a batch, is dropped.
    */
   closeAfterReplies(): void {
+    this.#deps.departures.noteDispatched(this);
     if (this.#stage !== 'open') return;
     this.#stage = 'closing';
     // What still arrives is read and ignored, so that we notice when the client has gone.
@@ -343,10 +352,9 @@ export class RespConnection implements Holder {
 
   /** Called when the server closes: writes the known replies, drops the rest, and ends the connection. */
   finish(): void {
+    if (this.#output.isGone) return this.destroy();
     if (this.#stage === 'closed' || this.#output.isEnding) return;
-    this.#stage = 'closing';
-    this.#socket.resume();
-    this.#blocked?.dismiss(false);
+    this.closeAfterReplies();
     this.#output.end();
     this.#output.linger();
   }
@@ -356,72 +364,53 @@ export class RespConnection implements Holder {
    */
   destroy(): void {
     this.#release();
-    this.#socket.destroy();
+    if (this.#output.isGone) this.#deps.turn.add(() => this.#deps.closed(this));
+    else this.#socket.destroy();
   }
 
   /** Starts reading. This is not part of the constructor, so that the handler can be told of the connection first. */
   start(): void {
     this.#socket.open({
       received: (input) => this.#onReceived(input),
-      ended: () => {
-        this.#inputOver = true;
-        if (this.#blocked !== undefined) this.#blocked.dismiss(true);
-        else if (!this.#stalled) this.closeAfterReplies();
-      },
+      ended: () => this.#onInputEnded(),
+      failed: () => this.#onInputEnded(),
       drained: () => {
         if (this.#stalled || this.#output.hasBacklog) this.#deps.turn.add(this.#work);
       },
       finished: () => this.#output.linger(),
-      closed: () => {
-        this.#release();
-        this.#deps.closed(this);
-      },
+      closed: () => this.#onSocketClosed(),
     });
+  }
+
+  #onInputEnded(): void {
+    this.#inputEnd.note(this.#stalled && this.#stage === 'open', this.#blocked?.dismiss);
+  }
+
+  #onSocketClosed(): void {
+    const hasCommands = this.pending > 0 || (this.#stalled && this.#stage === 'open');
+    if (hasCommands && this.#stage !== 'closed' && !isServer(this) && !this.#output.isEnding) {
+      this.#output.discard();
+      this.#onInputEnded();
+      return this.#deps.turn.add(this.#work);
+    }
+    this.#release();
+    this.#deps.closed(this);
   }
 
   #onReceived(input: Input): void {
     countRead(this.#deps.traffic, input.end - input.at);
     countRead(this.#received, input.end - input.at);
+    this.#deps.beforeInput();
     if (this.#stage !== 'open') return;
-    this.#takeInPlace(input);
-    this.#answerInPlace(input);
+    this.#inputEnd.noteInput();
+    if (!this.#inputEnd.mayWait && !this.#stalled) handleInPlace(this, this.#fastPath, input);
     if (input.at < input.end) {
       const { bytes, at, end } = input;
       this.#input.push(this.#socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end));
       if (!this.#stalled) this.#pump();
-      else if (this.isSuspended && !this.isBlocked && this.#gathered >= READ_AHEAD_MAX) this.#socket.pause();
+      else if (!this.#readsOn()) this.#stall();
     }
-    this.#flush();
-    this.#count();
-    this.#wakeIfRoom();
-  }
-
-  /** Answers commands straight from the input buffer, up to the first for which that is not possible. */
-  #answerInPlace(input: Input): void {
-    const { handler } = this.#deps;
-    if (handler.answerInPlace === undefined || this.#logs.needsEachCommand) return;
-    while (input.at < input.end && this.#isCaughtUp()) {
-      const startedAt = performance.now();
-      const start = input.at;
-      const count = handler.answerInPlace(this, input, this.#writer.room());
-      if (count === 0) return;
-      this.#batch.claimedAt = startedAt;
-      this.commandCount += count;
-      this.#replies.written += count;
-      this.#logs.noteTogether(input, start, performance.now() - startedAt);
-    }
-  }
-
-  /** Hands over commands straight from the input buffer, up to the first for which that is not possible. */
-  #takeInPlace(input: Input): void {
-    while (input.at < input.end && this.#input.isEmpty && !this.#stalled && this.#hasRoom())
-      if (this.#deps.handler.takeInPlace?.(this, input) !== true) return;
-  }
-
-  /** Whether the client has no pending replies and no queued input, and has not turned replies off. */
-  #isCaughtUp(): boolean {
-    const isIdle = this.#replies.length === 0 && this.#input.isEmpty && !this.isSuspended && !this.#stalled;
-    return isIdle && this.muted === 0 && this.outputBytes < this.#deps.limits.outputPauseBytes;
+    this.#afterCommands();
   }
 
   #onTurn(): void {
@@ -432,21 +421,21 @@ export class RespConnection implements Holder {
     if (this.open.largeBytes > 0) this.#noteLarge();
     if (!this.#stalled || this.#stage !== 'open') return;
     this.#pump();
-    this.#flush();
-    this.#count();
-    this.#wakeIfRoom();
+    this.#afterCommands();
   }
 
-  /** Schedules a stalled connection if a write has freed room. It resumes in the next turn, to be fair to others. */
-  #wakeIfRoom(): void {
+  #afterCommands(): void {
+    this.#flush();
+    this.#count();
+    // The write may have freed room. A stalled connection resumes in the next turn, to be fair to others.
     if (this.#stalled && this.#hasRoom()) this.#deps.turn.add(this.#work);
   }
 
   #onSettling(command: WireRequest, reply: Reply, raw: Buffer | undefined): void {
     this.open.note(this.#replies);
     this.#deps.turn.add(this.#work);
-    if (command.args === NO_ARGS) return;
-    this.#backpressure.onAnswered(this.#logs.noteDeferred(command, reply, raw));
+    this.#inputEnd.noteReply(reply, raw);
+    if (command.args !== NO_ARGS) this.#backpressure.onAnswered(this.#logs.noteDeferred(command, reply, raw));
   }
 
   /** Dispatches the buffered commands for as long as backpressure allows. */
@@ -465,6 +454,7 @@ export class RespConnection implements Holder {
     this.#input.limitTo(requestLimitsOf(this.#deps.limits, this.user === SERVER));
     const next = this.#input.take(this.#backpressure.batchMax(isStranger), isStranger);
     if ('kind' in next) this.#refuse(next);
+    else if (this.#inputEnd.awaitsDepartures(next)) this.#input.putBack(next);
     else if (next.length > 0) this.#give(next);
   }
 
@@ -479,10 +469,7 @@ export class RespConnection implements Holder {
     const claimed = this.#batch.end();
     this.commandCount += claimed;
     const isOver = claimed === batch.length || this.#stage !== 'open';
-    invariant(
-      isOver || !this.isOpen,
-      'each command of a batch is answered, deferred or held back before the next batch',
-    );
+    invariant(isOver || !this.isOpen, 'each command of a batch is answered, deferred or held back');
     if (!isOver) this.#input.putBack(batch.slice(claimed));
     this.#outputEnough = Infinity;
   }
@@ -530,17 +517,21 @@ export class RespConnection implements Holder {
     if (this.#backpressure.isHoarding(this.user === undefined, this.outputBytes))
       return this.#deps.cut(this, 'it does not read its replies');
     this.#stalled = true;
-    if (this.#blocked !== undefined || (this.#hasServers() && !this.open.isForMany))
-      return this.#socket.resume();
-    this.#socket.pause();
+    if (this.#readsOn()) this.#socket.resume();
+    else this.#socket.pause();
     if (this.#deps.inFlight.exhausted) this.#deps.inFlight.wait(this.#work);
+  }
+
+  /** Whether a stalled client's socket is read. That shows whether it has hung up. */
+  #readsOn(): boolean {
+    return this.isBlocked || this.#backpressure.readsAhead(this.#hasServers(), this.user === undefined);
   }
 
   #goOn(): void {
     if (!this.#stalled) return;
     this.#stalled = false;
     this.#socket.resume();
-    if (this.#inputOver) this.closeAfterReplies();
+    if (this.#inputEnd.isOver) this.closeAfterReplies();
   }
 
   #count(): void {
@@ -555,7 +546,10 @@ export class RespConnection implements Holder {
   #flush(): void {
     if (this.#stage === 'closed' || this.#deps.guard.stops(this)) return;
     if (this.#output.send()) this.#deps.turn.add(this.#work);
-    if (this.#stage === 'closing' && this.#replies.length === 0) this.#output.end();
+    if (this.#stage !== 'closing' || this.#replies.length > 0) return;
+    this.#deps.departures.remove(this);
+    if (this.#output.isGone) this.destroy();
+    else this.#output.end();
   }
 
   /** Releases the resources shared with other connections. Later replies are ignored. */
@@ -563,6 +557,7 @@ export class RespConnection implements Holder {
     this.#output.close();
     if (this.#stage === 'closed') return;
     this.#stage = 'closed';
+    this.#deps.departures.remove(this);
     this.#count();
     this.#deps.inFlight.forget(this.#work);
     this.#replies.close();

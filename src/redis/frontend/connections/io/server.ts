@@ -112,6 +112,10 @@ export interface RespServer {
   keepAliveAfter(ms: number): void;
   follow(limits: ClientLimits): void;
   readonly dismissals: Readonly<Dismissals>;
+  /** Has `check` called before any input is handled. */
+  beforeInput(check: () => void): void;
+  /** Closes the connections of all clients, also those that are not accepted yet, and drops their commands. */
+  dropClients(): void;
   /** Accepts no more clients, writes the replies that are known, and closes every connection. */
   close(): Promise<void>;
 }
@@ -184,18 +188,22 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     limitClients: (max) => clients.limit(max, files),
     limitBulks: (bytesMax) => clients.limitBulks(bytesMax),
     closeIdleAfter: (ms) => clients.closeIdleAfter(ms),
-    keepAliveAfter: (ms) => {
-      tuning.keepAliveMs = Math.min(ms, KEEP_ALIVE_MS_MAX);
-      for (const listener of listeners) listener.keepAliveAfter(tuning.keepAliveMs);
-    },
+    keepAliveAfter: (ms) => keepAlive(listeners, (tuning.keepAliveMs = Math.min(ms, KEEP_ALIVE_MS_MAX))),
     follow: (wanted) => clients.guard.follow(wanted),
     dismissals: clients.guard.dismissals,
+    beforeInput: (check) => void (clients.beforeInput = check),
+    // Linux queues one more connection than it is asked to.
+    dropClients: () => clients.dropAll((BACKLOG + 1) * listeners.length),
     close: async () => {
       // The list is emptied, since later settings must not be applied to a closed listener.
       for (const listener of listeners.splice(0)) listener.close();
       await clients.close();
     },
   };
+}
+
+function keepAlive(listeners: readonly SocketListener[], ms: number): void {
+  for (const listener of listeners) listener.keepAliveAfter(ms);
 }
 
 const required = (encryption: Encryption): Encryption => ({

@@ -70,11 +70,16 @@ export const micros = (ms: number): number => (1_000 * ms) & MICROS;
  * of its commands are answered in the turn.
  */
 export class TickEnd {
+  readonly #schedule: (work: Work) => void;
   #due = new Set<Work>();
+
+  constructor(schedule = beforeOutput) {
+    this.#schedule = schedule;
+  }
 
   add(work: Work): void {
     if (this.#due.size === 0) {
-      beforeOutput(() => {
+      this.#schedule(() => {
         this.run();
       });
     }

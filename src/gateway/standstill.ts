@@ -1,0 +1,58 @@
+/**
+ * Notices that this thread has *stood still* for a failure timeout (E14): it was stopped, suspended or hung, rather than
+ * at work. Its clients may have given their commands up meanwhile, and written the same keys at another server.
+ *
+ *     time between two samples ─ the thread's work in that time ─► the standstill
+ */
+import type { Clocks } from '../common/clocks/sleep-detector.ts';
+
+export interface StandstillClocks extends Clocks {
+  /** Each gives a measure of this thread's work so far, in milliseconds. The one that has risen most counts. */
+  readonly work: readonly (() => number)[];
+}
+
+/** An idle thread samples this often in a failure timeout, since its wait for input passes for standing still. */
+export const SAMPLES_PER_TIMEOUT = 4;
+
+interface Sample {
+  readonly monotonic: number;
+  readonly wall: number;
+  readonly uptime: number;
+  readonly work: readonly number[];
+}
+
+export class Standstill {
+  failureTimeoutMs: number;
+  readonly #clocks: StandstillClocks;
+  readonly #onStandstill: (ms: number) => void;
+  #last: Sample;
+
+  constructor(clocks: StandstillClocks, failureTimeoutMs: number, onStandstill: (ms: number) => void) {
+    this.#clocks = clocks;
+    this.failureTimeoutMs = failureTimeoutMs;
+    this.#onStandstill = onStandstill;
+    this.#last = this.#read();
+  }
+
+  /** A quick check, for use before input is read or a command is sent on. Only the wall clock shows a suspend here. */
+  check(): void {
+    const { monotonic, wall } = this.#last;
+    const passedMs = Math.max(this.#clocks.monotonic() - monotonic, this.#clocks.wall() - wall);
+    if (passedMs >= this.failureTimeoutMs) this.sample();
+  }
+
+  /** Unlike the wall clock, the uptime tells a suspend from a clock that was set. */
+  sample(): void {
+    const last = this.#last;
+    const now = (this.#last = this.#read());
+    const passedMs = Math.max(now.monotonic - last.monotonic, now.uptime - last.uptime);
+    const workedMs = Math.max(0, ...now.work.map((ms, place) => ms - (last.work[place] ?? ms)));
+    if (passedMs - workedMs >= this.failureTimeoutMs) this.#onStandstill(passedMs - workedMs);
+  }
+
+  #read(): Sample {
+    const clocks = this.#clocks;
+    const work = clocks.work.map((read) => read());
+    return { monotonic: clocks.monotonic(), wall: clocks.wall(), uptime: clocks.uptime(), work };
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * What the end of a client's input means for its commands (E13).
+ *
+ * Commands that have arrived run, although nobody may read their replies. But a client that has waited before it hung
+ * up has *given up*, and may have written elsewhere since: what a failure holds up is then not sent again. After a
+ * refusal the rest is dropped, so that no command runs long after its client has left.
+ */
+import { isUncertain, refusalIn } from '../../../common/fault.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import type { Clock } from '../../../common/runner.ts';
+import { LONG_AGO } from '../../../common/time.ts';
+import { isGreeting } from '../../resp/piazza/subcommands.ts';
+import type { Request } from '../../resp/request.ts';
+import { SIGN } from '../../resp/scanner.ts';
+import type { PolledClient } from '../../resp/suspension/hang-up.ts';
+import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
+import type { Departures } from './departures.ts';
+
+/** The wait after which a hang-up means giving up. A failover after a hang takes longer, and so do usual timeouts. */
+export const GIVEN_UP_MS = 250;
+
+interface Client extends PolledClient {
+  readonly pending: number;
+  readonly isSuspended: boolean;
+}
+
+interface InputEndDeps {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly departures: Departures;
+}
+
+export class InputEnd {
+  /** Whether the client has ended its side of the connection. */
+  isOver = false;
+  /** Whether the connection has had no command yet, and may have to wait for departures. */
+  mayWait = true;
+  readonly #client: Client;
+  readonly #deps: InputEndDeps;
+  #lastInputAt = LONG_AGO;
+
+  constructor(client: Client, deps: InputEndDeps) {
+    this.#client = client;
+    this.#deps = deps;
+  }
+
+  noteInput(): void {
+    this.#lastInputAt = this.#deps.clock.now();
+    this.mayWait &&= this.#deps.departures.areAny;
+  }
+
+  /** Returns whether it has suspended the client. Another server never waits: the departures may need its link. */
+  awaitsDepartures(batch: readonly Request[]): boolean {
+    if (!this.mayWait || batch.length === 0) return false;
+    this.mayWait = false;
+    const command = new SuspendedCommand(this.#client);
+    const waits =
+      !isGreeting(batch[0]?.args) && this.#deps.departures.holds(this.#client, () => command.resume());
+    if (waits) command.suspend();
+    return waits;
+  }
+
+  /** Notes the end. `dismiss` is given if the client is blocked, and ends its wait. */
+  note(hasUndispatched: boolean, dismiss: ((hasHungUp: boolean) => void) | undefined): void {
+    if (this.isOver) return;
+    this.isOver = true;
+    const client = this.#client;
+    const hasGivenUp = this.#deps.clock.now() - this.#lastInputAt >= GIVEN_UP_MS;
+    if (hasGivenUp && client.pending > 0) client.onGivenUp?.();
+    if (dismiss === undefined) this.#goOn(hasUndispatched, hasGivenUp);
+    else dismiss(true);
+  }
+
+  #goOn(hasUndispatched: boolean, hasGivenUp: boolean): void {
+    const client = this.#client;
+    if (hasUndispatched || (client.pending > 0 && !hasGivenUp)) this.#deps.departures.add(client);
+    const isHeldUp = client.isSuspended && client.pending === 0;
+    if (!hasUndispatched || client.isClosing || (hasGivenUp && isHeldUp)) client.closeAfterReplies();
+  }
+
+  noteReply(reply: Reply, raw: Buffer | undefined): void {
+    if (this.isOver && isClusterFailure(reply, raw)) this.#client.closeAfterReplies();
+  }
+}
+
+/** Whether the reply, decoded or raw, says that the cluster has failed to run the command. */
+function isClusterFailure(reply: Reply, raw: Buffer | undefined): boolean {
+  const failure = raw?.[0] === SIGN.error ? new Failure(raw.toString('latin1', 1)) : reply;
+  return failure instanceof Failure && (refusalIn(failure.text) !== undefined || isUncertain(failure));
+}
