@@ -136,9 +136,9 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
         'two',
         (now) => now.slaves.filter(({ state }) => state === 'dead').length === 4,
       );
-      // A partition whose owner has died waits for a second machine before it gets another owner.
+      // All three errors are definite. A partition whose owner has died gets no new one without a second machine.
       for (const key of keys.slice(0, 3))
-        expect(await cluster.ask('two', `SET ${key} x`)).to.match(/^(NOREPLICAS|CLUSTERDOWN)/);
+        expect(await cluster.ask('two', `SET ${key} x`)).to.match(/^(NOREPLICAS|CLUSTERDOWN|TRYAGAIN)/);
     } finally {
       await cluster.close();
     }

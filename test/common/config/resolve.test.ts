@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { resolve, type Sources } from '../../../src/common/config/resolve.ts';
+import { programs } from '../../../src/common/config/schema.ts';
 import type { CoordinationConfig, SlaveConfig } from '../../../src/common/config/schema.ts';
 
 const nothing: Sources = { commandLine: {}, env: {} };
@@ -289,5 +290,24 @@ describe('an unknown variable', () => {
     expect(
       warnings({ env: { PIAZZA_DURABILITY: 'os', PIAZZA_PARENT_FD: '3', PIAZZA_CONFIG: 'x' } }),
     ).to.deep.equal([]);
+  });
+});
+
+describe('the defaults', () => {
+  it('are the same in every server program that has the setting, except for its mode and its places', () => {
+    const own = ['port', 'partitions', 'dir', 'advertise', 'sentinelPort', 'coordination'];
+    const servers = Object.values(programs).filter(({ name }) => name !== 'piazza-client');
+    const all = servers.flatMap(({ settings }) => Object.entries(settings));
+    for (const [name, { preset }] of all.filter(([key]) => !own.includes(key)))
+      expect(preset, name).to.deep.equal(all.find(([key]) => key === name)?.[1].preset);
+  });
+
+  it('present a single partition as one Redis', () => {
+    const modeOf = (commandLine: Record<string, string>): unknown => {
+      const resolution = resolve('coordination-server', { commandLine, env: {} });
+      return resolution.kind === 'config' ? resolution.config.gatewayMode : resolution;
+    };
+    const lines = [{}, { partitions: '1' }, { partitions: '1', 'gateway-mode': 'cluster' }];
+    expect(lines.map(modeOf)).to.deep.equal(['cluster', 'standalone', 'cluster']);
   });
 });
