@@ -208,9 +208,8 @@ describe('the users of the configurations', () => {
     for (const at of [2, 0, 1]) machines.join(at, password('>b'));
     machines.setUser('default resetpass >f').restart(2, password('>c')).save(1, password('>f >c'));
     machines.restart(2, password('>d')).save(0, password('>f >c >d'));
-    expect(machines.logins).to.equal('default:cdf');
-    machines.kill(0).join(1, password('>b'));
-    expect(machines.restart(2, password('>e')).logins).to.equal('default:d');
+    expect(machines.kill(0).kill(1).restart(2, password('>e')).logins).to.equal('default:cdf');
+    expect(machines.join(1, password('>b')).logins).to.equal('default:d');
   });
 
   it('take no old save from a machine that returns after it was replaced', () => {
