@@ -6,6 +6,7 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { idleClock } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
+import type { View } from '../../common/view.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { type ChangeEvents, ChangeFeed } from '../change-feed.ts';
 import type { DialAddress } from '../dial-list.ts';
@@ -37,8 +38,9 @@ export class ChangeLinks {
     });
   }
 
-  follow(list: ReadonlyMap<SlaveId, DialAddress>): void {
+  follow(list: ReadonlyMap<SlaveId, DialAddress>, view: View): void {
     this.#slaves.follow(list);
+    this.feed.follow(list, view);
   }
 
   close(): void {

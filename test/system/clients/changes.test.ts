@@ -47,6 +47,43 @@ describe('changes of keys', function () {
     expect(await client.config('SET', 'notify-keyspace-events', 'Ex')).to.equal('OK');
   });
 
+  it('are all heard, or their subscriber is disconnected, when an owner dies', async () => {
+    const [writer, listener] = [connect(), connect()];
+    await writer.config('SET', 'notify-keyspace-events', 'Ehx');
+    const heard = new Set<string>();
+    let isClosed = false;
+    listener.on('message', (_, key: string) => heard.add(key)).on('close', () => (isClosed = true));
+    await listener.subscribe('__keyevent@0__:hset', '__keyevent@0__:expired');
+    const written: string[] = [];
+    let [next, isOver] = [0, false];
+    const writers = Array.from({ length: 20 }, async () => {
+      while (!isOver) {
+        const key = `hash ${(next += 1)}`;
+        await writer.hset(key, 'f', 'v');
+        written.push(key);
+      }
+    });
+    await until('the writers are busy', () => written.length > 500);
+    const early = [...written];
+    await until('their events are heard', () => early.every((key) => heard.has(key)));
+    expect(isClosed).to.equal(false);
+    await cluster.kill('s2');
+    isOver = true;
+    await Promise.all(writers);
+    await until('the subscriber is disconnected', () => isClosed);
+    await cluster.startAll();
+  });
+
+  it('keep the order of the messages of pipelined transactions in several partitions', async () => {
+    const [writer, listener] = [connect(), connect()];
+    const heard: string[] = [];
+    await listener.on('message', (_, message: string) => heard.push(message)).subscribe('counted');
+    const sent = Array.from({ length: 60 }, (_, at) => `${at}`);
+    await Promise.all(sent.map((text) => writer.multi().incr(`n${text}`).publish('counted', text).exec()));
+    await until('all are heard', () => heard.length === sent.length);
+    expect(heard).to.deep.equal(sent);
+  });
+
   it('empty the cache of a client that keeps what it reads, also over a death', async () => {
     const reader = createClient({
       socket: { host: HOST, port: cluster.ports.port },

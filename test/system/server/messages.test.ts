@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
-import { until } from '../../support/processes/program.ts';
+import { pause, until } from '../../support/processes/program.ts';
 
 const PUBLISH = "return redis.call('publish', ARGV[1], ARGV[2])";
 
@@ -134,6 +134,57 @@ describe('messages and scripts at three machines', function () {
     await client.pipeline().set('events', 1).del('events').rpush('events', 1).exec();
     await untilAllHave(all, 1);
     expect(all).to.deep.equal([['rpush'], ['rpush'], ['rpush']]);
+  });
+
+  /** The machines, with the master first. */
+  async function byRole(): Promise<PiazzaServer[]> {
+    const [host] = (await servers[0].namedMaster()).split(':');
+    return servers.toSorted((a, b) => Number(b.host === host) - Number(a.host === host));
+  }
+
+  /** Twenty clients at `server` repeat `work` until it fails, and `victim` is killed among them. */
+  async function killDuring(
+    victim: PiazzaServer,
+    server: PiazzaServer,
+    work: (client: Redis) => Promise<unknown>,
+  ): Promise<void> {
+    let [done, isOver] = [0, false];
+    const writers = Array.from({ length: 20 }, async (_, pauseMs) => {
+      const client = connect(server).on('error', () => undefined);
+      // Different pauses keep the clients out of step, so that some are always in the midst of a commit.
+      for (; !isOver; done += 1) await work(client).then(() => pause(pauseMs));
+    });
+    const ended = Promise.allSettled(writers);
+    await until('the clients are busy', () => done > 300);
+    await victim.kill();
+    isOver = true;
+    await ended;
+  }
+
+  it("keep a transaction's message with its writes when the client's machine dies, and keep their subscribers", async () => {
+    const [master, dying] = await byRole();
+    const client = connect(master);
+    await client.config('SET', 'notify-keyspace-events', 'K$');
+    const [heard, events] = [
+      await subscribe(master, 'counted'),
+      await subscribe(master, '__keyspace@0__:count'),
+    ];
+    await killDuring(dying, dying, (writer) => writer.multi().incr('count').publish('counted', 'x').exec());
+    await dying.start();
+    const count = Number(await client.get('count'));
+    await untilAllHave([heard, events], count);
+    expect(heard).to.deep.equal(Array(count).fill('x'));
+    expect(events).to.deep.equal(Array(count).fill('incrby'));
+  });
+
+  it('disconnect the subscribers of keyspace events when the master dies, and no others', async () => {
+    const [master, other] = await byRole();
+    await connect(other).config('SET', 'notify-keyspace-events', 'Eh');
+    const [heard, events] = [await subscribe(other, 'quiet'), await subscribe(other, '__keyevent@0__:hset')];
+    await killDuring(master, other, (writer) => writer.hset('hash', 'f', 'v'));
+    await until('the subscriber is disconnected', () => events.at(-1) === 'closed');
+    await master.start();
+    expect(heard).to.deep.equal([]);
   });
 
   it('go on without an error or a gap while one dies and comes back, which then knows the scripts', async () => {

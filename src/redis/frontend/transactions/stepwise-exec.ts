@@ -14,7 +14,8 @@
  */
 import { KeylessReplies } from './keyless-replies.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import { isList, NO_LIST, type Reply, OK } from '../../../common/reply.ts';
+import { isUncertain } from '../../../common/fault.ts';
+import { Failure, isList, NO_LIST, type Reply, OK } from '../../../common/reply.ts';
 import { type CommandSpec, nameOf } from '../../commands/registry.ts';
 import { type CapturedReply, ReplyCapture, type Steps } from '../connections/reply-capture.ts';
 import { withEncodedElements } from '../../resp/encoded-elements.ts';
@@ -118,11 +119,19 @@ export class StepwiseExec {
         subscribers.confirm(connection);
         connection.reply(undefined);
       };
+    const settle = subscribers.announce(this.#plan.all);
     const theirs = yield* this.#atOwner();
     if (!isList(theirs)) this.#early.takeBack();
     onEnd();
     // A RESP3 null has no type, so turn it back into a null array.
-    if (!isList(theirs)) return { reply: theirs ?? NO_LIST };
+    const reply = isList(theirs) ? yield* this.#withKeyless(theirs) : { reply: theirs ?? NO_LIST };
+    settle(theirs instanceof Failure && isUncertain(theirs));
+    return reply;
+  }
+
+  /** Runs the keyless commands, and joins their replies with the owner's. */
+  *#withKeyless(theirs: readonly Reply[]): Steps<CapturedReply> {
+    const { connection } = this.#deps;
     const parts: Buffer[] = [Buffer.from(`*${this.#plan.all.length}\r\n`)];
     const keyless = new KeylessReplies();
     for (const [place, command] of this.#plan.all.entries()) {
