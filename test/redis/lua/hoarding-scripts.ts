@@ -136,13 +136,16 @@ const READINGS = [
   'error(last or kept[first])',
 ];
 
-const SIZES = [20, 300, 16_000, 16_000, 100_000, 100_000, 900_000, 900_000, 12e6, 45e6];
+const SCRIPT_SIZES = [20, 300, 16_000, 100_000, 900_000, 12e6, 30e6, 45e6];
+
+/** Most calls stay below the mebibyte at which the memory is measured. */
+const FUNCTION_SIZES = [300, 16_000, 30_000, 60_000, 60_000, 100_000, 100_000, 12e6];
 
 const ARGUMENT_BYTES_MAX = 100_000;
 
 /** Twice the heap of a server of 512 MiB. */
 const WANTED_BYTES = 512 << 20;
-const CALLS_MAX = 2_000;
+const CALLS_MAX = 8_000;
 
 /** One more than the runs after which a script is translated. */
 const WARM_UPS = 101;
@@ -155,11 +158,17 @@ export interface Hoard {
 
 export function hoardOf(random: Prng): Hoard {
   const pick = <T>(items: readonly T[]): T => items[below(random, items.length)];
-  const [isFunction, hasKey, isHot, isProtected] = [2, 2, 2, 4].map((odds) => below(random, odds) === 0);
+  const [isScript, hasKey, isHot, isProtected] = [3, 2, 2, 4].map((odds) => below(random, odds) === 0);
+  const isFunction = !isScript;
   const source = pick(SOURCES);
-  const bytes = Math.min(pick(SIZES), source === 'ARGV[2]' ? ARGUMENT_BYTES_MAX : Infinity);
+  const bytes = Math.min(
+    pick(isFunction ? FUNCTION_SIZES : SCRIPT_SIZES),
+    source === 'ARGV[2]' ? ARGUMENT_BYTES_MAX : Infinity,
+  );
   const steps = Array.from({ length: 1 + below(random, 2) }, () => `s = ${pick(OPERATIONS)}`);
-  const round = `local s = source ${steps.join(' ')} local v = ${pick(VALUES)} ${pick(KEEPINGS)}`;
+  // An operation may return its operand, which takes memory only if that is a copy.
+  const fresh = pick(['source', 'source:reverse()', `redis.call('ECHO', source)`]);
+  const round = `local s = ${fresh} ${steps.join(' ')} local v = ${pick(VALUES)} ${pick(KEEPINGS)}`;
   const body = `
     local rounds, n, KEY = tonumber(ARGV[1]), ${bytes}, KEYS[1] or 'undeclared'
     if rounds == 0 then return end
@@ -181,7 +190,7 @@ export function hoardOf(random: Prng): Hoard {
     rounds === 0 ? '' : arg,
   ];
   const rounds = Math.ceil(WANTED_BYTES / Math.max(bytes, 300));
-  const calls = isFunction ? Math.min(rounds, pick([10, CALLS_MAX, CALLS_MAX])) : 1;
+  const calls = isFunction ? Math.min(rounds, pick([10, CALLS_MAX, CALLS_MAX, CALLS_MAX])) : 1;
   const commands = [
     ...(isFunction ? [['FUNCTION', 'LOAD', 'REPLACE', text]] : []),
     ...Array.from({ length: isHot ? WARM_UPS : 0 }, () => callOf(0)),

@@ -122,13 +122,17 @@ for (const [title, start, seeds] of [
       }
     });
 
-    survives('keep one field of a document in a library, in each of 20,000 calls', async () => {
-      await client.set('k', documentOf(20_000));
-      await load("kept[#kept + 1] = cjson.decode(redis.call('GET', k[1])).id return #kept");
-      expect((await outcomesOf(20_000, () => ['FCALL', 'f', '1', 'k'])).at(-1)).to.equal(20_000);
-    });
+    // A slave of a ring runs scripts as a piazza-server does, so the slow tests with keys are left out there.
+    const isRing = start === ring;
 
-    for (const keys of [['1', 'k'], ['0']]) {
+    if (!isRing)
+      survives('keep one field of a document in a library, in each of 20,000 calls', async () => {
+        await client.set('k', documentOf(20_000));
+        await load("kept[#kept + 1] = cjson.decode(redis.call('GET', k[1])).id return #kept");
+        expect((await outcomesOf(20_000, () => ['FCALL', 'f', '1', 'k'])).at(-1)).to.equal(20_000);
+      });
+
+    for (const keys of isRing ? [['0']] : [['1', 'k'], ['0']]) {
       survives(`are refused when a library has kept too much, and go on, with ${keys[0]} keys`, async () => {
         await load('kept[a[1]] = a[2] return 1');
         const value = 'v'.repeat(16_000);
@@ -152,7 +156,7 @@ for (const [title, start, seeds] of [
       survives(`end with a reply or an error, whatever they keep: seed ${seed}`, async () => {
         const { text, commands } = hoardOf(prng(seed));
         const began = Date.now();
-        const batch = commands.length > 1_000 ? 10 : 1;
+        const batch = commands.length > 1_000 ? 25 : 1;
         for (let at = 0; at < commands.length && Date.now() - began < HOARD_MS; at += batch)
           for (const outcome of await Promise.all(commands.slice(at, at + batch).map(outcomeOf)))
             if (typeof outcome === 'string')
