@@ -154,6 +154,8 @@ export interface Hoard {
   readonly text: string;
   /** To be sent in this order. */
   readonly commands: readonly (readonly string[])[];
+  /** How many commands may be sent at once, without being cut off for unread replies. */
+  readonly batch: number;
 }
 
 export function hoardOf(random: Prng): Hoard {
@@ -169,6 +171,7 @@ export function hoardOf(random: Prng): Hoard {
   // An operation may return its operand, which takes memory only if that is a copy.
   const fresh = pick(['source', 'source:reverse()', `redis.call('ECHO', source)`]);
   const round = `local s = ${fresh} ${steps.join(' ')} local v = ${pick(VALUES)} ${pick(KEEPINGS)}`;
+  const reading = pick(READINGS);
   const body = `
     local rounds, n, KEY = tonumber(ARGV[1]), ${bytes}, KEYS[1] or 'undeclared'
     if rounds == 0 then return end
@@ -176,7 +179,7 @@ export function hoardOf(random: Prng): Hoard {
     for i = first, count + rounds do ${isProtected ? `pcall(function() ${round} end)` : round} end
     count = count + rounds
     local after = math.min(count, first + 5000)
-    ${pick(READINGS)}`;
+    ${reading}`;
   // A script is translated only if its text is long enough for its JavaScript.
   const head = `local kept, last, count = {}, nil, 0 --${'-'.repeat(isHot ? 5_000 : 0)}\n`;
   const text = isFunction
@@ -196,5 +199,5 @@ export function hoardOf(random: Prng): Hoard {
     ...Array.from({ length: isHot ? WARM_UPS : 0 }, () => callOf(0)),
     ...Array.from({ length: calls }, () => callOf(Math.ceil(rounds / calls))),
   ];
-  return { text, commands };
+  return { text, commands, batch: calls > 1_000 && !/^return (kept$|\{)/.test(reading) ? 25 : 1 };
 }

@@ -8,7 +8,7 @@ import { prng } from '../../../src/common/util/prng.ts';
 import { hoardOf } from '../../redis/lua/hoarding-scripts.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { piazzaServers, removeAll, untilHealthy } from '../../support/processes/piazza-servers.ts';
-import type { Program } from '../../support/processes/program.ts';
+import { type Program, until } from '../../support/processes/program.ts';
 import { smallMachine } from '../../support/processes/small-machine.ts';
 
 const [FIRST_SEED, LAST_SEED] = (process.env['HOARDS'] ?? '1-6').split('-').map(Number);
@@ -24,6 +24,8 @@ const TIME_LIMIT = ['--script-time-limit', `${HOARD_MS}`];
 /** All keys that the tests write, and the replies when these and the libraries are deleted. */
 const KEYS = ['k', 'declared', 'undeclared'];
 const EMPTIED = /^OK,\d$/;
+
+const LARGE_WORK = ['EVAL', "return #('x'):rep(4e7)", '1', 'declared'];
 
 interface Servers {
   readonly host: string;
@@ -105,6 +107,8 @@ for (const [title, start, seeds] of [
       if (!EMPTIED.test(replies) || ended?.length !== 0) await stop();
       expect(ended).to.deep.equal([]);
       expect(replies).to.match(EMPTIED);
+      // For a moment after its memory was full, a server refuses large work untried. The next test would prove nothing.
+      await until('the memory is free again', async () => (await outcomeOf(LARGE_WORK)) === 4e7);
     }
 
     after(stop);
@@ -154,9 +158,8 @@ for (const [title, start, seeds] of [
 
     for (const seed of seeds)
       survives(`end with a reply or an error, whatever they keep: seed ${seed}`, async () => {
-        const { text, commands } = hoardOf(prng(seed));
+        const { text, commands, batch } = hoardOf(prng(seed));
         const began = Date.now();
-        const batch = commands.length > 1_000 ? 25 : 1;
         for (let at = 0; at < commands.length && Date.now() - began < HOARD_MS; at += batch)
           for (const outcome of await Promise.all(commands.slice(at, at + batch).map(outcomeOf)))
             if (typeof outcome === 'string')
