@@ -13,8 +13,7 @@
  * A fixture's `replies.json` has commands that read all content, change it and read it again, with the replies of a
  * server of 0.5.0 that was never stopped.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -24,6 +23,7 @@ import { archiveOutput } from '../../support/archive/programs.ts';
 import { runClient } from '../../support/moving/trial.ts';
 import { Program, type ProgramName, STATUS_POLL_MS, until } from '../../support/processes/program.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { releasedScene } from './released-scene.ts';
 
 interface Exchange {
   readonly command: readonly [string, ...string[]];
@@ -52,19 +52,7 @@ async function expectReplies(redis: Redis, file: string): Promise<void> {
 
 describe('what version 0.5.0 has stored', function () {
   this.timeout(90_000);
-  let dir: string;
-  const programs: Program[] = [];
-  const clients: Redis[] = [];
-
-  beforeEach(() => {
-    dir = mkdtempSync(join(tmpdir(), 'piazza-released-'));
-  });
-
-  afterEach(async () => {
-    for (const client of clients.splice(0)) client.disconnect();
-    await Promise.all(programs.splice(0).map((program) => program.kill()));
-    rmSync(dir, { recursive: true, force: true });
-  });
+  const { dir, programs, clients } = releasedScene();
 
   const unpack = (name: string): Promise<string> =>
     toolOutput('tar', ['-xzf', `test/fixtures/${name}.tar.gz`, '-C', dir]);

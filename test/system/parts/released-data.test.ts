@@ -42,8 +42,7 @@
  *
  * Commit aa2570f8 has format 19, too. `released-clusters.test.ts` opens its fixtures.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -54,6 +53,7 @@ import { runClient } from '../../support/moving/trial.ts';
 import { Program, until } from '../../support/processes/program.ts';
 import { describeWith, redis7, startServer } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { releasedScene } from './released-scene.ts';
 import { checkOpenTransactions, checkSlotRules } from './released-ring.ts';
 import { checkIndexes, checkIndexOrder, INDEXED } from './released-indexes.ts';
 import {
@@ -408,19 +408,7 @@ function serverFor(dir: string): Program {
 
 describe('data of a released version', function () {
   this.timeout(60_000);
-  let dir: string;
-  const programs: Program[] = [];
-  const clients: Redis[] = [];
-
-  beforeEach(() => {
-    dir = mkdtempSync(join(tmpdir(), 'piazza-released-'));
-  });
-
-  afterEach(async () => {
-    for (const client of clients.splice(0)) client.disconnect();
-    await Promise.all(programs.splice(0).map((program) => program.kill()));
-    rmSync(dir, { recursive: true, force: true });
-  });
+  const { dir, programs, clients } = releasedScene();
 
   async function open(archive: string): Promise<Redis> {
     await toolOutput('tar', ['-xzf', join(FIXTURES, archive), '-C', dir]);
