@@ -7,8 +7,8 @@
  */
 import { invariant } from '../../../common/invariant.ts';
 
-/** Raise this whenever an image means something else, also for a change in tokenizing, stemming or quantizing. */
-export const IMAGE_FORMAT = 2;
+/** Raise this whenever an image means something else: also if tokenizing, stemming, quantizing or graphs' sizes change. */
+export const IMAGE_FORMAT = 3;
 
 export const ARRAY_TYPES = [Uint8Array, Uint32Array, Float32Array, Float64Array] as const;
 
