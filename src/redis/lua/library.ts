@@ -13,6 +13,7 @@ import { Failure } from '../../common/reply.ts';
 import { Exhausted, scriptMeterOf } from './limits.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
+import { codeBytesOf } from './compiler/code.ts';
 import { type Program, programOf } from './compiler/program.ts';
 import { failureOf } from './replies.ts';
 import { type Ending, endingAfter, endingOf, messageOf, runOf, type Task } from './task.ts';
@@ -77,7 +78,9 @@ export class LibraryState {
     invoke(run, this.#program.main(run));
     const registered = [...run.registered.values()];
     const callbacks = registered.map(({ callback }) => callback);
-    this.#loadedBytes = bytesKeptBy(callbacks);
+    // A string counts once for each place that holds it, so the count alone could excuse more than the text has made.
+    const madeBytes = growthOf(run) + REAL_BYTES_A_BYTE * run.sizeMeter.bytes;
+    this.#loadedBytes = Math.min(bytesKeptBy(callbacks), madeBytes + codeBytesOf(this.#program.source.text));
     if (growthOf(run) + run.sizeMeter.bytes > UNMEASURED_BYTES_MAX) draw(0, MEASURED_BYTES);
     this.#callbacks = callbacks;
     return registered;

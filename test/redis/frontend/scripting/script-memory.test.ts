@@ -15,14 +15,18 @@ import { textOf } from '../../datatypes/model.ts';
 const TOO_MUCH = /^-?LIMIT .*its library keeps too much/;
 
 /** Libraries with one function of the same name, which keeps so many bytes more, and returns its number of calls. */
-function librariesNamed(...names: readonly string[]) {
+const librariesNamed = (...names: readonly string[]) => librariesHolding('{}', names);
+
+/** The same, for libraries that hold the value of this expression until their first call. */
+function librariesHolding(expression: string, names: readonly string[]) {
   const log: string[] = [];
   const interpreter = new Interpreter({ clock: () => 0, log: (_level, text) => log.push(text) });
   interpreter.libraries = librariesFrom(
     names.map(
       (name) => `#!lua name=${name}
-        local kept = {}
+        local kept, held = {}, ${expression}
         redis.register_function('${name}', function(_, args)
+          held = nil
           kept[args[2] or #kept + 1] = ('x'):rep(args[1])
           return #kept
         end)`,
@@ -41,6 +45,16 @@ function librariesNamed(...names: readonly string[]) {
 describe('the memory of scripts', () => {
   before(() => limitMemoryTo(256 * MIB));
   after(() => limitMemoryTo(Infinity));
+
+  it('gives a library no credit for a string that it held in many places when it was loaded', () => {
+    const many =
+      "(function() local s, t = ('x'):rep(1e6), {} for i = 1, 5000 do t[i] = s end return t end)()";
+    const { call } = librariesHolding(many, ['f']);
+    const refused = Array.from({ length: 60 }, () => call('f', 1e6)).findIndex((reply) =>
+      TOO_MUCH.test(reply),
+    );
+    expect(refused).to.be.within(31, 59);
+  });
 
   it('refuses the call with which a library is found above its share, and loads the library anew', () => {
     const { call, log } = librariesNamed('f');
