@@ -20,6 +20,15 @@ export const partPattern = (part: HiddenPart): string => indexPattern(INDEX_MARK
 export const skipsPart = (patterns: readonly string[], part: HiddenPart): boolean =>
   patterns.includes(partPattern(part));
 
+/** The patterns of a move that is resumed. Options that only do without a part add to those of its record. */
+export function resumedPatterns(
+  recorded: readonly string[],
+  given: readonly string[] = [],
+): readonly string[] {
+  const isOfPart = (pattern: string): boolean => pattern.startsWith(INDEX_MARK + INDEX_MARK);
+  return [...new Set([...(given.every(isOfPart) ? recorded : recorded.filter(isOfPart)), ...given])];
+}
+
 export const hiddenFunctionsText = (server: string): string =>
   `${server} forbids FUNCTION DUMP; --without-functions accepts that`;
 

@@ -41,8 +41,10 @@ export async function librariesFor(file: 'backup' | 'export', context: Context):
 }
 
 /** Whether a cluster that has refused FUNCTION DUMP is known to have no library. */
-export const showsNoLibraries = async ({ code, message }: RefusedError, context: Context): Promise<boolean> =>
-  hasNoLibraries(`${code} ${message}`, (await infoOf(context)).fields);
+export async function showsNoLibraries({ code, message }: RefusedError, context: Context): Promise<boolean> {
+  const { fields, failure } = await infoOf(context);
+  return failure === undefined && hasNoLibraries(`${code} ${message}`, fields);
+}
 
 const EARLY = 'written by a release candidate of Redis 7.0';
 

@@ -7,6 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 
+import { resumedPatterns } from '../skipped-keys.ts';
 import type { Move } from '../../common/move.ts';
 import { findingText, hasObstacle } from '../check/finding.ts';
 import { newMoveId, MoveApi } from '../cluster/move-api.ts';
@@ -187,7 +188,8 @@ export class MoveIn {
 
   #expectSameOptions(): void {
     const { record } = this.#spool;
-    const { by, skip = record.skip } = this.#options;
+    const { by } = this.#options;
+    const skip = resumedPatterns(record.skip, this.#options.skip);
     if (by !== undefined && by !== (record.by ?? 'psync')) throw new RestartError('--by has changed');
     if (!isDeepStrictEqual(new Set(skip), new Set(record.skip))) throw new RestartError('--skip has changed');
   }
@@ -196,7 +198,8 @@ export class MoveIn {
     const { say } = this.#deps.reporter;
     const spool = this.#spool;
     const { record } = spool;
-    const { by = record.by, skip = record.skip } = this.#options;
+    const { by = record.by } = this.#options;
+    const skip = resumedPatterns(record.skip, this.#options.skip);
     if (needsScan && by === 'psync') throw moveError(`${message}; --by scan does without it`);
     if (restarts >= RESTARTS_MAX)
       throw moveError(

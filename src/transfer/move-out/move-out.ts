@@ -9,6 +9,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { formatAddress } from '../../common/address.ts';
+import { resumedPatterns } from '../skipped-keys.ts';
 import type { Context } from '../context.ts';
 import { PiazzaError, UsageError } from '../../client/errors.ts';
 import { findingText, hasObstacle } from '../check/finding.ts';
@@ -132,7 +133,7 @@ export class MoveOut {
       throw new UsageError(
         `the move in ${dir} goes to ${addressOf(record.to)}: another target needs another --dir`,
       );
-    if (!isDeepStrictEqual(new Set(skip), new Set(record.skip)))
+    if (!isDeepStrictEqual(new Set(resumedPatterns(record.skip, skip)), new Set(record.skip)))
       throw new UsageError('--skip cannot change during a move out: end it with --give-up, and begin again');
     if (!isDeepStrictEqual(to, record.to)) await directory.update({ to });
   }
