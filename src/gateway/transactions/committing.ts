@@ -8,7 +8,7 @@
  * Invariant: locks are released or inherited, and another attempt begins, only when the attempt can no longer
  * be decided.
  */
-import { definiteError, uncertain } from '../../common/fault.ts';
+import { fault, uncertain } from '../../common/fault.ts';
 import type { Partition } from '../../common/ids.ts';
 import { Failure, NO_LIST } from '../../common/reply.ts';
 import { sooner } from '../../common/time.ts';
@@ -50,7 +50,8 @@ type AttemptEnd =
   | { readonly reply: Buffer | Failure }
   | { readonly setbacks: readonly StepResult[]; readonly kept?: Locks };
 
-export const hasLeft = definiteError('the client has left');
+/** A refusal, so that the client's later commands are dropped, too (E13). */
+export const hasLeft = fault('TRYAGAIN', 'the client has left');
 const undecided = uncertain(
   'slave-silent',
   'the partition that decides the transaction did not answer in time',

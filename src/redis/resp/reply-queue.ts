@@ -41,11 +41,14 @@ const FIRST_REPLY_BYTES = 1024 * 1024;
 /** The rate at which the estimate decays with each smaller reply. It converges within a few dozen replies. */
 const SINKING = 1 / 32;
 
-/** A ticket that keeps its place in the order, but sends nothing. */
-export const silent = (ticket: Ticket): Ticket => ({
-  answer: () => ticket.answerRaw(EMPTY),
-  answerRaw: () => ticket.answerRaw(EMPTY),
-});
+/** A ticket that keeps its place in the order, but sends nothing. Only `observer` sees the reply. */
+export function silent(ticket: Ticket, observer: { noteReply(reply: Reply, raw?: Buffer): void }): Ticket {
+  const swallow = (reply: Reply, raw?: Buffer): void => {
+    ticket.answerRaw(EMPTY);
+    observer.noteReply(reply, raw);
+  };
+  return { answer: swallow, answerRaw: (raw) => swallow(undefined, raw) };
+}
 
 /** A ticket that discards its reply, for commands that follow the one that ended the connection. */
 export const unheard: Ticket = { answer: () => undefined, answerRaw: () => undefined };

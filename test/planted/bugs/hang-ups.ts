@@ -20,8 +20,8 @@ export const hangUps: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/frontend/connections/input-end.ts',
-        find: 'this.mayWait &&= this.#deps.departures.areAny;',
-        replace: 'this.mayWait = false;',
+        find: 'this.#mayWait &&= this.#deps.departures.areAny',
+        replace: 'this.#mayWait = false',
       },
     ],
   },

@@ -69,6 +69,60 @@ for (const kind of SOCKETS)
       expect(scene.echo.handed).to.equal(1);
     });
 
+    it('has the rest dropped after a failure, although it has turned replies off', async () => {
+      await serve({ commandsMax: 1 });
+      const client = await join();
+      await until('it is accepted', () => scene.echo.connections.length === 1);
+      scene.echo.connections[0].muted = Infinity;
+      client.send(['LATER', 'a'], ['ECHO', 'b']);
+      client.socket.end();
+      await handed(1);
+      scene.echo.tickets[0].answer(fault('CLUSTERDOWN'));
+      await client.gone();
+      expect(scene.echo.handed).to.equal(1);
+    });
+
+    it('has no more replies made at once after a reset than before', async () => {
+      const client = await stalledWith(Array(1_000).fill(['VALUE', '100000']));
+      const [connection] = scene.echo.connections;
+      const reply = connection.reply.bind(connection);
+      let bytesMax = 0;
+      connection.reply = (value) => {
+        reply(value);
+        bytesMax = Math.max(bytesMax, connection.outputBytes);
+      };
+      client.socket.resetAndDestroy();
+      await settled();
+      scene.echo.tickets[0].answer(OK);
+      await until('it is forgotten', () => scene.echo.ends === 1);
+      expect([scene.echo.handed, bytesMax > 0 && bytesMax < 3 << 20]).to.deep.equal([1_001, true]);
+    });
+
+    it('delays no new client if it has not logged in', async () => {
+      await serve();
+      scene.echo.isClosed = scene.echo.isHolding = true;
+      const client = await join();
+      client.send(['WAIT', 'a'], ['ECHO', 'b']);
+      client.socket.end();
+      await handed(1);
+      (await join()).send(['ECHO', 'next']);
+      await settled();
+      expect(scene.echo.handed).to.equal(2);
+    });
+
+    it('has not given up while its commands make progress', async () => {
+      const client = await stalledWith([['LATER', 'b']]);
+      const [connection] = scene.echo.connections;
+      let hasGivenUp = false;
+      connection.onGivenUp = () => (hasGivenUp = true);
+      await pause(GIVEN_UP_MS + 20);
+      scene.echo.tickets[0].answer(OK);
+      await client.hear(5);
+      client.socket.end();
+      await until('its end is noticed', () => connection.hasHungUp());
+      expect(hasGivenUp).to.equal(false);
+    });
+
     it('has given up if it has waited before it hangs up', async () => {
       const client = await stalledWith([['ECHO', 'b']]);
       let hasGivenUp = false;

@@ -16,12 +16,15 @@ import type { PolledClient } from '../../resp/suspension/hang-up.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Departures } from './departures.ts';
 
-/** The wait after which a hang-up means giving up. A failover after a hang takes longer, and so do usual timeouts. */
+/** The wait without progress after which a hang-up means giving up. A failover after a hang takes longer, and so do usual timeouts. */
 export const GIVEN_UP_MS = 250;
 
 interface Client extends PolledClient {
   readonly pending: number;
   readonly isSuspended: boolean;
+  readonly isBlocked: boolean;
+  readonly inputBytes: number;
+  readonly user: object | undefined;
 }
 
 interface InputEndDeps {
@@ -32,26 +35,31 @@ interface InputEndDeps {
 export class InputEnd {
   /** Whether the client has ended its side of the connection. */
   isOver = false;
-  /** Whether the connection has had no command yet, and may have to wait for departures. */
-  mayWait = true;
   readonly #client: Client;
   readonly #deps: InputEndDeps;
-  #lastInputAt = LONG_AGO;
+  #progressAt = LONG_AGO;
+  /** Whether the connection has had no command yet, and there were departures whenever input has come. */
+  #mayWait = true;
 
   constructor(client: Client, deps: InputEndDeps) {
     this.#client = client;
     this.#deps = deps;
   }
 
-  noteInput(): void {
-    this.#lastInputAt = this.#deps.clock.now();
-    this.mayWait &&= this.#deps.departures.areAny;
+  /** Called when input has been handled, and in each turn that brings a stalled client a reply or room. */
+  noteProgress(): void {
+    this.#progressAt = this.#deps.clock.now();
+  }
+
+  /** Whether the input that has just come may have to wait for departures. */
+  mayWait(): boolean {
+    return (this.#mayWait &&= this.#deps.departures.areAny);
   }
 
   /** Returns whether it has suspended the client. Another server never waits: the departures may need its link. */
   awaitsDepartures(batch: readonly Request[]): boolean {
-    if (!this.mayWait || batch.length === 0) return false;
-    this.mayWait = false;
+    if (!this.#mayWait || batch.length === 0) return false;
+    this.#mayWait = false;
     const command = new SuspendedCommand(this.#client);
     const waits =
       !isGreeting(batch[0]?.args) && this.#deps.departures.holds(this.#client, () => command.resume());
@@ -60,24 +68,26 @@ export class InputEnd {
   }
 
   /** Notes the end. `dismiss` is given if the client is blocked, and ends its wait. */
-  note(hasUndispatched: boolean, dismiss: ((hasHungUp: boolean) => void) | undefined): void {
+  note(isStalled: boolean, dismiss: ((hasHungUp: boolean) => void) | undefined): void {
     if (this.isOver) return;
     this.isOver = true;
     const client = this.#client;
-    const hasGivenUp = this.#deps.clock.now() - this.#lastInputAt >= GIVEN_UP_MS;
+    const hasGivenUp = this.#deps.clock.now() - this.#progressAt >= GIVEN_UP_MS;
     if (hasGivenUp && client.pending > 0) client.onGivenUp?.();
-    if (dismiss === undefined) this.#goOn(hasUndispatched, hasGivenUp);
-    else dismiss(true);
-  }
-
-  #goOn(hasUndispatched: boolean, hasGivenUp: boolean): void {
-    const client = this.#client;
-    if (hasUndispatched || (client.pending > 0 && !hasGivenUp)) this.#deps.departures.add(client);
+    if (this.#holdsOthers(isStalled, hasGivenUp)) this.#deps.departures.add(client);
     const isHeldUp = client.isSuspended && client.pending === 0;
-    if (!hasUndispatched || client.isClosing || (hasGivenUp && isHeldUp)) client.closeAfterReplies();
+    if (dismiss !== undefined) dismiss(true);
+    else if (!isStalled || client.isClosing || (hasGivenUp && isHeldUp)) client.closeAfterReplies();
   }
 
-  noteReply(reply: Reply, raw: Buffer | undefined): void {
+  /** Whether a new connection could overtake the client's commands. One that has not logged in delays nobody. */
+  #holdsOthers(isStalled: boolean, hasGivenUp: boolean): boolean {
+    const { user, inputBytes, pending, isBlocked } = this.#client;
+    if (user === undefined) return false;
+    return (isStalled && inputBytes > 0 && !isBlocked) || (pending > Number(isBlocked) && !hasGivenUp);
+  }
+
+  noteReply(reply: Reply, raw?: Buffer): void {
     if (this.isOver && isClusterFailure(reply, raw)) this.#client.closeAfterReplies();
   }
 }

@@ -52,7 +52,7 @@ export class ConnectionOutput {
 
   /** Bytes that the system has not taken yet. */
   get waitingBytes(): number {
-    return this.isGone ? 0 : this.#writer.size + this.#backlog.size + this.#socket.waitingBytes;
+    return this.#writer.size + (this.isGone ? 0 : this.#backlog.size + this.#socket.waitingBytes);
   }
 
   /** Whether `send` is to be called when the socket has sent what it was given. */

@@ -256,7 +256,7 @@ export class RespConnection implements Holder {
     const ticket = this.#replies.defer(this.protocol, command);
     if (blocks && this.protocol === 3) this.#replies.noteBlocking();
     this.open.note(this.#replies);
-    return this.#isSwallowed() ? silent(ticket) : ticket;
+    return this.#isSwallowed() ? silent(ticket, this.#inputEnd) : ticket;
   }
 
   /**
@@ -402,8 +402,7 @@ export class RespConnection implements Holder {
     countRead(this.#received, input.end - input.at);
     this.#deps.beforeInput();
     if (this.#stage !== 'open') return;
-    this.#inputEnd.noteInput();
-    if (!this.#inputEnd.mayWait && !this.#stalled) handleInPlace(this, this.#fastPath, input);
+    if (!this.#inputEnd.mayWait() && !this.#stalled) handleInPlace(this, this.#fastPath, input);
     if (input.at < input.end) {
       const { bytes, at, end } = input;
       this.#input.push(this.#socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end));
@@ -427,6 +426,7 @@ export class RespConnection implements Holder {
   #afterCommands(): void {
     this.#flush();
     this.#count();
+    this.#inputEnd.noteProgress();
     // The write may have freed room. A stalled connection resumes in the next turn, to be fair to others.
     if (this.#stalled && this.#hasRoom()) this.#deps.turn.add(this.#work);
   }
