@@ -1,12 +1,13 @@
 /**
  * Graceful shutdown: a slave that is to stop asks the others to take over, and waits for that for a limited time. It
- * steps down and keeps its data (protocol F8), or is drained if it has `--drain-timeout`.
+ * steps down and keeps its data (protocol F8), or is drained if it has `--drain-timeout` or `--storage memory`.
  *
  *     stop ─► ask ─► stepped down, or drained ─► end
  *                └─► refused, timed out, or no server reachable ─► end; the cluster recovers as after a crash
  *
  * Clients are served meanwhile, and the coordination leader may change. This file only waits, and decides nothing.
  */
+import type { SlaveConfig } from '../../common/config/schema.ts';
 import { stopMsOf } from '../../common/config/slave-settings.ts';
 import type { Log } from '../../common/io/log.ts';
 
@@ -18,6 +19,10 @@ export interface LeadershipTransferOptions {
   readonly mayAsk: () => boolean;
   readonly log: Log;
 }
+
+/** Data in memory does not survive a stop, so a slave with `--storage memory` always drains. */
+export const drainTimeoutMsOf = (config: SlaveConfig): number | undefined =>
+  config.storage === 'memory' ? stopMsOf(config) : config.drainTimeoutMs;
 
 export class LeadershipTransfer {
   /** Whether the slave has stepped down, or is drained. */

@@ -23,7 +23,7 @@ function scene(options: Partial<LeadershipTransferOptions> = {}): Scene {
   const log: Log = { debug: note, info: note, warn: note, error: note, child: () => log };
   let asked = 0;
   const transferLeadership = new LeadershipTransfer({
-    boundMs: LONG_MS,
+    drainTimeoutMs: LONG_MS,
     ask: () => {
       asked += 1;
     },
@@ -66,13 +66,13 @@ describe('a leadership transfer before the end', () => {
   });
 
   it('is over when it takes too long', async () => {
-    const { transferLeadership, lines } = scene({ boundMs: 1 });
+    const { transferLeadership, lines } = scene({ drainTimeoutMs: 1 });
     expect(await transferLeadership.finish()).to.equal(false);
     expect(givenUp(lines)[0]).to.contain('longer than 1 ms');
   });
 
   it('is not asked for where it is switched off, or nobody is there to hear it', async () => {
-    for (const options of [{ boundMs: 0 }, { mayAsk: () => false }]) {
+    for (const options of [{ drainTimeoutMs: 0 }, { mayAsk: () => false }]) {
       const { transferLeadership, lines, asked } = scene(options);
       expect(await transferLeadership.finish()).to.equal(false);
       expect([asked(), lines]).to.deep.equal([0, []]);

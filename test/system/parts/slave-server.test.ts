@@ -308,6 +308,14 @@ describe('a slave server', function () {
     expect(slave.errors.join()).not.to.match(/drain|stopping before/);
   });
 
+  it('asks to be drained with --storage memory, which keeps nothing', async () => {
+    const { slave } = await lonely('--storage', 'memory');
+    slave.kill('SIGTERM');
+    await scene.coordination.message('s1', 'hand-over');
+    scene.coordination.tell('s1', { kind: 'drained' });
+    expect(await slave.ended).to.deep.equal({ status: 0, signal: undefined });
+  });
+
   it('leaves in good order: answers, says so, and ends with 0', async () => {
     const { slave, port } = await lonely('--drain-timeout', '5000');
     await wire(port).ask('SET a 1');
