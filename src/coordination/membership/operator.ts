@@ -202,10 +202,11 @@ function forget(state: State, slave: SlaveId): Phrase | undefined {
   if (record === undefined) return `there is no slave ${slave}`;
   if (record.stage !== 'dead') return phrase`${named(slave)} is ${record.stage}, not dead: drain it instead`;
   if (holdersNow(state).has(slave)) return giveUp(state, record);
-  if (!state.parting.has(slave))
-    part(state, slave, () => {
-      note(state, 'forgotten', phrase`${named(slave)} is forgotten`, { slave });
-    });
+  if (state.parting.has(slave)) return undefined;
+  lowerRedundancy(state, slave);
+  part(state, slave, () => {
+    note(state, 'forgotten', phrase`${named(slave)} is forgotten`, { slave });
+  });
   return undefined;
 }
 

@@ -2,7 +2,7 @@
  * The redundancy that follows the number of machines (protocol F9, F12).
  *
  *     fewer machines ── slaves of three machines are registered ──► three replicas, and writes need two machines
- *                    ◄─ a machine is drained, and fewer are left ──
+ *                    ◄─ a drain or an operator's `forget` leaves fewer ──
  *
  * Deaths change nothing. The replicas follow only in a cluster that was created without `--replicas`. Writes need two
  * machines only from the moment at which every partition has them, so that the rule itself stops no write.
@@ -37,12 +37,12 @@ function isMachinesMinDue(state: State): boolean {
   return !isFounded(view) || !isAnyShort(enforced, MACHINES_MIN, (member) => isRegistered(state, member));
 }
 
-/** Call this when a drained slave leaves. Dead slaves still count, since they may return. */
-export function lowerRedundancy(state: State, drained: SlaveId): void {
+/** Call this when an operator removes a slave. Other dead slaves still count, since they may return. */
+export function lowerRedundancy(state: State, removed: SlaveId): void {
   const { view, parting } = state;
-  const others = [...view.slaves.keys()].filter((slave) => slave !== drained && !parting.has(slave));
+  const others = [...view.slaves.keys()].filter((slave) => slave !== removed && !parting.has(slave));
   const machines = machineCountOf(view, others);
-  if (machines < MACHINES_SAFE && machines < machineCountOf(view, [...others, drained]))
+  if (machines < MACHINES_SAFE && machines < machineCountOf(view, [...others, removed]))
     setRedundancy(state, { replicas: replicasOn(state, machines), machinesMin: undefined });
 }
 

@@ -25,6 +25,11 @@ function join(bench: CoordinatorBench, names: string, zoneOf?: (name: string) =>
   heal(bench);
 }
 
+function forget(bench: CoordinatorBench, name: string): void {
+  expect(bench.order({ kind: 'forget', slave: slaveId(name) })).to.equal('taken');
+  heal(bench);
+}
+
 function ring(names: string, settings = NEW_RING, policy = POLICY): CoordinatorBench {
   const bench = new CoordinatorBench({ settings, policy });
   join(bench, names);
@@ -75,13 +80,25 @@ describe('the redundancy of a ring', () => {
     expect([settings.replicas, settings.machinesMin, isSymmetric(settings)]).to.deep.equal([3, 2, false]);
   });
 
-  it('does not fall when a machine dies, or is forgotten', () => {
-    const bench = ring('a1 b1 c1');
-    bench.kill('c1');
+  it('does not fall when a machine dies, but when an operator has forgotten all its slaves', () => {
+    const bench = ring('a1 b1 c1 c2');
+    for (const name of ['c1', 'c2']) bench.kill(name);
     heal(bench);
-    expect(bench.order({ kind: 'forget', slave: slaveId('c1') })).to.equal('taken');
-    heal(bench);
+    forget(bench, 'c1');
     expect([redundancyOf(bench), bench.state.health]).to.deep.equal([[3, 2], 'degraded']);
+    forget(bench, 'c2');
+    expect([redundancyOf(bench), bench.state.health]).to.deep.equal([[2, undefined], 'healthy']);
+  });
+
+  it('lets the last machine write once the two others are stopped and forgotten', () => {
+    const bench = ring('a1 a2 b1 c1');
+    for (const name of ['b1', 'c1']) {
+      bench.kill(name);
+      heal(bench);
+    }
+    expect(redundancyOf(bench)).to.deep.equal([3, 2]);
+    for (const name of ['b1', 'c1']) forget(bench, name);
+    expect([redundancyOf(bench), bench.state.health]).to.deep.equal([[2, undefined], 'healthy']);
   });
 
   it('falls when the third machine is drained, and no drain leaves one machine before that', () => {
