@@ -6,6 +6,7 @@ import { basename, join, resolve } from 'node:path';
 import { expect } from 'chai';
 
 import { readCommandLine } from '../../../src/common/config/io/command-line.ts';
+import { stopMsOf } from '../../../src/common/config/slave-settings.ts';
 import { readServerCommandLine } from '../../../src/server/config/io/command-line.ts';
 import { programFile } from '../../support/processes/program.ts';
 import { hasTool, runTool } from '../../support/processes/tools.ts';
@@ -86,11 +87,9 @@ describe('service files in deploy/systemd', () => {
 
     it(`give time enough for a stop: ${name}`, () => {
       const config = configOf(file);
-      const drainMs = 'drainTimeoutMs' in config ? Number(config.drainTimeoutMs) : 0;
+      const stopMs = serverOf(file.program) === 'coordination-server' ? 0 : stopMsOf(config);
       const [limit] = valuesOf(file, 'TimeoutStopSec');
-      expect(limit === 'infinity' ? Infinity : Number(limit)).to.be.at.least(
-        drainMs / 1_000 + REST_OF_STOP_S,
-      );
+      expect(limit === 'infinity' ? Infinity : Number(limit)).to.be.at.least(stopMs / 1_000 + REST_OF_STOP_S);
     });
   }
 
