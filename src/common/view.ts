@@ -149,7 +149,7 @@ export interface ClusterSettings {
    * The processor time that a script or a transaction may use. By default it is derived from `busy-reply-threshold`.
    */
   readonly scriptTimeLimitMs?: number | undefined;
-  /** Whether a failed script's writes are rolled back. Defaults to `keep`. */
+  /** Whether a failed script's writes are rolled back. Absent means `undo`: read it with `scriptErrorsOf`. */
   readonly scriptErrors?: ScriptErrors | undefined;
 }
 

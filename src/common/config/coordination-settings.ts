@@ -1,7 +1,7 @@
 /** The settings of `coordination-server`. */
 import { memorySettings } from './memory-settings.ts';
 import { SCRIPT_TIME_LIMIT_MS_MAX } from '../busy.ts';
-import { SCRIPT_ERRORS } from '../script-errors.ts';
+import { SCRIPT_ERRORS, SCRIPT_ERRORS_PRESET } from '../script-errors.ts';
 import { PORT_MAX } from '../address.ts';
 import { REPLICATIONS } from '../replication.ts';
 import { childrenSettings } from './children-settings.ts';
@@ -174,7 +174,8 @@ export const coordinationSettings = {
     option: 'script-errors',
     group: 'Storage',
     choices: SCRIPT_ERRORS,
-    preset: 'keep',
+    isOptional: true,
+    shownPreset: SCRIPT_ERRORS_PRESET,
     what: 'whether a script that fails keeps its writes and messages as in Redis, or is rolled back',
     why: 'A script that is killed, or meets a limit, is always rolled back.',
   },

@@ -84,7 +84,9 @@ export type TextForm = 'host' | 'bind' | 'path' | 'name' | 'ports' | 'redis-vers
 export interface ChoiceSetting extends Common {
   readonly kind: 'choice';
   readonly choices: readonly string[];
-  readonly preset: string | Extract<Derived, { derive: 'by' }>;
+  readonly preset?: string | Extract<Derived, { derive: 'by' }>;
+  /** The setting may be omitted, and is then undefined. */
+  readonly isOptional?: true;
 }
 
 export interface FlagSetting extends Common {

@@ -30,6 +30,7 @@ import {
 import { LaterFormat } from '../../storage/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
+import { SCRIPT_ERRORS_PRESET } from '../../common/script-errors.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { replicasFor, wantsTwoMachines } from '../../common/config/redundancy-settings.ts';
 import { type ClusterSettings, isSymmetric, withSlotRules } from '../../common/view.ts';
@@ -162,41 +163,49 @@ export function journalOfStart(
   const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
   const ruled = withSlotRules(current.settings, slotRulesOfStart(current, config, warn));
-  const stored = known?.settings;
-  const replicated = withReplicas({ ...ruled, replicas }, stored, config);
-  const redundant = withMachinesMin(replicated, stored, { config, isForced });
-  const settings = withMembersMin(redundant, { wanted: config.membersMin, isMet });
+  const redundant = withRedundancy({ ...ruled, replicas }, known?.settings, {
+    config,
+    areOptionsNew,
+    isForced,
+  });
+  const settings = withMembersMin(withScriptErrors(redundant, wanted), { wanted: config.membersMin, isMet });
   const started = startedAt(isForced ? beyondLostEpochs(current, wallNow()) : current, wallNow());
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
 }
 
-/** Without `--replicas`, a new cluster follows its machines. Any other keeps its `stored` number, unless that is 1 (F12). */
-function withReplicas(
-  { followsMachines: _, ...settings }: ClusterSettings,
-  stored: ClusterSettings | undefined,
-  config: CoordinationConfig,
-): ClusterSettings {
-  const follows = stored?.followsMachines === true;
-  // `--replicas 2` has the same hash as the default, so it must take effect without counting as an edit.
-  if (config.replicas !== 0)
-    return follows ? { ...settings, replicas: clusterSettingsOf(config).replicas } : settings;
-  if (stored === undefined || (stored.replicas === 1 && settings.replicas !== 1))
-    return { ...settings, replicas: replicasFor(settings, 1), followsMachines: true };
-  const replicas = stored.replicas === 0 ? 0 : Math.max(stored.replicas, settings.minCopies);
-  return { ...settings, replicas, ...(follows && { followsMachines: true }) };
-}
-
-/** Writes that needed two machines still do, unless the options say otherwise, or the quorum was forced (F9). */
-function withMachinesMin(
+/** Keeps what the machines have raised (F12), unless edited options (J14) or a forced quorum (F9) say otherwise. */
+function withRedundancy(
   { machinesMin: _, ...settings }: ClusterSettings,
   stored: ClusterSettings | undefined,
-  { config, isForced }: { readonly config: CoordinationConfig; readonly isForced: boolean },
+  {
+    config,
+    areOptionsNew,
+    isForced,
+  }: { readonly config: CoordinationConfig } & Pick<JournalStoreDeps, 'areOptionsNew' | 'isForced'>,
 ): ClusterSettings {
-  const isKept = wantsTwoMachines(config) && !isForced;
-  return isKept && stored?.machinesMin !== undefined
-    ? { ...settings, machinesMin: stored.machinesMin }
-    : settings;
+  const isApplied = stored === undefined || areOptionsNew;
+  const replicated = isApplied && config.replicas === 0 ? withDefaultReplicas(settings, stored) : settings;
+  const isMinKept = !isForced && (!isApplied || wantsTwoMachines(config));
+  const machinesMin = isMinKept ? stored?.machinesMin : undefined;
+  return machinesMin === undefined ? replicated : { ...replicated, machinesMin };
 }
+
+/** Without `--replicas`, a new cluster follows its machines. Any other keeps its `stored` number, unless that is 1 (F12). */
+function withDefaultReplicas(
+  settings: ClusterSettings,
+  stored: ClusterSettings | undefined,
+): ClusterSettings {
+  if (stored === undefined || stored.replicas === 1)
+    return { ...settings, replicas: replicasFor(settings, 1), followsMachines: true };
+  const replicas = stored.replicas === 0 ? 0 : Math.max(stored.replicas, settings.minCopies);
+  return { ...settings, replicas, ...(stored.followsMachines === true && { followsMachines: true }) };
+}
+
+/** Earlier versions store no `scriptErrors` unless it is `keep`, so the first leader of an upgrade fills in its own. */
+const withScriptErrors = (settings: ClusterSettings, wanted: ClusterSettings): ClusterSettings => ({
+  ...settings,
+  scriptErrors: settings.scriptErrors ?? wanted.scriptErrors,
+});
 
 /** The old default of `--script-time-limit`, and the feature version that changed the default. */
 const EARLIER_LIMIT = { ms: 5_000, beforeLevel: 9 };
@@ -232,8 +241,8 @@ export function markOfOptions(config: CoordinationConfig, declared: DeclaredUser
   // the same value explicitly must still change the hash.
   const { scriptTimeLimitMs = EARLIER_LIMIT.ms } = config;
   const asked = config.scriptTimeLimitMs === EARLIER_LIMIT.ms ? [EARLIER_LIMIT.ms] : [];
-  // Stored hashes omit the default of `--script-errors`.
-  const scriptErrors = config.scriptErrors === 'undo' ? config.scriptErrors : undefined;
+  // Stored hashes have `--script-errors` only if `keep` was given.
+  const scriptErrors = config.scriptErrors === 'keep' ? config.scriptErrors : undefined;
   const settings = { ...clusterSettingsOf({ ...config, scriptTimeLimitMs }), scriptErrors };
   const options = [settings, lines, ...boundOf(config), ...asked];
   const version = config.redisVersion === undefined ? [] : [config.redisVersion];
@@ -241,6 +250,17 @@ export function markOfOptions(config: CoordinationConfig, declared: DeclaredUser
     .update(JSON.stringify([...options, ...version]))
     .digest('hex');
 }
+
+/**
+ * The given ones among the options that can have the same hash as their absence: `--replicas 2`, `--min-replicas 1` and
+ * `--script-errors undo`. Adding or removing one is an edit too, but stored hashes must stay valid across an upgrade.
+ */
+export const givenOptionsOf = ({ replicas, minCopies, scriptErrors }: CoordinationConfig): string =>
+  [
+    ...(replicas === 0 ? [] : ['replicas']),
+    ...(minCopies === 0 ? [] : ['min-replicas']),
+    ...(scriptErrors === undefined ? [] : ['script-errors']),
+  ].join(' ');
 
 /** The `maxmemory` options, only if set, so that the hash otherwise matches that of versions without these options. */
 const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
@@ -354,7 +374,7 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   databases: Math.min(config.databases, EARLIER_DATABASES_MAX),
   ...(config.databases > EARLIER_DATABASES_MAX && { manyDatabases: config.databases }),
   ...(config.scriptTimeLimitMs !== undefined && { scriptTimeLimitMs: config.scriptTimeLimitMs }),
-  scriptErrors: config.scriptErrors,
+  scriptErrors: config.scriptErrors ?? SCRIPT_ERRORS_PRESET,
 });
 
 /**

@@ -21,7 +21,13 @@ import {
 } from '../../common/maxmemory.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import { clusterIn, type Journal, type UsersRecord } from '../journal.ts';
-import { journalIn, journalOfStart, markOfOptions, type StartJournal } from './journal-store.ts';
+import {
+  givenOptionsOf,
+  journalIn,
+  journalOfStart,
+  markOfOptions,
+  type StartJournal,
+} from './journal-store.ts';
 import { isOpen, linesOf, type Users, usersFrom } from '../../redis/acl/users.ts';
 import { type Declared, settled } from '../settings/declared-users.ts';
 import { newsOfUsers } from '../settings/users-log.ts';
@@ -63,6 +69,8 @@ export class StartJournals {
   #mark: string;
   /** The mark (hash) of the options that have already been applied to the cluster. */
   #counted: string | undefined;
+  /** The `givenOptionsOf` the options that have already been applied. */
+  #given: string;
   /**
    * The `maxmemory` options that were last applied. Undefined if unknown: older Piazza versions stored only a hash,
    * which no longer matches once the options are edited.
@@ -96,12 +104,17 @@ export class StartJournals {
     // A server with a new directory may be joining a running cluster, so its options do not count as a change.
     const isStandingBy = config.coordination.length > 1 && clusterIn(options.directory.store) === undefined;
     this.#counted = own.options ?? (isStandingBy ? this.#mark : undefined);
+    this.#given = own.given ?? givenOptionsOf(config);
     // The server may have crashed during a CONFIG REWRITE, after the config file was already replaced.
     const isWritten = own.writing !== undefined && isSameMaxmemory(maxmemory, own.writing.options);
     const unchanged = this.#counted === this.#mark ? { options: maxmemory } : undefined;
     this.#settled = isWritten ? own.writing : (own.settled ?? unchanged);
     this.#edit = editOf(maxmemory, this.#settled);
     this.#kept = this.#keep();
+  }
+
+  get #areOptionsNew(): boolean {
+    return this.#counted !== this.#mark || this.#given !== givenOptionsOf(this.#options.config);
   }
 
   /** The journal in our own directory. */
@@ -115,7 +128,7 @@ export class StartJournals {
     const { config, log } = this.#options;
     const known = this.stored();
     const journal = journalOfStart(known, config, {
-      areOptionsNew: this.#counted !== this.#mark,
+      areOptionsNew: this.#areOptionsNew,
       edit: this.#editLeftBy(known?.users),
       isForced: this.#isForced,
       warn: (text) => log.warn(text),
@@ -185,8 +198,9 @@ export class StartJournals {
     if (this.#changesRedisVersion) log.info(versionNewsOf(config));
     this.#isForced = false;
     this.#settle();
-    if (this.#counted === this.#mark) return;
+    if (!this.#areOptionsNew) return;
     this.#counted = this.#mark;
+    this.#given = givenOptionsOf(config);
     void this.#keep();
   }
 
@@ -239,6 +253,7 @@ export class StartJournals {
   #keep(): Promise<void> {
     const kept = {
       options: this.#counted,
+      given: this.#given,
       settled: this.#settled,
       writing: this.#writing,
       usersNotes: this.#file.notes,

@@ -104,6 +104,26 @@ export const zones: readonly Bug[] = [
     ],
   },
   {
+    name: 'forget-lowers-no-redundancy',
+    rule: 'F12',
+    leavesOut: 'A ring whose other machines are stopped and forgotten refuses writes for ever.',
+    test: OF_REDUNDANCY,
+    edits: [
+      {
+        file: 'src/coordination/membership/operator.ts',
+        find: 'lowerRedundancy(state, slave);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'takeover-lowers-redundancy',
+    rule: 'J14',
+    leavesOut: "A standby's unedited `--min-replicas 1` allows writes on one machine when it takes over.",
+    test: 'test/coordination/io/journal-store.test.ts',
+    edits: [{ file: 'src/coordination/io/journal-store.ts', find: '!isApplied || ', replace: '' }],
+  },
+  {
     name: 'redundancy-falls-with-a-death',
     rule: 'F12',
     leavesOut: 'When one of three machines dies, the ring returns to two replicas and to writes on one disk.',

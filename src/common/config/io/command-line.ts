@@ -183,7 +183,9 @@ const yargsOption = (setting: Setting): Options => ({
   string: true,
   describe: described(setting),
   group: setting.group,
-  ...(setting.preset === undefined ? {} : { defaultDescription: presetText(setting) }),
+  ...((setting.preset ?? setting.shownPreset) === undefined
+    ? {}
+    : { defaultDescription: presetText(setting) }),
 });
 
 /**

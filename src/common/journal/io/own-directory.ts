@@ -21,6 +21,8 @@ export const JOURNAL_CHECK_MS = 30_000;
 export interface KeptOptions {
   /** The fingerprint of the options with which the server last led, or became a standby. */
   readonly options?: string | undefined;
+  /** The names of the given options that `options` may not tell from their defaults. Earlier versions kept none. */
+  readonly given?: string | undefined;
   /** The options that `options` is the fingerprint of. Earlier versions kept only the fingerprint. */
   readonly settled?: SettledOptions | undefined;
   /** Set while CONFIG REWRITE replaces the config file. These options supersede `settled` if the file was replaced. */

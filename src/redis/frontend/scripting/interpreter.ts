@@ -15,7 +15,7 @@ import type { Meter } from '../../../common/memory/meter.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import type { ScriptErrors } from '../../../common/script-errors.ts';
+import { type ScriptErrors, scriptErrorsOf } from '../../../common/script-errors.ts';
 import type { ClusterSettings } from '../../../common/view.ts';
 import { below } from '../../../common/util/prng.ts';
 import { oom } from '../../resp/errors.ts';
@@ -258,7 +258,13 @@ export class Interpreter {
     try {
       const onEnd = (): never => onKeys([ANYWHERE]);
       const onWriter = this.areWritesLimited && settings?.partitions === 1 ? onEnd : undefined;
-      const options = { onKeys, onEnd, onWriter, errors: settings?.scriptErrors, timeMs: BEGIN_MS };
+      const options = {
+        onKeys,
+        onEnd,
+        onWriter,
+        errors: settings && scriptErrorsOf(settings),
+        timeMs: BEGIN_MS,
+      };
       const reply = apart(true, () => this.#run(args, writeSet, options));
       return { kind: 'done', reply };
     } catch (error) {

@@ -105,6 +105,16 @@ describe('a command', () => {
   });
 });
 
+describe('a script that fails at a slave', () => {
+  it('is undone if the settings have no rule, which is how earlier versions say `undo`', () => {
+    const leftWith = (scriptErrors?: 'keep') =>
+      new SlaveDispatcher({ scriptErrors })
+        .say("EVAL redis.call('incr',KEYS[1])error() 1 k", 'EXISTS k')
+        .at(-1);
+    expect([leftWith(), leftWith('keep')]).to.deep.equal([':0', ':1']);
+  });
+});
+
 describe('a function at a slave counts only the runs that take effect', () => {
   const LIBRARY = `#!lua name=l
     local n = 0
