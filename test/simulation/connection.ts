@@ -29,6 +29,9 @@ interface Owed {
 /** `protocol`: in which version of RESP the reply was asked for. */
 export type ReplyHandler = (reply: Reply, protocol: 2 | 3) => void;
 
+/** TCP sends a lost FIN again. */
+const RETRANSMISSION_MS = 500;
+
 const nothing = (): void => undefined;
 
 export class Connection implements DispatcherConnection {
@@ -233,7 +236,7 @@ export class Connection implements DispatcherConnection {
   }
 }
 
-/** The server closes the connection so much later, and the other end hears of it unless the network is cut. */
+/** The server closes the connection so much later, and the other end hears of it as soon as the network allows. */
 export function endAtServer(
   server: { readonly process: Process; hangUp(connection: Connection): void },
   connection: Connection,
@@ -242,5 +245,6 @@ export function endAtServer(
   server.process.world.in(inMs, () => {
     server.hangUp(connection);
     if (connection.reaches(true)) connection.ended();
+    else endAtServer(server, connection, RETRANSMISSION_MS);
   });
 }
