@@ -169,11 +169,20 @@ describe('piazza-client', () => {
     });
 
     it('warn of a variable that nobody knows, and of no other', async () => {
-      const world = stringWorld(mapCluster(), { env: { PIAZZA_CONECT: 'x', PIAZZA_PORT: '7', HOME: '/' } });
+      const world = stringWorld(mapCluster(), { env: { PIAZZA_URL: 'x', PIAZZA_PORT: '7', HOME: '/' } });
       const { err } = await told(world, 'put', 'k', 'v');
-      expect(err).to.deep.equal([
-        'piazza-client: unknown variable PIAZZA_CONECT is ignored; did you mean PIAZZA_CONNECT?',
-      ]);
+      expect(err).to.deep.equal(['piazza-client: unknown variable PIAZZA_URL is ignored']);
+    });
+
+    it('are refused if a variable is mistyped', async () => {
+      const { status, err } = await told(
+        stringWorld(mapCluster(), { env: { PIAZZA_CONECT: 'x' } }),
+        'put',
+        'k',
+        'v',
+      );
+      expect(status).to.equal(2);
+      expect(err.join()).to.include('unknown variable PIAZZA_CONECT; did you mean PIAZZA_CONNECT?');
     });
 
     it('are refused where the file holds something unknown', async () => {

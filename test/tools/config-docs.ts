@@ -27,7 +27,8 @@ created" cannot change. Redis' settings can also [change at run time](#changes-a
 largest sizes and counts, and the options that change them.
 
 - **Mistakes:** a program with an invalid value, or an unknown option or key, does not start. It lists all mistakes on
-  standard error and exits with status 2. An unknown \`PIAZZA_…\` variable is only a warning.
+  standard error and exits with status 2. A \`PIAZZA_…\` variable that is a letter or two off a known one is such a
+  mistake. Any other unknown one is a warning.
 - **Several addresses or names:** repeat the option, separate them by commas in a variable, or write a list in the file.
 - **Ports:** 0 lets the system choose. It also chooses if a default such as port + 10000 would be above 65535.
 - **Blanks and quotes** around a value do not matter, except in a password. An empty variable is a mistake: remove it to

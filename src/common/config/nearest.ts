@@ -18,6 +18,10 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   return best;
 }
 
+/** Whether `word` can hardly mean anything but `name`: one letter in four differs at most, and two in all. */
+export const isTypoOf = (word: string, name: string): boolean =>
+  distance(flat(word), flat(name)) <= Math.min(2, Math.floor(flat(name).length / 4));
+
 /** Normalizes a name, so that `peerPort`, `peer_port` and `--Peer-Port` all match `peer-port`. */
 const flat = (word: string): string =>
   word

@@ -6,15 +6,15 @@
  *     { "port": 3 } ──┘
  *
  * All values are checked against the same schema, and an error message ("complaint") quotes the setting as the user
- * wrote it. An unknown name is an error on the command line and in the file. In the environment it only causes a
- * warning, because other programs use the environment too.
+ * wrote it. An unknown name is an error on the command line and in the file. Other programs use the environment too,
+ * so there it is an error only if it is very close to a known name, and otherwise a warning.
  */
 import { invariant, unreachable } from '../invariant.ts';
 import { contradictionIn, fieldsIn } from '../util/json-fields.ts';
 import { type Address, parseAddress, PORT_MAX } from '../address.ts';
 import { messageOf } from '../util/thrown.ts';
 import { type Exists, isFromPlatform, meant } from './normalization.ts';
-import { nearest } from './nearest.ts';
+import { isTypoOf, nearest } from './nearest.ts';
 import { coordinationFindings, type Findings, slaveFindings } from './relations.ts';
 import {
   CONFIG_OPTION,
@@ -63,6 +63,7 @@ export function resolve<Name extends ProgramName>(program: Name, sources: Source
   const complaints = [
     ...unknownOptions(settings, Object.keys(sources.commandLine)),
     ...(file === undefined ? [] : unknownKeys(settings, file)),
+    ...mistypedVariables(sources.env),
   ];
   const given = new Map<string, Value>();
   for (const [name, setting] of Object.entries(settings)) {
@@ -214,18 +215,30 @@ export function configFileIn(
   return 'complaint' in found ? found : { name: found.value as string | undefined }; // A path is a text.
 }
 
-/** Warns of `PIAZZA_*` variables that none of our programs know. Most of them are typos. */
-export function unknownVariables(env: Sources['env']): readonly string[] {
+/** The `PIAZZA_*` variables that none of our programs know, each with the known ones of which it is a typo. */
+function unknownIn(env: Sources['env']): readonly { name: string; meanings: readonly string[] }[] {
   const known = [
     ...Object.values(programs).flatMap(({ settings }) => Object.values(settings).flatMap(variablesOf)),
     variableOf({ option: CONFIG_OPTION }),
     ...otherVariables,
   ];
+  const bare = (name: string): string => name.slice(VARIABLE_PREFIX.length);
   return Object.entries(env)
     .filter(([name]) => name.startsWith(VARIABLE_PREFIX) && !known.includes(name))
     .filter(([name, value = '']) => !isFromPlatform(name, value))
-    .map(([name]) => `unknown variable ${name} is ignored${didYouMean(name, known, '')}`);
+    .map(([name]) => ({ name, meanings: known.filter((one) => isTypoOf(bare(name), bare(one))) }));
 }
+
+const mistypedVariables = (env: Sources['env']): readonly string[] =>
+  unknownIn(env)
+    .filter(({ meanings }) => meanings.length > 0)
+    .map(({ name, meanings }) => `unknown variable ${name}${didYouMean(name, meanings, '')}`);
+
+/** Warns of the unknown `PIAZZA_*` variables that are no typos, and so may belong to another program. */
+export const unknownVariables = (env: Sources['env']): readonly string[] =>
+  unknownIn(env)
+    .filter(({ meanings }) => meanings.length === 0)
+    .map(({ name }) => `unknown variable ${name} is ignored`);
 
 function didYouMean(word: string, known: readonly string[], dashes: string): string {
   const near = nearest(word, known);

@@ -93,4 +93,10 @@ export const configFile: Setting = {
 };
 
 /** Variables that our own processes pass to each other. They must not be reported as typing errors. */
-export const otherVariables: readonly string[] = ['PIAZZA_PARENT_FD', 'PIAZZA_RESTARTS', 'PIAZZA_PROBE_FILE'];
+export const otherVariables: readonly string[] = [
+  'PIAZZA_PARENT_FD',
+  'PIAZZA_RESTARTS',
+  'PIAZZA_PROBE_FILE',
+  'PIAZZA_IS_DAEMON',
+  'PIAZZA_KEY_FILE',
+];

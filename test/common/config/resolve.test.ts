@@ -266,7 +266,7 @@ describe('a variable of the platform', () => {
     expect(complaints('coordination-server', { env: { PIAZZA_PORT: '10.96.0.12:7000' } })).to.have.lengthOf(
       1,
     );
-    expect(warnings({ env: { PIAZZA_NAME: 's1', PIAZZA_PORTS: '7' } })).to.have.lengthOf(2);
+    expect(warnings({ env: { PIAZZA_NAME: 's1', PIAZZA_OTHER_PORT: '7' } })).to.have.lengthOf(2);
   });
 });
 
@@ -280,15 +280,32 @@ describe('a setting that is twice in the file', () => {
 });
 
 describe('an unknown variable', () => {
-  it('is a warning, with what may have been meant', () => {
-    expect(warnings({ env: { PIAZZA_PROT: '1', HOME: '/' } })).to.deep.equal([
-      'unknown variable PIAZZA_PROT is ignored; did you mean PIAZZA_PORT?',
-    ]);
+  for (const [typed, meant] of [
+    ['PROT', 'PORT'],
+    ['PORTS', 'PORT'],
+    ['PASWORD', 'PASSWORD'],
+    ['PASSWD', 'PASSWORD'],
+    ['password', 'PASSWORD'],
+    ['PASSWORDFILE', 'PASSWORD_FILE'],
+  ])
+    it(`stops the start if it is a typo, as PIAZZA_${typed} is`, () => {
+      expect(complaints('coordination-server', { env: { [`PIAZZA_${typed}`]: '1' } })).to.deep.equal([
+        `unknown variable PIAZZA_${typed}; did you mean PIAZZA_${meant}?`,
+      ]);
+    });
+
+  it('is a warning if it may belong to another program', () => {
+    for (const name of ['PIAZZA_CI', 'PIAZZA_URL', 'PIAZZA_VERSION', 'PIAZZA_IMAGE', 'PIAZZA_TAG'])
+      expect(warnings({ env: { [name]: '1', HOME: '/' } })).to.deep.equal([
+        `unknown variable ${name} is ignored`,
+      ]);
   });
 
   it('is not one that another program of the house knows', () => {
     expect(
-      warnings({ env: { PIAZZA_DURABILITY: 'os', PIAZZA_PARENT_FD: '3', PIAZZA_CONFIG: 'x' } }),
+      warnings({
+        env: { PIAZZA_DURABILITY: 'os', PIAZZA_PARENT_FD: '3', PIAZZA_CONFIG: 'x', PIAZZA_KEY_FILE: 'k' },
+      }),
     ).to.deep.equal([]);
   });
 });
