@@ -156,6 +156,9 @@ describe('a user', () => {
       denialOfOurs(userOf(args), `piazza|${name}`, FIRST)?.reason ?? 'ok';
     expect(triedOurs('+@all -@dangerous', 'status')).to.equal('ok');
     expect(triedOurs('+@all -@dangerous', 'drain')).to.equal('command');
+    expect(triedOurs('+@all -@dangerous', 'events')).to.equal('command');
+    expect(triedOurs('+@all -@admin', 'events')).to.equal('command');
+    expect(triedOurs('+info +piazza|status +piazza|events', 'events')).to.equal('ok');
     expect(triedOurs('+piazza|drain', 'drain')).to.equal('ok');
     expect(triedOurs('+piazza', 'forget')).to.equal('ok');
     for (const reading of ['scan', 'snapshot']) {

@@ -61,7 +61,8 @@ const rows = {
   status: query('', 'The state of the cluster and its slaves, as JSON'),
   where: query('key', "The key's slot, partition, owner and replicas, as JSON"),
   ring: query('', 'The tokens on the ring and the owner of each partition, as JSON'),
-  events: query('[since]', 'The events after the given event number, as JSON'),
+  // The events include the audit log, so they have the categories of ACL LOG.
+  events: { ...order('[since]', 'The events after the given event number, as JSON'), isIdempotent: true },
   keyrange: query('', 'KEYRANGE as JSON'),
   keyrange_read: query('', 'KEYRANGE_READ as JSON'),
   scan: {
