@@ -8,6 +8,7 @@
  *   2. `handler.closed` is called once for each `handler.opened`, also when the server closes.
  */
 import { hostIn, isLocal } from '../../../../common/address.ts';
+import { decoded } from '../../../../common/text/decoded.ts';
 import { Deque } from '../../../../common/util/deque.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import type { Log } from '../../../../common/io/log.ts';
@@ -306,7 +307,7 @@ export class Clients {
 
   #cut(connection: RespConnection, why: string): void {
     const { id, remoteAddress, user, name } = connection;
-    const who = `${user?.name ?? 'not logged in'}${name === '' ? '' : `, ${name}`}`;
+    const who = `${decoded(user?.name ?? 'not logged in')}${name === '' ? '' : `, ${name}`}`;
     this.#cuts?.warn(`client ${id} at ${remoteAddress} (${who}) was cut off: ${why}`);
     connection.destroy();
   }
