@@ -83,6 +83,8 @@ backup:
   existingClaim: ''
   # A backup that takes longer is ended, since no other starts meanwhile.
   deadlineSeconds: 21600
+  # More arguments for `piazza-client backup`, such as [--without-users] where ACL is hidden.
+  extraArgs: []
 
 # Continuous backup, from which any second can be restored.
 archive:

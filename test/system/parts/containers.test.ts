@@ -49,6 +49,16 @@ describe('the Helm chart', () => {
       .and.match(/^ +piazza\.json: "\{/m);
   });
 
+  it('passes extra arguments on to the backup', async () => {
+    const text = await rendered(
+      'cache',
+      '--set=backup.enabled=true,backup.extraArgs={--without-users,--exact}',
+    );
+    expect(text).to.match(
+      /keep=\$1\s+shift\n[^]*backup new.rdb "\$@"[^]*- "14"\s+- "--without-users"\s+- "--exact"\s+env:/,
+    );
+  });
+
   it('gives the longest names of releases their own names, which Kubernetes allows for a CronJob', async () => {
     const texts = await Promise.all(['a', 'b'].map((end) => rendered('x'.repeat(52) + end, ...EVERYTHING)));
     const [one, other] = texts.map((text) => /kind: CronJob\s+metadata:\s+name: (\S+)/.exec(text)?.[1]);

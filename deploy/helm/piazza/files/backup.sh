@@ -1,6 +1,8 @@
 # Adds a backup to this folder, and keeps the newest $1. Older ones go earlier only to make room, and the newest never does.
+# The other arguments go to piazza-client backup.
 set -e
 keep=$1
+shift
 
 free() { echo $(($(stat -f -c '%a * %S' .))); }
 
@@ -24,7 +26,7 @@ for newest in 20*.rdb; do :; done
 if [ -f "$newest" ]; then
   while [ "$(free)" -lt "$(stat -c %s "$newest")" ] && remove_oldest; do :; done
 fi
-until said=$(piazza-client backup new.rdb 2>&1); do
+until said=$(piazza-client backup new.rdb "$@" 2>&1); do
   echo "$said"
   case $said in *ENOSPC* | *'no space left'*) remove_oldest || exit 1 ;; *) exit 1 ;; esac
 done

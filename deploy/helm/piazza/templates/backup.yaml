@@ -70,6 +70,9 @@ spec:
                   {{- .Files.Get "files/backup.sh" | replace "$(" "$$(" | trim | nindent 18 }}
                 - sh
                 - {{ int64 .Values.backup.keep | quote }}
+                {{- range .Values.backup.extraArgs }}
+                - {{ quote . }}
+                {{- end }}
               env:
                 - { name: PIAZZA_CONNECT, value: '{{ include "piazza.host" . }}:6379' }
                 - { name: PIAZZA_PASSWORD_FILE, value: /etc/piazza/auth/password }
