@@ -9,13 +9,10 @@ import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { MeshReplies, MeshRequest } from '../../mesh/machines.ts';
 import { noSuchClient } from './client-kill.ts';
 
-/** How long KILL, PAUSE and the like wait for other servers. Exceeds the time needed to declare a server dead. */
+/** How long LIST, KILL and the like wait for other servers. Exceeds the time needed to declare a server dead. */
 export const CHANGE_WAIT_MS = 5_000;
 
-/**
- * How long a listing waits for the other machines. Dashboards poll, and prefer a list that lacks one machine to an
- * error.
- */
+/** How long a query waits for the other machines if it can do without a silent one. */
 export const LIST_WAIT_MS = 2_000;
 
 export interface Spread extends Pick<MeshRequest, 'waitMs' | 'isConclusive'> {
@@ -44,14 +41,14 @@ const isOk = (reply: Reply): boolean => reply instanceof Simple;
 const idOf = (line: string): number => Number.parseInt(line.slice('id='.length), 10);
 
 /** Merges the machines' client lists in order of id, which is the order of connection. */
-function listOf(own: Reply, { replies }: MeshReplies): Reply {
-  const lists = [own, ...replies].filter((reply) => Buffer.isBuffer(reply));
+function listOf(replies: readonly Reply[]): Reply {
+  const lists = replies.filter((reply) => Buffer.isBuffer(reply));
   const lines = lists.flatMap((list) => list.toString('latin1').split('\n').slice(0, -1));
   const sorted = lines.map((line) => ({ line, id: idOf(line) })).sort((a, b) => a.id - b.id);
   return Buffer.from(sorted.map(({ line }) => `${line}\n`).join(''), 'latin1');
 }
 
-const list: Spread = { waitMs: LIST_WAIT_MS, merged: listOf };
+const list: Spread = { waitMs: CHANGE_WAIT_MS, merged: ifAllAnswered(listOf) };
 const everywhere: Spread = { waitMs: CHANGE_WAIT_MS, merged: ifAllAnswered(() => OK) };
 const counted: Spread = { waitMs: CHANGE_WAIT_MS, merged: ifAllAnswered(sumOf) };
 const byId: Spread = { ...counted, isConclusive: isOne };

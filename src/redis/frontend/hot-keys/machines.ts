@@ -5,7 +5,7 @@
 import { isNil, OK, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
-import { CHANGE_WAIT_MS, ifAllAnswered, LIST_WAIT_MS, type Spread } from '../client/client-questions.ts';
+import { CHANGE_WAIT_MS, ifAllAnswered, type Spread } from '../client/client-questions.ts';
 import type { HotKeys } from './hot-keys.ts';
 import { type HotKeysResult, replyOfResult, resultIn, sumOfResults } from './result.ts';
 import type { WeightedKey } from './sketch.ts';
@@ -24,8 +24,8 @@ export function hotKeysSpreadOf([, arg = EMPTY]: readonly Buffer[], hotKeys: Hot
   if (isKeyword(arg, 'help')) return undefined;
   if (!isKeyword(arg, 'get')) return change;
   return {
-    waitMs: LIST_WAIT_MS,
-    merged: (own, { replies }) => replyOfAll(hotKeys.resultBehind(own), replies),
+    waitMs: CHANGE_WAIT_MS,
+    merged: ifAllAnswered(([own, ...replies]) => replyOfAll(hotKeys.resultBehind(own), replies)),
   };
 }
 

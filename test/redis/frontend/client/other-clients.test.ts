@@ -126,6 +126,10 @@ describe('the clients of three machines', () => {
     expect(askWithoutThird('HOTKEYS START METRICS 1 NET')).to.match(SILENT);
   });
 
+  it('are not added up in part by HOTKEYS if a machine is silent', () => {
+    expect(askWithoutThird('HOTKEYS GET')).to.match(SILENT);
+  });
+
   it('are listed also if that takes several items', () => {
     const name = 'n'.repeat(3 << 20);
     ask(at(b, 30), `CLIENT SETNAME ${name}`);
@@ -227,10 +231,10 @@ describe('the clients of three machines', () => {
       expect(askWithoutThird('CLIENT KILL TYPE pubsub')).to.match(SILENT);
     });
 
-    it('the list has the others, and a client of these is killed at once', () => {
+    it('no list is given, but a client of the others is killed at once', () => {
       at(b, 30);
       at(c, 10);
-      expect(idsIn(askWithoutThird('CLIENT LIST'))).to.deep.equal([20, 30]);
+      expect(askWithoutThird('CLIENT LIST')).to.match(SILENT);
       expect(ask(admin, 'CLIENT KILL ID 30', c)).to.equal(':1');
     });
 
