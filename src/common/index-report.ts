@@ -18,6 +18,8 @@ export interface IndexReport {
   readonly state: IndexState;
   /** Set if the state is `failed` because the slave has crashed while indexing one of the documents (B6). */
   readonly isQuarantined?: boolean | undefined;
+  /** Set while searches fail because the index cannot take a document (V3). */
+  readonly hasOmissions?: boolean | undefined;
   /** How often a document could not be indexed. */
   readonly failures: number;
   /** The last indexing error, without the document's key. */

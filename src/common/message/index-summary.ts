@@ -38,6 +38,7 @@ export const indexSummary = record<IndexSummary>({
       progress: number(0, 1),
       state: oneOf(...INDEX_STATES),
       isQuarantined: optional(flag),
+      hasOmissions: optional(flag),
       failures: amount,
       lastFailure: optional(text(TEXT_LENGTH_MAX)),
     }),
@@ -57,6 +58,7 @@ export function indexSummaryOf(reports: readonly IndexReport[]): IndexSummary {
 
 const byUrgency = (a: IndexReport, b: IndexReport): number =>
   INDEX_STATES.indexOf(a.state) - INDEX_STATES.indexOf(b.state) ||
+  Number(b.hasOmissions === true) - Number(a.hasOmissions === true) ||
   Math.sign(b.failures) - Math.sign(a.failures) ||
   Math.floor(b.bytes / SIZE_STEP_BYTES) - Math.floor(a.bytes / SIZE_STEP_BYTES) ||
   (a.name < b.name ? -1 : 1);

@@ -33,6 +33,9 @@ function documentsOf({ segment, unloaded }: SearchIndex, share: RingShare | unde
   return (owned ?? segment.live).count;
 }
 
+const omissionsOf = ({ segment, unloaded }: SearchIndex): Pick<IndexReport, 'hasOmissions'> =>
+  unloaded === undefined && segment.omissions.byKeyId.size > 0 ? { hasOmissions: true } : {};
+
 function reportOf(index: SearchIndex, indexManager: IndexManager, share: RingShare | undefined): IndexReport {
   const { schema, bytes, unloaded } = index;
   const { failures } = index.failures.in(share?.owned);
@@ -46,6 +49,7 @@ function reportOf(index: SearchIndex, indexManager: IndexManager, share: RingSha
     progress: progress ?? Number(unloaded === undefined),
     state: unloaded === undefined ? loaded : refused,
     ...(index.quarantinedKey !== undefined && { isQuarantined: true }),
+    ...omissionsOf(index),
     ...(failures === undefined
       ? { failures: 0 }
       : { failures: failures.count, lastFailure: failures.lastMessage }),

@@ -6,7 +6,16 @@ import { type NamedReport, namedReportsOf, type Observations } from './observati
 
 export function indexFindings({ status }: Observations): readonly Finding[] {
   const reports = namedReportsOf(status);
-  return [...betterMasterAmong(reports), ...reports.flatMap(findingsAt)];
+  return [...betterMasterAmong(reports), ...omissionsAmong(reports), ...reports.flatMap(findingsAt)];
+}
+
+function omissionsAmong(reports: readonly NamedReport[]): readonly Finding[] {
+  const indexes = reports.flatMap(({ slave }) => slave?.indexes?.listed ?? []);
+  const names = new Set(indexes.filter(({ hasOmissions }) => hasOmissions === true).map(({ name }) => name));
+  if (names.size === 0) return [];
+  const text = `index ${listed([...names])} cannot take a document, so its searches fail`;
+  const advice = 'change or delete the document: the error of FT.SEARCH names its key and the cause';
+  return [{ level: 'warning', check: 'indexes', text, advice }];
 }
 
 function betterMasterAmong(reports: readonly NamedReport[]): readonly Finding[] {
@@ -35,7 +44,11 @@ function findingsAt({ slave, name, machine }: NamedReport): readonly Finding[] {
   const unloaded = namesOf(({ state }) => state === 'over-limit');
   const building = listed(indexes.filter(({ state }) => state === 'building').map(progressText));
   // Only the master's failures are reported, since all members fail at the same documents.
-  const incomplete = listed(indexes.filter(({ failures }) => isMaster && failures > 0).map(failuresText));
+  const incomplete = listed(
+    indexes
+      .filter(({ failures, hasOmissions }) => isMaster && failures > 0 && hasOmissions !== true)
+      .map(failuresText),
+  );
   const effect = isMaster ? 'fail' : 'would fail after a failover';
   const findings: Finding[] = [];
   if (quarantined !== '') {

@@ -39,6 +39,13 @@ describe('a search index', () => {
     );
   });
 
+  it('is one warning, with the cure, while a document makes its searches fail', () => {
+    const blocked = having({ failures: 1, hasOmissions: true });
+    expect(said({ a: blocked, b: blocked })).to.match(
+      /^warning indexes: index jobs .* searches fail.*change or delete[^\n]*$/,
+    );
+  });
+
   it('has its failures noted once for all members', () => {
     const failing = having({ failures: 3, lastFailure: 'Invalid geo string' });
     expect(said({ a: failing, b: failing })).to.match(

@@ -57,7 +57,8 @@ export class DocumentReader {
     const document = withReadLimit(unlimited);
     let current: Field | undefined;
     try {
-      const values = this.#languageAndScoreOf(document);
+      const language = this.#languageNameIn(document);
+      const values = this.#languageAndScoreOf(document, language);
       for (const { field, reader } of this.#readers) {
         current = field;
         const reading = readField(document, field, reader);
@@ -65,7 +66,7 @@ export class DocumentReader {
         if (reading !== undefined) values.fields.push(reading);
         values.bytes += reading === undefined ? 0 : bytesOf(reading);
         if (values.bytes > DOCUMENT_MIB_MAX << 20) throw TOO_LARGE;
-        if (reading?.kind === 'TEXT') checkDividable(values.language);
+        if (reading?.kind === 'TEXT') checkLanguage(field, language, values);
         if (field.flags.has('INDEXMISSING') && !reader.isIn(unlimited)) values.missing.push(field);
       }
       return values;
@@ -75,24 +76,29 @@ export class DocumentReader {
     }
   }
 
+  /** Empty if the document names no language. */
+  #languageNameIn(document: SearchDocument): string {
+    return firstOf(this.#languageReader?.strings(document))?.toString('latin1', 0, LANGUAGE_BYTES_MAX) ?? '';
+  }
+
   /** An unknown language or a non-numeric score falls back to the index's default. */
-  #languageAndScoreOf(document: SearchDocument): IndexedValues {
-    const name = firstOf(this.#languageReader?.strings(document))?.toString('latin1', 0, LANGUAGE_BYTES_MAX);
+  #languageAndScoreOf(document: SearchDocument, name: string): IndexedValues {
     return {
       fields: [],
       missing: [],
-      language: (name === undefined ? undefined : languageNamed(name)) ?? this.#schema.language,
+      language: languageNamed(name) ?? this.#schema.language,
       score: firstOf(this.#scoreReader?.numbers(document)) ?? this.#schema.score,
       bytes: 0,
-      warning: name !== undefined && isUnsupportedLanguage(name) ? unsupportedLanguage(name) : undefined,
     };
   }
 }
 
-const unsupportedLanguage = (name: string): IndexingFailure => ({
-  field: undefined,
-  message: `LANGUAGE ${name} is not supported, so the document is indexed in the default language`,
-});
+/** @throws CommandError if this text field cannot be indexed as in RediSearch. `named` is the document's language. */
+function checkLanguage({ flags }: Field, named: string, { language }: IndexedValues): void {
+  if (isUnsupportedLanguage(named) && !flags.has('NOSTEM'))
+    throw searchLimit(`LANGUAGE ${named} is not supported without NOSTEM`);
+  checkDividable(language);
+}
 
 const firstOf = <Value>(reading: ParsedField<Value>): Value | undefined =>
   typeof reading === 'object' ? reading.first : undefined;

@@ -1,6 +1,7 @@
 /** No search answers without a document that is too large for its index. */
 import { expect } from 'chai';
 
+import { indexReportsOf } from '../../../../src/slave/search/reports.ts';
 import { SearchingSlave } from '../../../slave/search/searching-slave.ts';
 
 const FIELDS = Array.from({ length: 100 }, (_, n) => `t AS t${n} TEXT`).join(' ');
@@ -18,6 +19,13 @@ function slaveWith(...lines: readonly string[]): SearchingSlave {
 describe('a document that is too large for its index', () => {
   for (const line of [COUNT, 'FT.AGGREGATE i *', 'FT.TAGVALS i g', 'FT.DROPINDEX i DD'])
     it(`fails ${line}`, () => expect(slaveWith(LARGE).say(line)).to.deep.equal([REFUSAL]));
+
+  it('is in the status until it is deleted', () => {
+    const slave = slaveWith(LARGE, COUNT);
+    expect(indexReportsOf(slave.state)[0].hasOmissions).to.equal(true);
+    slave.say('DEL d:large', COUNT);
+    expect(indexReportsOf(slave.state)[0].hasOmissions).to.equal(undefined);
+  });
 
   it('fails the searches of an index that is created later', () => {
     const slave = slaveWith(LARGE, `FT.CREATE later SCHEMA ${FIELDS}`);
