@@ -162,6 +162,37 @@ describe('JSON commands', () => {
       JSON.GET k $[0] → [0]`);
   });
 
+  for (const [pattern, matching, other] of [
+    [String.raw`^\w+$`, 'größe', 'grö e'],
+    [String.raw`(?i)^[\w-.]{2,9}$`, 'Ä-.e\u0301', 'ä€'],
+    [String.raw`^\W$`, '€', 'ß'],
+    [String.raw`^[\W_]+$`, '€_ 😀', '€ß'],
+    [String.raw`^[^\W\d]+$`, 'ßж', 'ß٣'],
+    [String.raw`^\d\D$`, '٣ä', '٣٣'],
+    [String.raw`^\s\s\S$`, '\u00a0\vä', '\u00a0 \u2003'],
+    [String.raw`^[][:digit:]\w]\\w$`, 'ä\\w', 'ä\\ä'],
+    [String.raw`\bcost\b`, '€ cost', '€ costs'],
+  ])
+    it(`know Unicode in the pattern ${pattern}`, () => {
+      const model = new Model();
+      const run = (...args: readonly string[]) => ask(model, ...args.map((arg) => Buffer.from(arg)));
+      run(
+        'JSON.SET',
+        'k',
+        '$',
+        JSON.stringify({ pattern, all: [matching, other].map((s, n) => ({ s, n })) }),
+      );
+      expect(textOf(run('JSON.GET', 'k', '$.all[?(@.s=~$.pattern)].n'))).to.equal('"[0]"');
+    });
+
+  it('refuse to look for word boundaries among letters that are not ASCII', () => {
+    const model = new Model();
+    ask(model, 'JSON.SET', 'k', '$', String.raw`["gr\u00f6\u00dfe"]`);
+    expect(textOf(ask(model, 'JSON.DEL', 'k', String.raw`$[?(@=~"gr\\b")]`))).to.match(
+      /^LIMIT the word boundaries/,
+    );
+  });
+
   it('refuse a pattern that would take long to compile', () => {
     const model = new Model();
     const filtered = (pattern: string): string =>

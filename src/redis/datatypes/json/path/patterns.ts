@@ -8,6 +8,7 @@ import { type Node, textOf } from '../document/node.ts';
 import { limit } from '../errors.ts';
 import { unquoted } from '../text/strings.ts';
 import { compilePattern, type Pattern } from './re2.ts';
+import { mistakesBoundaries, needsUnicode, withUnicodeClasses } from './unicode-classes.ts';
 
 export const PATTERN_BYTES_MAX = 4_096;
 
@@ -23,6 +24,9 @@ export const STEPS_MAX = 1 << 23;
 const TOO_LONG = limit('the pattern of =~ has at most 4 KiB');
 const TOO_COMPLEX = limit('the pattern of =~ has too many repetitions or wide ranges');
 const TOO_COSTLY = limit('the string is too long for this pattern of =~');
+const NO_BOUNDARIES = limit(
+  'the word boundaries of =~ work only in strings whose letters and digits are ASCII',
+);
 
 /** Compiling is charged like reading this many bytes, which is enough to make the meter check the clock. */
 const COMPILING_BYTES = 1 << 20;
@@ -40,11 +44,14 @@ const UNICODE_CLASS_COST = 1_000;
  */
 const SINGLE_ITEM = /[\w\].](?<!\\E)$/;
 
+/** Counted repetitions. The braces of a code point, as in `\x{2000}`, are none. */
+const REPETITIONS = /(?<!(?<!\\)\\x)\{(\d+),?(\d*)\}/g;
+
 /** An upper estimate of the cost of compiling. `{n}` copies a single item, or else at worst the whole pattern. */
 function compilingCostOf(source: string): number {
   let items = source.length;
   let copies = 1;
-  for (const { 1: least, 2: most, index } of source.matchAll(/\{(\d+),?(\d*)\}/g)) {
+  for (const { 1: least, 2: most, index } of source.matchAll(REPETITIONS)) {
     const count = Math.max(1, Number(least), Number(most));
     if (SINGLE_ITEM.test(source.slice(Math.max(0, index - 2), index))) items += count;
     else copies *= count;
@@ -69,23 +76,28 @@ export class Patterns {
    * @throws CommandError if compiling or matching would take too long.
    */
   matches(string: Node, source: Node): boolean {
-    const pattern = this.#patternOf(source);
+    if (source.end - source.at > PATTERN_BYTES_MAX) throw TOO_LONG;
+    const written = unquoted(textOf(source)).toString();
+    const pattern = this.#patternOf(written);
     if (pattern === undefined) return false;
     const steps = (string.end - string.at) * pattern.programSize();
     if (steps > STEPS_MAX) throw TOO_COSTLY;
     this.#meter.spend(stepsFor(steps));
-    return pattern.test(unquoted(textOf(string)).toString());
+    const text = unquoted(textOf(string)).toString();
+    if (!needsUnicode(text)) return pattern.test(text);
+    if (mistakesBoundaries(written, text)) throw NO_BOUNDARIES;
+    return this.#patternOf(written, true)?.test(text) === true;
   }
 
-  #patternOf(node: Node): Pattern | undefined {
-    if (node.end - node.at > PATTERN_BYTES_MAX) throw TOO_LONG;
-    const source = unquoted(textOf(node)).toString();
-    if (!this.#compiled.has(source)) {
+  #patternOf(written: string, isUnicode = false): Pattern | undefined {
+    const name = `${Number(isUnicode)}${written}`;
+    if (!this.#compiled.has(name)) {
+      const source = isUnicode ? withUnicodeClasses(written) : written;
       if (compilingCostOf(source) > COMPILING_COST_MAX) throw TOO_COMPLEX;
       this.#meter.spend(stepsFor(COMPILING_BYTES));
       if (this.#compiled.size === KEPT_MAX) this.#compiled.clear();
-      this.#compiled.set(source, compilePattern(source));
+      this.#compiled.set(name, compilePattern(source));
     }
-    return this.#compiled.get(source);
+    return this.#compiled.get(name);
   }
 }
