@@ -17,6 +17,7 @@ import {
   isLoop,
   type Loop,
   type AssignmentTarget,
+  isReadLate,
   type Statement,
   type Variable,
 } from '../syntax/tree.ts';
@@ -148,7 +149,7 @@ export class Compiler {
     const [place] = places;
     const [value] = values;
     if (place !== undefined && value !== undefined && places.length === 1 && values.length === 1) {
-      const prepare = this.#target(place, line);
+      const prepare = this.#target(place, line, true);
       const code = this.expressions.expression(value);
       return (frame) => {
         const put = prepare(frame);
@@ -173,7 +174,7 @@ export class Compiler {
   }
 
   /** Compiles an assignment target. The code evaluates the target, and returns a function that stores a value there. */
-  #target(node: AssignmentTarget, line: number): (frame: Frame) => Put {
+  #target(node: AssignmentTarget, line: number, isOnly = false): (frame: Frame) => Put {
     const site = this.expressions.site(line);
     if (node.kind !== 'index') {
       const put = this.#setting(node, site);
@@ -182,12 +183,18 @@ export class Compiler {
     const object = this.expressions.expression(node.object);
     const key = this.expressions.expression(node.key);
     const what = whatOf(node.object);
+    const isObjectLate = isOnly && isReadLate(node.object);
+    const isKeyLate = isOnly && isReadLate(node.key);
     return (frame) => {
       const table = object(frame);
       const name = key(frame);
       return ({ run }, value) => {
         run.site = site;
-        setIndex(run, { object: table, key: name, what }, value);
+        setIndex(
+          run,
+          { object: isObjectLate ? object(frame) : table, key: isKeyLate ? key(frame) : name, what },
+          value,
+        );
       };
     };
   }

@@ -21,6 +21,8 @@ import {
   type FunctionNode,
   isCall,
   isLoop,
+  isReadLate,
+  readsLeftLate,
   type Loop,
   type MethodCall,
   type Statement,
@@ -90,7 +92,7 @@ class Flattener {
 
   #assignment(node: Assignment): Assignment {
     const parts = node.places.flatMap((place) => (place.kind === 'index' ? [place.object, place.key] : []));
-    const next = this.#taker([...parts, ...node.values]);
+    const next = this.#taker([...parts, ...node.values], node.places.length + node.values.length === 2);
     const places = node.places.map((place) =>
       place.kind === 'index' ? { ...place, object: next(), key: next() } : place,
     );
@@ -179,18 +181,23 @@ class Flattener {
     const isChoice = node.kind === 'binary' && (node.operator === 'and' || node.operator === 'or');
     if (isChoice && this.#hasCall(node.right)) return this.#choice(node);
     if (isChoice) return { ...node, left: this.#value(node.left) };
-    return withParts(node, this.#taker(partsOf(node)));
+    return withParts(
+      node,
+      this.#taker(partsOf(node), node.kind === 'index' || (node.kind === 'binary' && readsLeftLate(node))),
+    );
   }
 
   /** Like `#value`, for several expressions. Expressions before a call are saved, to preserve evaluation order. */
-  #values(nodes: readonly Expression[]): readonly Expression[] {
+  #values(nodes: readonly Expression[], areOperands = false): readonly Expression[] {
     const last = nodes.findLastIndex((node) => this.#hasCall(node));
-    return nodes.map((node, at) => (at < last ? this.#saved(this.#value(node)) : this.#value(node)));
+    return nodes.map((node, at) =>
+      at < last && !(areOperands && isReadLate(node)) ? this.#saved(this.#value(node)) : this.#value(node),
+    );
   }
 
   /** Like `#values`, but returns a function that gives the results one by one. */
-  #taker(nodes: readonly Expression[]): () => Expression {
-    const values = this.#values(nodes).values();
+  #taker(nodes: readonly Expression[], areOperands = false): () => Expression {
+    const values = this.#values(nodes, areOperands).values();
     return () => values.next().value ?? NIL;
   }
 

@@ -23,6 +23,24 @@ export interface Operands {
   readonly site: Site;
 }
 
+type Pair = Pick<Operands, 'left' | 'right'>;
+
+/** Operands for code that asks for the left one and at once for the right one, but evaluated in the other order. */
+export function rightFirst({ left, right }: Pair): Pair {
+  let held: Value;
+  return {
+    left: (frame) => {
+      held = right(frame);
+      return left(frame);
+    },
+    right: () => {
+      const value = held;
+      held = undefined;
+      return value;
+    },
+  };
+}
+
 export function binaryCode(operator: Operator, operands: Operands): Code {
   const { left, right } = operands;
   switch (operator) {

@@ -154,5 +154,16 @@ export const isCall = (node: Expression): node is Call | MethodCall =>
 export const isMany = (node: Expression): boolean =>
   isCall(node) || node.kind === 'varargs' || (node.kind === 'saved' && isCall(node.of));
 
+/**
+ * Whether this operand must be read after the operands that follow it. Lua copies no local variable that is an operand
+ * of arithmetic, a comparison or an index, so `n + f()` has the value that `f` leaves in `n`.
+ */
+export const isReadLate = (node: Expression): boolean =>
+  node.kind === 'single' ? isReadLate(node.inner) : node.kind === 'local' && node.variable.isShared;
+
+/** Whether the left operand is read after the right one has been evaluated. */
+export const readsLeftLate = ({ operator, left }: Binary): boolean =>
+  isReadLate(left) && operator !== 'and' && operator !== 'or' && operator !== '..';
+
 export const isPlace = (node: Expression): node is AssignmentTarget =>
   ['local', 'outer', 'global', 'index'].includes(node.kind);

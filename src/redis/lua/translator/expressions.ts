@@ -18,6 +18,8 @@ import {
   isCall,
   isMany,
   isPlace,
+  isReadLate,
+  readsLeftLate,
   type MethodCall,
   type Operator,
   type TableNode,
@@ -187,7 +189,7 @@ export class ExpressionTranslator {
       case 'index': {
         const { object, key, line } = node;
         const getter = key.kind === 'constant' && !isLongKey(key.value) ? 'field' : 'element';
-        return called(getter, this.one(object), this.one(key), this.described(line, object));
+        return called(getter, this.#pair(object, key, isReadLate(object)), this.described(line, object));
       }
       default:
         return unreachable(node);
@@ -208,11 +210,19 @@ export class ExpressionTranslator {
     return called(operator === '#' ? 'length' : 'negate', this.one(operand), this.described(line, operand));
   }
 
-  #binary({ operator, left, right, line }: Binary): string {
+  /** Two arguments, of which the first may have to be read after the second. */
+  #pair(left: Expression, right: Expression, isLeftLate: boolean): string {
+    const first = this.one(left);
+    const second = this.one(right);
+    return isLeftLate ? `(t=${second},${first}),t` : `${first},${second}`;
+  }
+
+  #binary(node: Binary): string {
+    const { operator, left, right, line } = node;
     if (operator === 'and') return `(${this.test(left)}?${this.one(right)}:t)`;
     if (operator === 'or') return `(${this.test(left)}?t:${this.one(right)})`;
     const of: Operation = { site: this.#context.sites.at(line), whats: [whatOf(left), whatOf(right)] };
-    return called(OPERATORS[operator], this.one(left), this.one(right), this.constant(of));
+    return called(OPERATORS[operator], this.#pair(left, right, readsLeftLate(node)), this.constant(of));
   }
 
   #table(node: TableNode): string {

@@ -13,6 +13,7 @@ import {
   isLoop,
   type Iterating,
   type Loop,
+  isReadLate,
   type Statement,
   type Variable,
 } from '../syntax/tree.ts';
@@ -124,8 +125,13 @@ export class StatementTranslator {
     );
     const [place] = places;
     const [value] = values;
-    if (place !== undefined && value !== undefined && places.length + values.length === 2)
-      return this.#stored(place, [...operands, this.#expressions.one(value)].join(), line);
+    if (place !== undefined && value !== undefined && places.length + values.length === 2) {
+      const all = [...operands, this.#expressions.one(value)].join();
+      const areLate = place.kind === 'index' ? [place.object, place.key].map(isReadLate) : [];
+      if (!areLate.includes(true)) return this.#stored(place, all, line);
+      const final = operands.map((operand, at) => (areLate[at] === true ? operand : `t[${at}]`));
+      return `t=[${all}];${this.#stored(place, `${final.join()},t[2]`, line)}`;
+    }
     // As in Lua, first the targets' tables and keys are evaluated, then all values, and then these are assigned from
     // right to left.
     const evaluated = [...operands, this.#expressions.list(values)];
