@@ -27,6 +27,7 @@ import { ResultBudget } from '../../keyspace/result-budget.ts';
 import { dumpOf } from '../generic/dumps.ts';
 import type { DumpedKeys } from '../../keyspace/dumped-keys.ts';
 import { firstMigratedIn } from './options.ts';
+import { checkVectorSet } from './vector-sets.ts';
 
 type Args = readonly Buffer[];
 
@@ -112,6 +113,7 @@ function fingerprintOf({ digest, hasFieldTimes }: Dump, version = 0): Buffer {
 function dumpAll(step: Step): Reply {
   const { names, writeSet, dumpedKeys } = step;
   const budget = new ResultBudget(names.length);
+  for (const name of names) checkVectorSet(name, writeSet);
   dumpedKeys?.trim();
   return names.map((name) => {
     const dump = dumpAt(name, step);

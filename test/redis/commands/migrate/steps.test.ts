@@ -22,6 +22,17 @@ function migrated(
   return [ask(deleteStepOf('redis', KEYS, [Buffer.from(fingerprint, 'latin1')])), ask(['EXISTS', 'k'])];
 }
 
+describe('the first step of a MIGRATE', () => {
+  it('refuses a vector set of which Redis would not find all members', () => {
+    const owner = new SlaveDispatcher();
+    const dumped = (): string => [...owner.client.sayArgs(dumpStepOf('redis', KEYS)), ...owner.say()].join();
+    owner.say(...['a', 'b', 'c'].map((name) => `VADD k VALUES 2 1 1 ${name}`));
+    expect(dumped()).to.match(/^\*1 \*3 :0 /);
+    owner.say(...Array.from({ length: 8_190 }, (_, n) => `VADD k VALUES 2 1 ${n} m${n}`));
+    expect(dumped()).to.match(/^-LIMIT MIGRATE takes vector sets of at most 8192 members/);
+  });
+});
+
 describe('the last step of a MIGRATE', () => {
   it('deletes a key that is as it was sent', () => {
     expect(migrated((payload) => ['RESTORE', 'other', '0', payload])).to.deep.equal(['*1 :0', ':0']);

@@ -44,7 +44,7 @@ import { FLAG, VECTOR_SET_ID } from './rdb-reader.ts';
  * How many members get a place in the graph. A node takes about 400 bytes, which bounds a set that is written in parts.
  * It also takes up to 0.5 ms, which bounds DUMP, since the server does nothing else meanwhile.
  */
-const PLACED_MAX = { inParts: 1 << 20, atOnce: 1 << 13 };
+export const PLACED_MAX = { inParts: 1 << 20, atOnce: 1 << 13 };
 
 class VectorSetWriter implements PartsWriter {
   readonly #placedMax: number;
