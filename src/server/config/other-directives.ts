@@ -109,8 +109,8 @@ export const passedOver: ReadonlySet<string> = new Set(
   repl-ping-replica-period repl-ping-slave-period repl-rdb-channel repl-timeout replica-announce-ip
   replica-announce-port replica-announced replica-full-sync-buffer-limit replica-ignore-disk-write-errors
   replica-ignore-maxmemory replica-lazy-flush replica-priority replica-read-only replica-serve-stale-data
-  req-res-logfile sanitize-dump-payload server-cpulist server_cpulist set-proc-title shutdown-on-sigint
-  shutdown-on-sigterm shutdown-timeout slave-announce-ip slave-announce-port slave-ignore-maxmemory slave-lazy-flush
+  req-res-logfile sanitize-dump-payload server-cpulist server_cpulist set-proc-title
+  shutdown-timeout slave-announce-ip slave-announce-port slave-ignore-maxmemory slave-lazy-flush
   slave-priority slave-read-only slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc
   slowlog-entry-max-string-len socket-mark-id stop-writes-on-bgsave-error syslog-enabled syslog-facility syslog-ident
   tcp-backlog tls-auto-reload-interval tls-client-cert-file tls-client-key-file tls-client-key-file-pass

@@ -39,6 +39,15 @@ const protocols: Reader = (bytes) => {
   return isValid ? { value: names } : { why: 'must name TLSv1.2 or TLSv1.3, or both' };
 };
 
+/** The arguments of SHUTDOWN that a signal stands for. */
+const shutdownFlags: Reader = (bytes) => {
+  const value = bytes.toString().trim().toLowerCase();
+  const isValid =
+    /^((default|save|nosave|now|force)( +|$))+$/.test(value) &&
+    !(/\bsave/.test(value) && value.includes('nosave'));
+  return isValid ? { value } : { why: 'must be default, or any of now, force, and save or nosave' };
+};
+
 /** Each setting's reader and default. An empty default means no value, or that Piazza's own default applies. */
 const table = {
   unixsocket: [text, ''],
@@ -81,6 +90,8 @@ const table = {
   daemonize: [yesOrNo, 'no'],
   supervised: [oneOf('no', 'auto', 'systemd', 'upstart'), 'no'],
   save: [savePoints, DEFAULT_POINTS],
+  'shutdown-on-sigint': [shutdownFlags, 'default'],
+  'shutdown-on-sigterm': [shutdownFlags, 'default'],
   dbfilename: [fileNameOrNone, 'dump.rdb'],
   appendonly: [yesOrNo, ''],
   'aof-load-truncated': [yesOrNo, 'yes'],

@@ -121,7 +121,7 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
       slave.announceStop();
       stopping.abort();
       service.stopping();
-      saves.saver.stop();
+      saves.stop(why);
       const failure = await stopMachine({ ...started, boundMs: stopMsOf(config), untimed }, why);
       await noteStop(home, log);
       if (failure !== undefined) ending.fail(failure);

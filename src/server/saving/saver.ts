@@ -100,6 +100,8 @@ export class Saver implements Saving {
   #isStopping = false;
   /** Set by SHUTDOWN NOSAVE. As in Redis, it does not affect the append-only files. */
   #isNosave = false;
+  /** Set by a signal that stands for SHUTDOWN SAVE, which needs neither save points nor changes. */
+  #isSaveOwed = false;
   #isRewriteDue = false;
   /** Whether SHUTDOWN SAVE has written the final dump already. */
   #hasLast = false;
@@ -208,7 +210,9 @@ export class Saver implements Saving {
    * of several machines counts a change only some time after it was acknowledged, so it always assumes one.
    */
   get needsLast(): boolean {
-    if (this.#written === undefined || this.#points.length === 0 || this.#deps.isFilling()) return false;
+    if (this.#written === undefined || this.#deps.isFilling()) return false;
+    if (this.#isSaveOwed) return true;
+    if (this.#points.length === 0) return false;
     return this.#deps.changes() > this.#written.changes || (this.#deps.machines > 1 && !this.#hasLast);
   }
 
@@ -216,8 +220,13 @@ export class Saver implements Saving {
     return this.#targetsOf(new Set(['stop']));
   }
 
-  /** Ends the schedule, and cancels any running or queued dump that no client is waiting for. Called at shutdown. */
-  stop(): void {
+  /**
+   * Ends the schedule, and cancels any running or queued dump that no client is waiting for. Called at shutdown.
+   * `lastDump` is the argument of SHUTDOWN that the signal stands for.
+   */
+  stop(lastDump?: LastDump): void {
+    this.#isNosave ||= lastDump === 'nosave';
+    this.#isSaveOwed = lastDump === 'save' && this.settings.hasName;
     this.#isStopping = true;
     if (this.#next?.waiting.length === 0) this.#next = undefined;
     if (this.#running?.waiting.length === 0) this.#cancel();
@@ -317,7 +326,7 @@ export class Saver implements Saving {
   }
 
   #targetsOf(reasons: ReadonlySet<Reason>): Targets {
-    const isAsked = reasons.has('save') || reasons.has('bgsave');
+    const isAsked = reasons.has('save') || reasons.has('bgsave') || this.#isSaveOwed;
     const isScheduled = this.#wantsDumps && (reasons.has('schedule') || reasons.has('stop'));
     return {
       dump: this.settings.hasName && (isAsked || isScheduled),

@@ -40,6 +40,7 @@ export const placesAbove = (port: number): readonly ServerLocation[] =>
 export interface Server {
   /** Undefined if the system could not start the process. */
   readonly pid: number | undefined;
+  /** Resolves with the exit status, or the signal that has ended the process. */
   readonly closed: Promise<unknown>;
   /** Resolves with the port for clients. */
   readonly ready: Promise<number>;
@@ -110,9 +111,17 @@ export class Servers {
   }
 }
 
-/** Starts a `piazza-server` that ends with this process. `onCrash` is called if the server fails after it was ready. */
-export function spawnServer(args: readonly string[], onCrash: (error: Error) => void): Server {
+/**
+ * Starts a `piazza-server` that ends with this process. `onCrash` is called if the server fails after it was ready.
+ * A `detached` server gets no signals from the terminal.
+ */
+export function spawnServer(
+  args: readonly string[],
+  onCrash: (error: Error) => void,
+  { detached = false } = {},
+): Server {
   const child = spawn(process.execPath, [PROGRAM, ...args], {
+    detached,
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     env: { ...process.env, [PARENT_FD_VARIABLE]: '3' },
   });
@@ -127,7 +136,7 @@ function watched(child: ChildProcess, onCrash: (error: Error) => void): Server {
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     log = (log + text).slice(-LOG_CHARACTERS_MAX);
   });
-  const closed = new Promise((resolve) => child.once('close', resolve));
+  const closed = new Promise((resolve) => child.once('close', (status, signal) => resolve(signal ?? status)));
   const ready = new Promise<number>((resolve, reject) => {
     setTimeout(() => reject(failure(`was not ready within ${WAIT_MS_MAX} ms`)), WAIT_MS_MAX);
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {

@@ -174,6 +174,15 @@ describe('the saver', () => {
     expect(bench.writes.map(({ targets }) => targets)).to.deep.equal([{ dump: false, appendOnly: true }]);
   });
 
+  it('follows a signal that stands for SHUTDOWN SAVE or NOSAVE, whatever the save points are', () => {
+    const [without, scheduled] = [new Bench(''), new Bench('60 1')];
+    scheduled.changes = 1;
+    without.saver.stop('save');
+    scheduled.saver.stop('nosave');
+    expect([without.saver.needsLast, scheduled.saver.needsLast]).to.deep.equal([true, false]);
+    expect(without.saver.lastTargets).to.deep.equal({ dump: true, appendOnly: false });
+  });
+
   it('writes a last dump at one of several machines although it has counted no change, but only once', () => {
     const bench = new Bench('60 1', { machines: 3 });
     expect(bench.saver.needsLast).to.equal(true);

@@ -1,5 +1,5 @@
 /** The master of `piazza-server --local 3` hangs, and so closes none of its connections. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -63,5 +63,36 @@ describe('a local cluster', function () {
     await second.ended;
     expect(second.tail).to.include('the nine ports above it');
     expect(existsSync(join(other, 'local/port'))).to.equal(false);
+  });
+});
+
+describe('the stop of a local cluster', function () {
+  this.timeout(120_000);
+
+  it('waits for the dumps that its signal asks for, and fails if a machine has written none', async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'piazza-local-'));
+    const dumpOf = (machine: number): string => join(dir, `local/machine-${machine}/dump.rdb`);
+    const saving = ['--save', '', '--shutdown-on-sigint', 'save'];
+    const cluster = new Program('piazza-server', [
+      '--local',
+      '3',
+      '--port',
+      `${PORT + 10}`,
+      '--dir',
+      dir,
+      ...saving,
+    ]);
+    try {
+      await cluster.line('ready ');
+      const redis = new Redis(PORT + 10, '127.0.0.1');
+      await redis.set('key', 'kept').finally(() => redis.disconnect());
+      mkdirSync(join(dumpOf(3), 'obstacle'), { recursive: true });
+    } finally {
+      cluster.signal('SIGINT');
+    }
+    expect(await cluster.ended, cluster.tail).to.include({ status: 1 });
+    expect(cluster.tail).to.match(/ machine-3 did not stop cleanly/);
+    for (const machine of [1, 2]) expect(readFileSync(dumpOf(machine), 'latin1')).to.include('kept');
+    rmSync(dir, { recursive: true });
   });
 });

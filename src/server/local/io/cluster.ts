@@ -26,9 +26,6 @@ import { folderOf, noteMasterPid, optionsOf, prepareFolder } from './folder.ts';
 /** The delay before a dead server is restarted: long enough for a person to watch the failover. */
 const RESTART_MS = 3_000;
 
-/** A machine that has not stopped after this long is killed. */
-const STOP_MS_MAX = 5_000;
-
 const POLL_MS = 250;
 const REPLY_MS_MAX = 2_000;
 
@@ -58,7 +55,7 @@ export class LocalCluster {
       this.#log.error(messageOf(error));
       ending.end('the local cluster cannot run', 1);
     });
-    return { stop: () => this.#stop() };
+    return { stop: (why, untimed) => untimed(this.#stop(why, ending)) };
   }
 
   async #run(): Promise<void> {
@@ -79,7 +76,8 @@ export class LocalCluster {
   async #startMachine(place: ServerLocation): Promise<void> {
     if (this.#isStopping) return;
     const args = [...this.#args, ...optionsOf(this.#config, place)];
-    const server = spawnServer(args, (error) => this.#log.debug(error.message));
+    // Ctrl-C reaches a machine only through this process, since a second signal would cut its last dump short.
+    const server = spawnServer(args, (error) => this.#log.debug(error.message), { detached: true });
     this.#alive.set(place, server);
     say(`started ${place.name} pid=${server.pid ?? 'none'} port=${place.port}`);
     void server.closed.then(() => this.#onClosed(place));
@@ -142,12 +140,21 @@ export class LocalCluster {
     }
   }
 
-  async #stop(): Promise<void> {
+  /** Each machine limits the time of its own stop, apart from its last dump. */
+  async #stop(why: string, ending: Ending): Promise<void> {
     this.#isStopping = true;
-    const killAll = (signal: NodeJS.Signals): Promise<unknown> =>
-      Promise.all([...this.#alive.values()].map((server) => server.kill(signal)));
-    await Promise.race([killAll('SIGTERM'), pause(STOP_MS_MAX)]);
-    await killAll('SIGKILL');
+    const signal = why === 'SIGINT' ? why : 'SIGTERM';
+    const failed = await Promise.all(
+      [...this.#alive].map(async ([{ name }, server]) => {
+        await Promise.all([server.kill(signal), server.kill('SIGCONT')]);
+        // The signal itself ends only a machine that has not begun to run.
+        const end = await server.closed;
+        return end === 0 || end === signal ? [] : [name];
+      }),
+    );
+    const names = failed.flat().join(', ');
+    if (names !== '')
+      ending.fail(`${names} did not stop cleanly: see server.log in ${folderOf(this.#config)}`);
   }
 }
 

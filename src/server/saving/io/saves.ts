@@ -121,6 +121,15 @@ export class Saves {
     this.saver.begin({ changes, files, savedAt: dump?.savedAt });
   }
 
+  /** Ends the schedule. If `why` is a signal, its `shutdown-on-…` directive decides on the shutdown dump. */
+  stop(why: string): void {
+    const name = (['shutdown-on-sigint', 'shutdown-on-sigterm'] as const).find(
+      (one) => one === `shutdown-on-${why.toLowerCase()}`,
+    );
+    const flags = name === undefined ? [] : this.#options.redis[name].split(' ');
+    this.saver.stop((['save', 'nosave'] as const).find((flag) => flags.includes(flag)));
+  }
+
   /**
    * Reads the shutdown dump from the cluster, if one is needed. That is skipped at one of several machines that will
    * keep a whole copy to the end. Resolves with false while the dump is still owed.
