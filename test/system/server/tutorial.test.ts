@@ -84,7 +84,8 @@ describe('the tutorial', function () {
   });
 
   after(async () => {
-    await Promise.all(terminals.map((terminal) => terminal.end('SIGKILL')));
+    // SIGKILL would not wait for the machines, which have process groups of their own.
+    await Promise.all(terminals.map((terminal) => terminal.end('SIGTERM')));
     rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
   });
 
