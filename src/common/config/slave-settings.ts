@@ -114,7 +114,7 @@ export const slaveSettings = {
     max: 86_400_000,
     unit: 'ms',
     what: 'ms that a stopping slave may take to move its data to others; 0: it stops at once, and the cluster fails over',
-    why: 'Without it, a stopping slave keeps its data, and transfers ownership within 5 s. `piazza-server` always keeps its data, and takes this as the limit for the transfer.',
+    why: 'Without it, a stopping slave keeps its data, and transfers ownership within 5 s; with `--storage memory` it drains for that long. `piazza-server` always keeps its data, and takes this as the limit for the transfer.',
   },
   durability: {
     kind: 'choice',
