@@ -194,15 +194,12 @@ describe('the indexes of a table', () => {
     expect(slave.say('KEYS d:1:*')).to.deep.equal(['*2 d:1:list d:1:old']);
   });
 
-  it('answer no search while a document lacks the stems of its language', () => {
-    const slave = new SearchingSlave();
-    slave.say('FT.CREATE i LANGUAGE_FIELD l SCHEMA t TEXT u TEXT NOSTEM', 'HSET d:1 t a l german');
-    expect(slave.say('HSET d:2 u b l greek', COUNT).at(-1)).to.equal('*1 :2');
-    expect(slave.say('HSET d:2 t b', COUNT).at(-1)).to.match(
-      /^-LIMIT .*"d:2" \(LANGUAGE greek is not supported/,
-    );
-    expect(figureIn(slave.say('FT.INFO i')[0], 'hash_indexing_failures')).to.equal('1');
-    expect(slave.say('HDEL d:2 l', COUNT).at(-1)).to.equal('*1 :2');
+  it('keep a document whose language is not supported, and report it', () => {
+    const create = 'FT.CREATE i LANGUAGE_FIELD l SCHEMA t TEXT';
+    const writes = ['HSET d:1 t a l german', 'HSET d:2 t b l greek'];
+    const info = new SearchingSlave().say(create, ...writes, COUNT, 'FT.INFO i').at(-1);
+    expect([figureIn(info, 'num_docs'), figureIn(info, 'hash_indexing_failures')]).to.deep.equal(['2', '1']);
+    expect(info).to.include('LANGUAGE greek is not supported');
   });
 
   for (const schema of ['FILTER !exists(@lock) SCHEMA n NUMERIC', 'SCHEMA lock NUMERIC'])

@@ -57,8 +57,7 @@ export class DocumentReader {
     const document = withReadLimit(unlimited);
     let current: Field | undefined;
     try {
-      const language = this.#languageNameIn(document);
-      const values = this.#languageAndScoreOf(document, language);
+      const values = this.#languageAndScoreOf(document);
       for (const { field, reader } of this.#readers) {
         current = field;
         const reading = readField(document, field, reader);
@@ -66,7 +65,7 @@ export class DocumentReader {
         if (reading !== undefined) values.fields.push(reading);
         values.bytes += reading === undefined ? 0 : bytesOf(reading);
         if (values.bytes > DOCUMENT_MIB_MAX << 20) throw TOO_LARGE;
-        if (reading?.kind === 'TEXT') checkLanguage(field, language, values);
+        if (reading?.kind === 'TEXT') checkDividable(values.language);
         if (field.flags.has('INDEXMISSING') && !reader.isIn(unlimited)) values.missing.push(field);
       }
       return values;
@@ -76,29 +75,24 @@ export class DocumentReader {
     }
   }
 
-  /** Empty if the document names no language. */
-  #languageNameIn(document: SearchDocument): string {
-    return firstOf(this.#languageReader?.strings(document))?.toString('latin1', 0, LANGUAGE_BYTES_MAX) ?? '';
-  }
-
   /** An unknown language or a non-numeric score falls back to the index's default. */
-  #languageAndScoreOf(document: SearchDocument, name: string): IndexedValues {
+  #languageAndScoreOf(document: SearchDocument): IndexedValues {
+    const name = firstOf(this.#languageReader?.strings(document))?.toString('latin1', 0, LANGUAGE_BYTES_MAX);
     return {
       fields: [],
       missing: [],
-      language: languageNamed(name) ?? this.#schema.language,
+      language: (name === undefined ? undefined : languageNamed(name)) ?? this.#schema.language,
       score: firstOf(this.#scoreReader?.numbers(document)) ?? this.#schema.score,
       bytes: 0,
+      warning: name !== undefined && isUnsupportedLanguage(name) ? unsupportedLanguage(name) : undefined,
     };
   }
 }
 
-/** @throws CommandError if this text field cannot be indexed as in RediSearch. `named` is the document's language. */
-function checkLanguage({ flags }: Field, named: string, { language }: IndexedValues): void {
-  if (isUnsupportedLanguage(named) && !flags.has('NOSTEM'))
-    throw searchLimit(`LANGUAGE ${named} is not supported without NOSTEM`);
-  checkDividable(language);
-}
+const unsupportedLanguage = (name: string): IndexingFailure => ({
+  field: undefined,
+  message: `LANGUAGE ${name} is not supported, so the document is indexed in the default language`,
+});
 
 const firstOf = <Value>(reading: ParsedField<Value>): Value | undefined =>
   typeof reading === 'object' ? reading.first : undefined;

@@ -54,6 +54,8 @@ export interface IndexedValues {
   score: number;
   /** The size of the decoded values, in which each vector has a small, fixed size. */
   bytes: number;
+  /** The failure to report although the document is indexed. */
+  warning: IndexingFailure | undefined;
 }
 
 /** The memory that the values take until they are indexed. */

@@ -298,7 +298,7 @@ export class Segment {
     const known = this.#provisional.find(name, entry);
     if (known !== undefined) return this.#setDoc(id, name, known, times);
     const values = this.#read(name, entry, committed);
-    const failure = values !== undefined && 'message' in values ? values : undefined;
+    const failure = values === undefined || 'message' in values ? values : values.warning;
     if (failure !== undefined) this.onFailure?.(name, failure);
     this.keys.noteFailure(id, failure !== undefined);
     if (values === undefined || 'message' in values) return this.#reject(id, name, entry, values);

@@ -38,7 +38,7 @@ function randomWrite(random: Prng): string {
     n: pick(['x', ...Array(9).fill(Array.from({ length: below(random, 20) }, () => below(random, 1_000)))]),
     p: `${below(random, 9)},0`,
     v: [below(random, 100_000) / 7_000],
-    l: pick(['german', 'english', 'klingon']),
+    l: pick(['german', 'english', 'greek']),
     s: pick([0.5, 1]),
   };
   const set = `JSON.SET ${key} $ ${JSON.stringify(document)}`;
@@ -71,13 +71,6 @@ describe('saved indexes', () => {
     slave.operate();
     expect(slave.indexNamed('i').segment).to.include({ isFilled: true, end: 100, backlog: 3 });
     expect(slave.say(COUNT, 'FT.SEARCH i @n:[-1\t-1] NOCONTENT')).to.deep.equal(['*1 :100', '*2 :1 d:1']);
-  });
-
-  it('still refuse searches for a document in a language without a stemmer', () => {
-    const slave = saved('FT.CREATE i LANGUAGE_FIELD l SCHEMA n NUMERIC t TEXT');
-    slave.write('HSET d:1 t a l greek');
-    slave.settle();
-    expect(restarted(slave).count).to.include('LANGUAGE greek is not supported');
   });
 
   it('keep up with a log that is much shorter than the time since their images', () => {
@@ -156,7 +149,7 @@ describe('saved indexes', () => {
     const inode = slave.volume.inodeOf(slave.filesOf('.index')[0]);
     const bytes = Buffer.alloc(inode.size - 4);
     inode.read(bytes, 0);
-    expect([IMAGE_FORMAT, checksum(bytes)]).to.deep.equal([2, 2_347_682_749]);
+    expect([IMAGE_FORMAT, checksum(bytes)]).to.deep.equal([3, 2_412_043_507]);
   });
 });
 
