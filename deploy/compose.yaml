@@ -19,7 +19,8 @@ x-machine: &machine
   security_opt: ['no-new-privileges:true']
   mem_limit: 1g
   restart: unless-stopped
-  stop_grace_period: 15s
+  # A stop takes as long as its last dump. The server itself limits the rest.
+  stop_grace_period: 1h
 
 services:
   # Makes the secret of the servers once. A file of the host would belong to another user.

@@ -249,6 +249,7 @@ const fromServer = union<FromServer>({
     history: optional(epochHistory),
     slackMs: optional(ms),
     report: optional(record<UsageReport>(usageReport)),
+    isSaving: optional(flag),
   },
   declares: {
     isAdopted: optional(flag),

@@ -129,6 +129,8 @@ export type FromServer =
       readonly slackMs?: number | undefined;
       /** Omitted if a slave in the same process reports the usage. */
       readonly report?: UsageReport | undefined;
+      /** Set while the sender's machine is stopping, and still needs the cluster for its last dump (F8). */
+      readonly isSaving?: boolean | undefined;
     }
   /** A message that a client has published, with one character per byte. */
   | { readonly kind: 'published'; readonly words: readonly string[] }

@@ -31,7 +31,7 @@ import { redirectSlaves, sendToSlave } from '../election/slave-messages.ts';
 import type { SharedCommand } from '../membership/order.ts';
 import { Memo } from '../reporting/memo.ts';
 import type { LinkId } from '../state.ts';
-import { Peers } from './peers.ts';
+import { type Others, Peers } from './peers.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { forwardedRequestOf, refusalIn } from './forwarded-requests.ts';
 import { heartbeatKeys, type KeyOf } from './heartbeat-keys.ts';
@@ -328,9 +328,8 @@ export class Leader {
     redirectSlaves(this.#leadership, this.#options.links(), now());
   }
 
-  /** Whether the other servers could lead the cluster without this one. */
-  get isDispensable(): boolean {
-    return this.#peers.areMajority;
+  get others(): Others {
+    return this.#peers;
   }
 
   /** Why the cluster's metadata cannot change at present, if that is so. */

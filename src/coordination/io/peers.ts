@@ -82,6 +82,9 @@ export interface PeersOptions {
 
 const NONCE_BYTES = 12;
 
+/** What a machine that stops needs of the other servers (F8). */
+export type Others = Pick<Peers, 'areMajority' | 'isAnySaving' | 'announceSaving'>;
+
 export class Peers {
   /**
    * The random name under which this server's gateway exchanges pub/sub messages with other servers. Clients never
@@ -98,6 +101,7 @@ export class Peers {
   readonly #besides = new Map<SlaveId, StoreId>();
   readonly #histories: ServerHistories;
   #isLed = false;
+  #isSaving = false;
   /** The version of the users that is in force at this server. */
   #users = 0;
 
@@ -186,11 +190,23 @@ export class Peers {
 
   /**
    * Whether the other connected servers have a majority of the votes. A link in either direction counts, since after a
-   * restart one of the two opens later.
+   * restart one of the two opens later. A server that is about to stop does not count.
    */
   get areMajority(): boolean {
     const here = new Set([...this.standbys.stores, ...this.#others.stores]);
+    for (const store of this.standbys.saving) here.delete(store);
     return areMajority(this.#options.voter.mark.lists, (voter) => here.has(voter));
+  }
+
+  /** Whether another machine needs the cluster for its last dump. A silent one loses its link, and does not count. */
+  get isAnySaving(): boolean {
+    return this.standbys.saving.some((store) => this.#others.stores.includes(store));
+  }
+
+  /** Tells all other servers whether this machine needs the cluster for its last dump. */
+  announceSaving(isSaving: boolean): void {
+    this.#isSaving = isSaving;
+    this.#others.tellAll(this.#sign());
   }
 
   get listed(): readonly ListedServer[] {
@@ -238,6 +254,7 @@ export class Peers {
       history,
       slackMs: this.#options.leadership().election.isLeading ? ownSlackMs() : 0,
       report: usage && { usage, wallMs: wallNow() },
+      isSaving: this.#isSaving,
     };
   }
 

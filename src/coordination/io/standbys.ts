@@ -61,6 +61,8 @@ interface AttachedStandby {
   readonly front: ServerFront;
   /** The version of the users that is in force at the standby. */
   users: number;
+  /** Whether the standby's machine is stopping, and has yet to write its last dump. */
+  isSaving: boolean;
 }
 
 const partOf = ([title, fields]: InfoSection): InfoPart => ({
@@ -92,6 +94,11 @@ export class Standbys {
     return [...this.#known.values()].map(({ place }) => place.store);
   }
 
+  /** The servers whose machines are stopping, and have yet to write their last dumps. */
+  get saving(): readonly StoreId[] {
+    return [...this.#known.values()].flatMap(({ place, isSaving }) => (isSaving ? [place.store] : []));
+  }
+
   /** Where clients find the other servers. */
   get fronts(): readonly ServerFront[] {
     return [...this.#known.values()].map(({ front }) => front);
@@ -111,7 +118,10 @@ export class Standbys {
     if (message.kind === 'published') return this.#options.published(bytesOf(message.words));
     if (message.kind === 'attend') this.#greet(link, message);
     const known = this.#known.get(link);
-    if (message.kind === 'hears' && known !== undefined) known.users = message.users;
+    if (message.kind === 'hears' && known !== undefined) {
+      known.users = message.users;
+      known.isSaving = message.isSaving === true;
+    }
     this.#tellWaiting();
     const others = [...this.#known.values()].flatMap((other) => (other === known ? [] : [other.place]));
     const info = this.#court && this.#options.info().map(partOf);
@@ -128,7 +138,7 @@ export class Standbys {
     const front = { host: advertise ?? plainHost(host), port, sentinelPort };
     const { meshName } = serverHello;
     const gateway = serverHello.beside === undefined ? { store: voter.store, port, meshName } : undefined;
-    this.#known.set(link, { place, gateway, front, users: 0 });
+    this.#known.set(link, { place, gateway, front, users: 0, isSaving: false });
     const own = this.#options.ownHostOf(link);
     this.reachedAt ??= own && plainHost(own);
     if (this.#court !== undefined) this.#welcome([link], this.#court);

@@ -100,7 +100,15 @@ export class CoordinationThread implements Coordination {
   }
 
   async isDispensable(): Promise<boolean> {
-    return (await this.#call({ kind: 'is-dispensable' })) === 'yes';
+    return (await this.#call({ kind: 'others', question: 'areMajority' })) === 'true';
+  }
+
+  async announceSaving(isSaving: boolean): Promise<void> {
+    await this.#call({ kind: 'saving', isSaving });
+  }
+
+  async isOtherSaving(): Promise<boolean> {
+    return (await this.#call({ kind: 'others', question: 'isAnySaving' })) === 'true';
   }
 
   async stop(why: string): Promise<void> {

@@ -82,7 +82,7 @@ async function replyOf(
   server: CoordinationServer,
   call: Exclude<Call, { kind: 'settings' }>,
 ): Promise<string | undefined> {
-  const { frontEnd } = server;
+  const { frontEnd, others } = server;
   switch (call.kind) {
     case 'admin':
       return adminReplyOf(server, call);
@@ -98,8 +98,11 @@ async function replyOf(
       return frontEnd.changeLibraries(call.change, call.by);
     case 'dump':
       return frontEnd.changeDump(call.change);
-    case 'is-dispensable':
-      return server.isDispensable ? 'yes' : 'no';
+    case 'others':
+      return String(others[call.question]);
+    case 'saving':
+      others.announceSaving(call.isSaving);
+      return undefined;
     case 'measured':
       measuring = undefined;
       onMeasured(call.stats);

@@ -38,8 +38,10 @@ export type Call =
   | { readonly kind: 'settings'; readonly tuning: SharedTuning }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
   | { readonly kind: 'dump'; readonly change: DumpLoad }
-  /** The reply is `yes` if the other servers could lead the cluster without this one. */
-  | { readonly kind: 'is-dispensable' }
+  /** A question about the other servers (`Peers`). The reply is `true` or `false`. */
+  | { readonly kind: 'others'; readonly question: 'areMajority' | 'isAnySaving' }
+  /** Tells the other servers whether this machine needs the cluster for its last dump. */
+  | { readonly kind: 'saving'; readonly isSaving: boolean }
   /** The main thread's metrics, in reply to the coordination thread's `measure` message. */
   | { readonly kind: 'measured'; readonly stats: OwnStats | undefined }
   /** Confirms that a `refused` entry was added to ACL LOG. */

@@ -100,11 +100,9 @@ export class Saver implements Saving {
   #isStopping = false;
   /** Set by SHUTDOWN NOSAVE. As in Redis, it does not affect the append-only files. */
   #isNosave = false;
-  /** Set by a signal that stands for SHUTDOWN SAVE, which needs neither save points nor changes. */
+  /** Set by SHUTDOWN SAVE, or a signal that stands for it, which needs neither save points nor changes. */
   #isSaveOwed = false;
   #isRewriteDue = false;
-  /** Whether SHUTDOWN SAVE has written the final dump already. */
-  #hasLast = false;
 
   constructor(settings: SaverSettings, deps: SaverDeps) {
     this.settings = settings;
@@ -213,7 +211,7 @@ export class Saver implements Saving {
     if (this.#written === undefined || this.#deps.isFilling()) return false;
     if (this.#isSaveOwed) return true;
     if (this.#points.length === 0) return false;
-    return this.#deps.changes() > this.#written.changes || (this.#deps.machines > 1 && !this.#hasLast);
+    return this.#deps.changes() > this.#written.changes || this.#deps.machines > 1;
   }
 
   get lastTargets(): Targets {
@@ -226,7 +224,7 @@ export class Saver implements Saving {
    */
   stop(lastDump?: LastDump): void {
     this.#isNosave ||= lastDump === 'nosave';
-    this.#isSaveOwed = lastDump === 'save' && this.settings.hasName;
+    this.#isSaveOwed ||= lastDump === 'save' && this.settings.hasName;
     this.#isStopping = true;
     if (this.#next?.waiting.length === 0) this.#next = undefined;
     if (this.#running?.waiting.length === 0) this.#cancel();
@@ -245,7 +243,9 @@ export class Saver implements Saving {
     const resume = isAlone ? this.#deps.pauseWrites() : undefined;
     const end = (failure: string | undefined): void => {
       if (failure !== undefined && !this.#isStopping) resume?.();
-      this.#hasLast = failure === undefined;
+      // One of several machines has acknowledged writes meanwhile, so its stop must save again.
+      this.#isSaveOwed ||=
+        failure === undefined && !isAlone && reasons.includes('save') && this.settings.hasName;
       then(failure === undefined);
     };
     const changes = this.#deps.changes();

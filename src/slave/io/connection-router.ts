@@ -5,11 +5,14 @@
  *     a client at the port for reads                                  ─► the slave, unless the gateway acts as one Redis
  *     any other client ─► the gateway in this process, if there is one; otherwise the slave
  *
+ * At shutdown, only other servers and this server's own client get in, since last dumps are read through them.
  * There is a gateway if clients may send any command to any slave (`common/replication.ts`), and in `piazza-server`.
  */
 import type { Input, Output } from '../../common/wire/in-place.ts';
+import { SERVER } from '../../redis/acl/user.ts';
 import type { Request, RespConnection, RespHandler } from '../../redis/frontend/connections/io/server.ts';
 import type { ServersShare } from '../../redis/frontend/session/io/process-info.ts';
+import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import { isGreeting } from '../../redis/resp/piazza/subcommands.ts';
 import { WaitQueue } from '../../redis/resp/suspension/wait-queue.ts';
 
@@ -19,6 +22,9 @@ interface RoutedClient {
   isNew: boolean;
   isServer: boolean;
 }
+
+/** Stands in for the dispatcher of a connection that is opened at shutdown, until its first command. */
+const NOBODY: RespHandler = { opened: () => undefined, commands: () => undefined, closed: () => undefined };
 
 export class ConnectionRouter implements RespHandler {
   readonly #slave: RespHandler;
@@ -59,15 +65,34 @@ export class ConnectionRouter implements RespHandler {
     return isForReads && !this.#takesReaders ? this.#slave : (this.#gateway ?? this.#slave);
   }
 
-  /** At shutdown, closes client connections once their pending commands are answered. */
+  /**
+   * At shutdown, closes client connections once their pending commands are answered. The sender of SHUTDOWN stays,
+   * since it takes the end of its connection for the end of the last dump.
+   */
   dismiss(): void {
     this.#isDismissing = true;
-    for (const [connection, { isServer }] of this.#clients) if (!isServer) connection.closeAfterReplies();
+    for (const [connection, { isServer }] of this.#clients)
+      if (!isServer && !(connection.isSuspended && connection.lastCommand === 'shutdown'))
+        connection.closeAfterReplies();
+  }
+
+  /** Ends the connections of clients that still wait for a reply, so that no further write is acknowledged. */
+  dropUnanswered(): void {
+    for (const connection of this.#unanswered) {
+      connection.onGivenUp?.();
+      connection.destroy();
+    }
   }
 
   /** Whether a client waits for a reply. */
   get hasUnanswered(): boolean {
-    return [...this.#clients].some(([connection, { isServer }]) => !isServer && connection.pending > 0);
+    return this.#unanswered.length > 0;
+  }
+
+  get #unanswered(): readonly RespConnection[] {
+    return [...this.#clients].flatMap(([connection, { isServer }]) =>
+      !isServer && connection.user !== SERVER && connection.pending > 0 ? [connection] : [],
+    );
   }
 
   /** The connection and byte totals that are due to other servers rather than clients, since startup. */
@@ -78,21 +103,35 @@ export class ConnectionRouter implements RespHandler {
   }
 
   opened(connection: RespConnection): void {
-    this.#lead(connection, this.#dispatcherFor(connection));
-    if (this.#isDismissing) connection.closeAfterReplies();
+    this.#lead(connection, this.#isDismissing ? NOBODY : this.#dispatcherFor(connection));
   }
 
   commands(connection: RespConnection, requests: readonly Request[]): void {
     const client = this.#clients.get(connection);
     if (client === undefined) return;
-    if (client.isNew) client.isServer = isGreeting(requests[0]?.args);
-    client.isNew = false;
+    if (client.isNew) {
+      client.isServer = isGreeting(requests[0]?.args);
+      client.isNew = false;
+      if (client.dispatcher === NOBODY && !client.isServer) return this.#admitOwn(connection, requests);
+    }
     if (this.#early !== undefined && !client.isServer) return this.#early.add(connection);
     if (!client.isServer || client.dispatcher === this.#slave)
       return client.dispatcher.commands(connection, requests);
     client.dispatcher.closed(connection);
     this.#lead(connection, this.#slave, true);
     this.#slave.commands(connection, requests);
+  }
+
+  /** Closes the connection, unless its first command logs it in as this server's own client. */
+  #admitOwn(connection: RespConnection, requests: readonly Request[]): void {
+    const [name, user] = requests[0]?.args ?? [];
+    if (name === undefined || !isKeyword(name, 'auth') || user?.toString() !== SERVER.name)
+      return connection.closeAfterReplies();
+    const dispatcher = this.#dispatcherFor(connection);
+    this.#lead(connection, dispatcher);
+    dispatcher.commands(connection, requests.slice(0, 1));
+    if (connection.user !== SERVER) connection.closeAfterReplies();
+    else if (requests.length > 1) dispatcher.commands(connection, requests.slice(1));
   }
 
   answerInPlace(connection: RespConnection, input: Input, output: Output): number {

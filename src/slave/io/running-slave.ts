@@ -7,6 +7,7 @@ import type { RespServer } from '../../redis/frontend/connections/io/server.ts';
 import type { Dispatcher } from '../../redis/frontend/session/dispatcher.ts';
 import type { Saving } from '../../redis/frontend/session/saving.ts';
 import type { Address } from '../../common/address.ts';
+import type { Instant } from '../../common/time.ts';
 import type { WholeCopy } from '../serving/backup/whole-copy.ts';
 
 export interface SlaveOptions {
@@ -34,8 +35,12 @@ export interface ForDumps {
   changes(): number;
   /** Pauses client writes. Returns a function that resumes them. */
   pauseWrites(): () => void;
-  /** Undefined unless this slave is sure to store the acknowledged writes of every partition. */
+  /** Disconnects the dismissed clients that still wait for a reply. */
+  dropUnanswered(): void;
+  /** Undefined unless this slave, as far as it knows, stores the writes of every partition. */
   wholeCopy(): WholeCopy | undefined;
+  /** Whether this slave is sure to store every write that was acknowledged before `at`, if it has a whole copy. */
+  wasCurrent(at: Instant): boolean;
 }
 
 export interface RunningSlave extends Running {

@@ -317,6 +317,19 @@ export const fences: readonly Bug[] = [
     ],
   },
   {
+    name: 'last-dump-of-a-cut-off-machine',
+    rule: 'F8',
+    leavesOut: 'A machine that is cut off takes its store for current, since its old view lists it.',
+    test: 'test/slave/serving/backup/whole-copy.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/backup/whole-copy.ts',
+        find: ' && (at < one.authorityUntil || isConfirmed(one, at))',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'all-but-one-step-down',
     rule: 'F8',
     leavesOut:

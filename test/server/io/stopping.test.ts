@@ -8,17 +8,21 @@ interface Scene {
   readonly majority: readonly boolean[];
   readonly isReleased?: boolean;
   readonly boundMs?: number;
-  readonly isDumpOwed?: boolean;
+  readonly isLastDue?: boolean;
+  /** How often another machine is found to be writing its last dump. */
+  readonly othersSaving?: number;
 }
 
 async function stepsOf({
   majority,
   isReleased = false,
   boundMs = 60_000,
-  isDumpOwed = false,
+  isLastDue = false,
+  othersSaving = 0,
 }: Scene): Promise<readonly string[]> {
   const steps: string[] = [];
   const replies = [...majority];
+  let looks = 0;
   const step = (name: string) => async (): Promise<void> => {
     await Promise.resolve();
     steps.push(name);
@@ -34,13 +38,20 @@ async function stepsOf({
   };
   const coordination = {
     isDispensable: () => Promise.resolve((replies.length > 1 ? replies.shift() : replies[0]) === true),
+    announceSaving: (isSaving: boolean) => (isLastDue ? step(`saving ${isSaving}`)() : Promise.resolve()),
+    isOtherSaving: async () => {
+      looks += 1;
+      if (looks <= othersSaving) await step('stays')();
+      return looks <= othersSaving;
+    },
     stop: step('coordination'),
   };
   const saves = {
-    beforeStop: () => Promise.resolve(!isDumpOwed),
-    afterStop: () => Promise.resolve(isDumpOwed ? void steps.push('dump') : undefined),
+    isLastDue,
+    beforeStop: isLastDue ? step('dump') : () => Promise.resolve(),
+    afterStop: () => Promise.resolve(undefined),
   };
-  const log = { warn: () => steps.push('warns') };
+  const log = { info: () => undefined, warn: () => steps.push('warns') };
   await stopMachine({ coordination, slave, boundMs, log, saves, untimed: (work) => work }, 'SIGTERM');
   return steps;
 }
@@ -59,16 +70,20 @@ describe('a machine that stops', () => {
   });
 
   it('does the same when another one stops meanwhile', async () => {
-    expect(await stepsOf({ majority: [true, true, true, false] })).to.deep.equal(['asks', ...frozenFirst]);
-    expect(await stepsOf({ majority: [true, false] })).to.deep.equal(frozenFirst);
+    expect(await stepsOf({ majority: [true, true, false] })).to.deep.equal(['asks', ...frozenFirst]);
   });
 
   it('does the same when the time is over, and says so', async () => {
     expect(await stepsOf({ majority: [true], boundMs: 1 })).to.deep.equal(['asks', 'warns', ...frozenFirst]);
   });
 
-  it('stays a member if the cluster has not given its last dump, and reads that from its store', async () => {
-    const steps = await stepsOf({ majority: [true], isReleased: true, isDumpOwed: true });
-    expect(steps).to.deep.equal([...frozenFirst, 'dump']);
+  it('steps down and closes its clients before its last dump', async () => {
+    const steps = await stepsOf({ majority: [true], isReleased: true, isLastDue: true });
+    expect(steps.join()).to.equal('saving true,asks,clients,dump,saving false,slave,coordination');
+  });
+
+  it('stays while another one writes its last dump', async () => {
+    const steps = await stepsOf({ majority: [false], othersSaving: 3 });
+    expect(steps.join()).to.equal('clients,stays,stays,stays,coordination,slave');
   });
 });

@@ -183,12 +183,14 @@ describe('the saver', () => {
     expect(without.saver.lastTargets).to.deep.equal({ dump: true, appendOnly: false });
   });
 
-  it('writes a last dump at one of several machines although it has counted no change, but only once', () => {
-    const bench = new Bench('60 1', { machines: 3 });
-    expect(bench.saver.needsLast).to.equal(true);
+  it('writes a last dump at one of several machines although it has counted no change, also after SHUTDOWN SAVE', () => {
+    expect(new Bench('60 1', { machines: 3 }).saver.needsLast).to.equal(true);
+    const bench = new Bench('', { machines: 3 });
+    expect(bench.saver.needsLast).to.equal(false);
     bench.saver.beforeShutdown('save', () => undefined);
     bench.end();
-    expect(bench.saver.needsLast).to.equal(false);
+    bench.saver.stop();
+    expect([bench.saver.needsLast, bench.saver.lastTargets.dump]).to.deep.equal([true, true]);
   });
 
   it('holds writes back for the last dump, repeats that for those under way, and goes on after a failure', () => {

@@ -1,6 +1,7 @@
 /** The dumps that `piazza-server` writes. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
@@ -114,7 +115,63 @@ describe('the last dump of piazza-server', function () {
     expect(servers.map((server) => savedAt(server))).to.deep.equal(servers.map(() => 'order=new'));
   });
 
-  it('has the keys, functions and indexes of a ring whose other machines are gone', async () => {
+  it('has every write that its machine has acknowledged, if a ring stops under writers', async () => {
+    servers = await startPiazzaServers(3, [...SAVING, '--partitions', '16']);
+    const counts = servers.map(() => 0);
+    let isStopped = false;
+    const isWriting = (): boolean => !isStopped;
+    const writers = servers.map(async (server, at) => {
+      while (isWriting()) {
+        const reply = await ask(server, `INCR n${at}`).catch(() => 'refused');
+        if (reply.startsWith(':')) counts[at] = Number(reply.slice(1));
+        await pause(2);
+      }
+    });
+    await until('written', () => counts.every((count) => count > 5));
+    const statuses = await Promise.all(servers.map((server) => server.stop()));
+    isStopped = true;
+    await Promise.all(writers);
+    expect(statuses, servers.map(({ program }) => program.tail).join('\n')).to.deep.equal([0, 0, 0]);
+    for (const [at, server] of servers.entries())
+      expect(Number(new RegExp(`n${at}=(\\d+)`).exec(savedAt(server))?.[1])).to.be.at.least(counts[at] ?? 0);
+  });
+
+  it('is written at each of five machines of a ring that stop together', async () => {
+    servers = await startPiazzaServers(5, [...SAVING, '--partitions', '16']);
+    await ask(servers[0] as PiazzaServer, 'SET order new');
+    const statuses = await Promise.all(servers.map((server) => server.stop()));
+    expect(statuses, servers.map(({ program }) => program.tail).join('\n')).to.deep.equal([0, 0, 0, 0, 0]);
+    expect(servers.map((server) => savedAt(server))).to.deep.equal(servers.map(() => 'order=new'));
+  });
+
+  it('waits for its turn among backups, while other machines stay and no client gets in', async () => {
+    // A handover would end the snapshots that this test opens.
+    const [first] = (await startBehind(3, ['--drain-timeout', '0'])) as [PiazzaServer];
+    const master = await first.namedMaster();
+    const [waiting, other] = servers.filter(({ host, port }) => `${host}:${port}` !== master) as [
+      PiazzaServer,
+      PiazzaServer,
+    ];
+    const owner = servers.find((server) => server !== waiting && server !== other) ?? first;
+    const backups = new Redis({ host: owner.host, port: owner.port, retryStrategy: () => undefined });
+    const names = await Promise.all(
+      ['1', '2', '3', '4'].map((digit) => backups.call('PIAZZA', 'SNAPSHOT', 'OPEN', 0, digit.repeat(16))),
+    );
+    const said = ({ program }: PiazzaServer, text: string): Promise<void> =>
+      until(text, () => program.tail.includes(text), { now: () => program.tail });
+    const stopped = waiting.stop();
+    await said(waiting, 'the last dump waits');
+    expect(await ask(waiting, 'SET order late')).to.equal('closed');
+    expect(await ask(waiting, 'AUTH (server) wrong', 'SET order late')).to.equal('closed');
+    const shutDown = ask(other, 'SHUTDOWN NOSAVE');
+    await said(other, 'waiting until the other stopping machines');
+    expect(await Promise.race([shutDown, pause(100, 'open')])).to.equal('open');
+    for (const name of names) await backups.call('PIAZZA', 'SNAPSHOT', 'CLOSE', 0, String(name));
+    backups.disconnect();
+    expect([await stopped, await shutDown, savedAt(waiting)]).to.deep.equal([0, 'closed', 'order=new']);
+  });
+
+  it('has the keys, functions and indexes of a ring whose other machines are gone, but is not called complete', async () => {
     servers = await startPiazzaServers(3, [...SAVING, '--partitions', '16']);
     const [last, ...others] = servers as [PiazzaServer, PiazzaServer];
     const redis = new Redis({ host: last.host, port: last.port });
@@ -123,7 +180,10 @@ describe('the last dump of piazza-server', function () {
     await redis.mset('a', 1, 'b', 2);
     redis.disconnect();
     await Promise.all(others.map((other) => other.kill()));
-    expect(await last.stop(), last.program.tail).to.equal(0);
+    // Once the leases have ended, the others might be going on without this machine.
+    await pause(1_500);
+    expect(await last.stop(), last.program.tail).to.equal(1);
+    expect(last.program.errors.at(-1)).to.include('may lack writes');
 
     rmSync(join(last.dir, 'piazza-server'), { recursive: true });
     last.args = [];

@@ -19,7 +19,8 @@ spec:
   {{- with .Values.priorityClassName }}
   priorityClassName: {{ quote . }}
   {{- end }}
-  terminationGracePeriodSeconds: {{ add $safeWait 30 }}
+  {{- /* A stop takes as long as its last dump. The server itself limits the rest. */}}
+  terminationGracePeriodSeconds: {{ add $safeWait 3600 }}
   affinity:
     podAntiAffinity:
       {{- $term := dict "topologyKey" .Values.topologyKey "labelSelector" (dict "matchLabels" (include "piazza.servers" . | fromYaml)) }}

@@ -7,10 +7,13 @@ import { once } from 'node:events';
 import { stat, statfs } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { idleClock } from '../../../common/io/clock.ts';
+import { RefusedError } from '../../../client/errors.ts';
+import { idleClock, now } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
+import { TOO_MANY_BACKUPS } from '../../../common/message/snapshot.ts';
 import { keepsExpired } from '../../../common/move.ts';
 import { spaceOf } from '../../../common/disk-space.ts';
+import type { Instant } from '../../../common/time.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { type BackupJob, type DumpFile, writeDumpFile } from '../../../gateway/io/backup-child.ts';
 import type { Live } from '../../../redis/settings/settings.ts';
@@ -31,6 +34,9 @@ const SPARE_RESERVES = 1.5;
 /** How long the cluster may be silent during the dump at shutdown: longer than a usual failover. */
 const SILENCE_MS_MAX = 3_000;
 const ASK_EVERY_MS = 250;
+
+/** How long the dump at shutdown waits for other dumps and backups, since a slave serves only a few at once. */
+const TURN_MS_MAX = 3_600_000;
 
 /** How long a dump waits for the cluster to answer. This is longer than any failover. */
 const READABLE_MS = 10_000;
@@ -68,8 +74,8 @@ export class Saves {
   /** Ends all dumps from the cluster, once the stop has given that up. */
   readonly #unreadable = new AbortController();
   #ended: Promise<void> | undefined;
-  /** The state of the shutdown dump. `early`: other machines may have taken writes since it began. */
-  #last: 'owed' | 'early' | 'complete' = 'complete';
+  /** While the shutdown dump is owed: the instant before which it must have every write. */
+  #owedSince: Instant | undefined;
 
   constructor(options: Options) {
     const { redis, machines } = options;
@@ -130,34 +136,34 @@ export class Saves {
     this.saver.stop((['save', 'nosave'] as const).find((flag) => flags.includes(flag)));
   }
 
-  /**
-   * Reads the shutdown dump from the cluster, if one is needed. That is skipped at one of several machines that will
-   * keep a whole copy to the end. Resolves with false while the dump is still owed.
-   */
-  async beforeStop(mayStepDown: boolean): Promise<boolean> {
-    if (!this.saver.needsLast) return true;
-    const isAlone = this.#options.machines === 1;
-    const isLeftToStore = !isAlone && !mayStepDown && this.#needed.clients.forDumps.wholeCopy() !== undefined;
-    const isDone = !isLeftToStore && (await this.#saveFromCluster());
-    this.#last = !isDone ? 'owed' : isAlone ? 'complete' : 'early';
-    return isDone;
+  get isLastDue(): boolean {
+    return this.saver.needsLast;
+  }
+
+  /** Reads the shutdown dump from the cluster, if one is needed. Call this when the clients have been dismissed. */
+  async beforeStop(): Promise<void> {
+    if (!this.isLastDue) return;
+    this.#needed.clients.forDumps.dropUnanswered();
+    this.#owedSince = now();
+    if (await this.#saveFromCluster()) this.#owedSince = undefined;
   }
 
   /**
-   * Reads the shutdown dump from the store of the stopped slave, if that may have more. Resolves with a message for
-   * the user if there is no such dump at all.
+   * Reads the shutdown dump from the store of the stopped slave, if the cluster has not given it. Resolves with a
+   * message for the user unless that dump is written, and is sure to be complete.
    */
   async afterStop(hasSteppedDown: boolean): Promise<string | undefined> {
-    if (this.#last === 'complete') return undefined;
-    const { places, log } = this.#options;
-    const copy = hasSteppedDown ? undefined : this.#needed.clients.forDumps.wholeCopy();
+    if (this.#owedSince === undefined) return undefined;
+    const { dir } = this.#options.places;
+    const { forDumps } = this.#needed.clients;
+    const copy = hasSteppedDown ? undefined : forDumps.wholeCopy();
     const failure =
       copy === undefined ? 'this machine lacks a current replica' : await this.#saveFromStore(copy);
-    if (failure === undefined) return undefined;
-    if (this.#last === 'owed')
-      return `no last dump was written to ${places.dir}: ${failure}. An earlier dump there may lack writes, which the cluster's stores have`;
-    log.info(`the dump in ${places.dir} is from the beginning of the stop: ${failure}`);
-    return undefined;
+    if (failure !== undefined)
+      return `no last dump was written to ${dir}: ${failure}. An earlier dump there may lack writes, which the cluster's stores have`;
+    return forDumps.wasCurrent(this.#owedSince)
+      ? undefined
+      : `the last dump in ${dir} may lack writes: it is from this machine's replica, and the other machines were out of reach. If they were running, take the dump of one of them`;
   }
 
   /** Takes as long as it must, while the cluster answers. */
@@ -234,9 +240,24 @@ export class Saves {
       const source = this.#needed;
       if (this.#options.machines > 1) await untilReadable(source, signal, READABLE_MS);
       await untilAborted(source.onDump(), signal);
-      await (isLast ? source.client(signal).save(file) : writeDumpFile({ file, ...source.job() }, signal));
+      await (isLast ? this.#saveInTurn(file, signal) : writeDumpFile({ file, ...source.job() }, signal));
       signal.throwIfAborted();
     });
+  }
+
+  /** Each attempt begins anew, since dumps that kept some snapshots while waiting could block each other. */
+  async #saveInTurn(file: DumpFile, signal: AbortSignal): Promise<void> {
+    const end = now() + TURN_MS_MAX;
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await this.#needed.client(signal).save(file);
+      } catch (error) {
+        if (!(error instanceof RefusedError && error.message === TOO_MANY_BACKUPS) || now() > end)
+          throw error;
+      }
+      if (tries === 1) this.#options.log.info('the last dump waits for other dumps or backups to finish');
+      await pause(ASK_EVERY_MS * (1 + Math.random()), undefined, { signal });
+    }
   }
 
   /** Has `write` fill the temporary file, and moves that into place. */

@@ -73,7 +73,7 @@ import {
 } from './open-snapshot.ts';
 import { capture, liftIfBroken, quiesce, release } from './barrier-commands.ts';
 import { hasLocks, hasParticipated } from './lock-barrier.ts';
-import { NEEDS_BARRIER } from '../../../common/message/snapshot.ts';
+import { NEEDS_BARRIER, TOO_MANY_BACKUPS } from '../../../common/message/snapshot.ts';
 
 /**
  * The maximum number of open snapshots. Saving an RDB file also reads from a snapshot, so this lets all servers of a
@@ -91,9 +91,7 @@ const UNREAD_MS = 60_000;
 const BACKUP = /^[0-9a-f]{16}$/;
 
 const badBackup = new Failure('ERR a backup is named by 16 hex digits');
-const tooMany = new Failure(
-  'ERR too many backups are running: wait until one finishes. An interrupted backup expires after a minute',
-);
+const tooMany = new Failure(`ERR ${TOO_MANY_BACKUPS}`);
 const nearlyFull = new Failure('ERR a slave has too little free disk space for a backup');
 const needsBarrier = new Failure(`ERR ${NEEDS_BARRIER}`);
 

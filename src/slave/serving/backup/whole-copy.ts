@@ -1,6 +1,8 @@
 /** Judges whether a slave's store can stand for the whole cluster in a dump. */
 import { traits } from '../../../common/replication.ts';
+import type { Instant } from '../../../common/time.ts';
 import { hasMember } from '../../../common/view.ts';
+import { isConfirmed, isMember, isOpen } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 
 /** What a dump of a slave's store needs to know beside that store. */
@@ -21,4 +23,16 @@ export function wholeCopyOf({ view, config }: Pick<State, 'view' | 'config'>): W
   return isWhole
     ? { partitions: view.configurations.length, libraries: config.scripts.libraries.texts }
     : undefined;
+}
+
+/**
+ * Whether no partition had gone on without the slave by `at`. The view cannot tell, since a slave that is cut off keeps
+ * an old one. The proof is that of a read (P4): leases that lasted until then, or answers to later questions.
+ */
+export function wasCurrent({ view, replicas }: Pick<State, 'view' | 'replicas'>, at: Instant): boolean {
+  if (view === undefined) return false;
+  const hasAllWrites = traits[view.settings.replication].isMajorityEnough ? isOpen : isMember;
+  return Array.from(view.configurations.keys(), (index) => replicas[index]).every(
+    (one) => one !== undefined && hasAllWrites(one) && (at < one.authorityUntil || isConfirmed(one, at)),
+  );
 }

@@ -1,9 +1,17 @@
 /** Which slaves' stores can stand for the cluster in a last dump. */
 import { expect } from 'chai';
 
+import { instant } from '../../../../src/common/time.ts';
 import { viewOf } from '../../../../src/common/view.ts';
-import { wholeCopyOf } from '../../../../src/slave/serving/backup/whole-copy.ts';
-import { configuration, SETTINGS, SlaveBench, wireView } from '../../../support/fakes/slave-bench.ts';
+import { wasCurrent, wholeCopyOf } from '../../../../src/slave/serving/backup/whole-copy.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  SETTINGS,
+  SlaveBench,
+  wireView,
+} from '../../../support/fakes/slave-bench.ts';
 
 function holdersWith(settings: Partial<typeof SETTINGS>): readonly string[] {
   const view = viewOf('cluster', wireView(configuration(1, 'ab'), { ...SETTINGS, ...settings }));
@@ -21,5 +29,20 @@ describe('a whole copy', () => {
 
   it('is at no slave that lacks a partition', () => {
     expect(holdersWith({ partitions: 2 })).to.deep.equal([]);
+  });
+});
+
+describe('a store that is sure to be current', () => {
+  it('is that of a member whom all others have answered, and not of one that is cut off', () => {
+    const benches = cluster(configuration(1, 'abc'), { settings: { ...SETTINGS, partitions: 1 } });
+    const currentAfterSilenceOf = (silent: string): string => {
+      for (const bench of benches) bench.wait(2_000);
+      const at = instant(benches[0]?.now ?? 0);
+      for (const bench of benches) bench.tick();
+      exchange(benches, (from) => from === silent);
+      return benches.flatMap(({ name, state }) => (wasCurrent(state, at) ? name : [])).join('');
+    };
+    expect(currentAfterSilenceOf('nobody')).to.equal('abc');
+    expect(currentAfterSilenceOf('c')).to.equal('');
   });
 });
