@@ -82,7 +82,7 @@ function moveIn(cluster: Cluster): void {
   trouble(cluster);
   for (const mover of movers) mover.finish();
   until(cluster, () => movers.every(({ isDone }) => isDone));
-  order(cluster, 'end', undefined);
+  order(cluster, 'keep', undefined);
   cluster.world.runUntil(cluster.world.now + 2_000);
   for (const { tag, appliedOffset, complaints } of movers) {
     expect(complaints).to.deep.equal([]);

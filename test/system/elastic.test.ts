@@ -77,9 +77,10 @@ describe('an elastic cluster under load', function () {
   it('forgets the dead only when they could bring nothing back, and forfeits only what is lost', async () => {
     const { cluster, load } = await start();
     await cluster.kill('s4');
-    await cluster.reach('healthy with three', isWhole(3));
+    await cluster.reach('healthy with three', (now) => isWhole(3)(now) && stageOf(now, 's4') === 'dead');
     expect(await order(cluster, 'forget', 's1')).to.include({ status: 1 });
-    expect(await order(cluster, 'forget', 's4')).to.include({ status: 0 });
+    const forgotten = await order(cluster, 'forget', 's4');
+    expect(forgotten.status, forgotten.errors).to.equal(0);
     expect(stageOf(await cluster.status(), 's4')).to.equal(undefined);
     expect((await order(cluster, 'forfeit', '3', '--yes-lose-data')).errors).to.contain('not lost');
 
