@@ -168,6 +168,8 @@ describe('JSON commands', () => {
     [String.raw`^\W$`, '€', 'ß'],
     [String.raw`^[\W_]+$`, '€_ 😀', '€ß'],
     [String.raw`^[^\W\d]+$`, 'ßж', 'ß٣'],
+    [String.raw`(?i)^[^\W\d]+$`, 'José', 'José 2'],
+    [String.raw`^(?:[^\W_]+ ?){1,8}$`, 'José Ñu', 'José_'],
     [String.raw`^\d\D$`, '٣ä', '٣٣'],
     [String.raw`^\s\s\S$`, '\u00a0\vä', '\u00a0 \u2003'],
     [String.raw`^[][:digit:]\w]\\w$`, 'ä\\w', 'ä\\ä'],

@@ -38,6 +38,9 @@ const KEPT_MAX = 8;
 const FOLDED_RANGE_COST = 10_000;
 const UNICODE_CLASS_COST = 1_000;
 
+/** The cost of each character by which spelled-out classes lengthen a pattern. Repetitions share a class. */
+const SPELLED_OUT_COST = 4;
+
 /**
  * Matches the text before a repetition if it clearly ends in a single item. `\E` does not count: it may end an empty
  * `\Q…\E`.
@@ -93,7 +96,8 @@ export class Patterns {
     const name = `${Number(isUnicode)}${written}`;
     if (!this.#compiled.has(name)) {
       const source = isUnicode ? withUnicodeClasses(written) : written;
-      if (compilingCostOf(source) > COMPILING_COST_MAX) throw TOO_COMPLEX;
+      if (compilingCostOf(written) + SPELLED_OUT_COST * (source.length - written.length) > COMPILING_COST_MAX)
+        throw TOO_COMPLEX;
       this.#meter.spend(stepsFor(COMPILING_BYTES));
       if (this.#compiled.size === KEPT_MAX) this.#compiled.clear();
       this.#compiled.set(name, compilePattern(source));
