@@ -226,13 +226,20 @@ function unknownIn(env: Sources['env']): readonly { name: string; meanings: read
   return Object.entries(env)
     .filter(([name]) => name.startsWith(VARIABLE_PREFIX) && !known.includes(name))
     .filter(([name, value = '']) => !isFromPlatform(name, value))
-    .map(([name]) => ({ name, meanings: known.filter((one) => isTypoOf(bare(name), bare(one))) }));
+    .map(([name]) => ({ name, meanings: known.filter((one) => isMeant(bare(name), bare(one))) }));
 }
+
+/** Other names for the password count as typos, since a server that ignores them lets everybody in. */
+const isMeant = (typed: string, known: string): boolean =>
+  isTypoOf(typed, known) || (known === 'PASSWORD' && ['PASS', 'REQUIREPASS'].includes(typed));
 
 const mistypedVariables = (env: Sources['env']): readonly string[] =>
   unknownIn(env)
     .filter(({ meanings }) => meanings.length > 0)
-    .map(({ name, meanings }) => `unknown variable ${name}${didYouMean(name, meanings, '')}`);
+    .map(
+      ({ name, meanings }) =>
+        `unknown variable ${name}; did you mean ${nearest(name, meanings) ?? [...new Set(meanings)].join(' or ')}?`,
+    );
 
 /** Warns of the unknown `PIAZZA_*` variables that are no typos, and so may belong to another program. */
 export const unknownVariables = (env: Sources['env']): readonly string[] =>

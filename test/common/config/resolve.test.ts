@@ -285,6 +285,7 @@ describe('an unknown variable', () => {
     ['PORTS', 'PORT'],
     ['PASWORD', 'PASSWORD'],
     ['PASSWD', 'PASSWORD'],
+    ['REQUIREPASS', 'PASSWORD'],
     ['password', 'PASSWORD'],
     ['PASSWORDFILE', 'PASSWORD_FILE'],
   ])
