@@ -98,6 +98,25 @@ for (const kind of SOCKETS)
       expect([scene.echo.handed, bytesMax > 0 && bytesMax < 3 << 20]).to.deep.equal([1_001, true]);
     });
 
+    it('is not overtaken if it logs in, sends and closes behind another departure', async () => {
+      await serve({ commandsMax: 1 });
+      scene.echo.isClosed = true;
+      const [first, second, third] = [await join(), await join(), await join()];
+      for (const client of [first, second]) {
+        client.send(['AUTH'], ['LATER', 'a'], ['LATER', 'b']);
+        client.socket.end();
+        await settled();
+      }
+      third.send(['AUTH'], ['ECHO', 'last']);
+      for (let answered = 0; answered < 4; answered += 1) {
+        await until('the next is handed over', () => scene.echo.tickets.length > answered);
+        await settled();
+        expect(third.text()).not.to.include('last');
+        scene.echo.tickets[answered].answer(OK);
+      }
+      expect(await third.hear(15)).to.include('last');
+    });
+
     it('delays no new client if it has not logged in', async () => {
       await serve();
       scene.echo.isClosed = scene.echo.isHolding = true;
@@ -105,6 +124,7 @@ for (const kind of SOCKETS)
       client.send(['WAIT', 'a'], ['ECHO', 'b']);
       client.socket.end();
       await handed(1);
+      scene.echo.isClosed = false;
       (await join()).send(['ECHO', 'next']);
       await settled();
       expect(scene.echo.handed).to.equal(2);

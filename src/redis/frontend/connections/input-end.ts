@@ -38,7 +38,7 @@ export class InputEnd {
   readonly #client: Client;
   readonly #deps: InputEndDeps;
   #progressAt = LONG_AGO;
-  /** Whether the connection has had no command yet, and there were departures whenever input has come. */
+  /** Whether the connection has had no command but its login, and there were departures whenever input has come. */
   #mayWait = true;
 
   constructor(client: Client, deps: InputEndDeps) {
@@ -56,13 +56,18 @@ export class InputEnd {
     return (this.#mayWait &&= this.#deps.departures.areAny);
   }
 
-  /** Returns whether it has suspended the client. Another server never waits: the departures may need its link. */
+  /**
+   * Returns whether it has suspended the client. A login comes first, so that the client can be a departure itself.
+   * Another server never waits: the departures may need its link.
+   */
   awaitsDepartures(batch: readonly Request[]): boolean {
     if (!this.#mayWait || batch.length === 0) return false;
+    const client = this.#client;
+    const isServer = isGreeting(batch[0]?.args);
+    if (client.user === undefined && !isServer) return false;
     this.#mayWait = false;
-    const command = new SuspendedCommand(this.#client);
-    const waits =
-      !isGreeting(batch[0]?.args) && this.#deps.departures.holds(this.#client, () => command.resume());
+    const command = new SuspendedCommand(client);
+    const waits = !isServer && this.#deps.departures.holds(client, () => command.resume());
     if (waits) command.suspend();
     return waits;
   }
