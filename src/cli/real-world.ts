@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { isatty } from 'node:tty';
 
 import { PiazzaClient } from '../client/client.ts';
 import { reachOf } from './port-probes.ts';
@@ -76,6 +77,7 @@ function terminal(): Terminal {
   const { stdout, stderr, env } = process;
   const noColor = env['NO_COLOR'] !== undefined && env['NO_COLOR'] !== '';
   return {
+    isInputPiped: !isatty(0),
     out: isTerminal(stdout),
     err: isTerminal(stderr),
     newline: isTerminal(stdout),

@@ -22,7 +22,7 @@ import { runRedisCommand } from './repl/redis-command.ts';
 import { isRedisCommand } from './repl/command-traits.ts';
 import { explain, Misuse } from './run-errors.ts';
 import { type Global, settingsOf } from './settings.ts';
-import { plainText, plainArg, shielded } from './value-escaping.ts';
+import { plainText, plainArg, shielded, shieldedFromHelp } from './value-escaping.ts';
 import { exit, type ExitStatus, type World } from './world.ts';
 
 const HELP_COLUMNS_MAX = 100;
@@ -95,8 +95,9 @@ function forParser(argv: readonly string[]): readonly string[] {
   if (argv.length === 1 && argv[0] === '-h') return ['--help'];
   const at = argv.findIndex((arg, index) => !arg.startsWith('-') && !VALUED.has(argv[index - 1] ?? ''));
   const name = argv[at] ?? '';
-  if (commandNames.includes(name) || !isRedisCommand(name) || argv.slice(0, at).includes('--'))
-    return shielded(argv);
+  if (argv.slice(0, at).includes('--')) return shielded(argv);
+  if (commandNames.includes(name)) return shieldedFromHelp(shielded(argv), (before) => !VALUED.has(before));
+  if (!isRedisCommand(name)) return shielded(argv);
   return [...shielded(argv.slice(0, at)), ...shielded(argv.slice(at), true)];
 }
 

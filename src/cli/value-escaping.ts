@@ -30,6 +30,15 @@ export function shielded(argv: readonly string[], isRedis = false): readonly str
   ];
 }
 
+/** Shields a key, value or file that is named `help`. `isOperand` tells it by the argument before it. */
+export const shieldedFromHelp = (
+  argv: readonly string[],
+  isOperand: (before: string) => boolean,
+): readonly string[] =>
+  argv.map((arg, index) =>
+    arg === 'help' && index > 0 && isOperand(argv[index - 1] ?? '') ? MARK + arg : arg,
+  );
+
 export const plainArg = (arg: string): string => (arg.startsWith(MARK) ? arg.slice(MARK.length) : arg);
 
 /** Removes the marks from messages of the parser. */

@@ -45,6 +45,8 @@ export type Cluster = Pick<
 export interface Terminal {
   /** Standard output is a terminal. */
   readonly out: boolean;
+  /** Standard input is not a terminal. */
+  readonly isInputPiped: boolean;
   /** Standard error is a terminal. */
   readonly err: boolean;
   readonly color: boolean;

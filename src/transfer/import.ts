@@ -220,7 +220,8 @@ class Importer {
   get #lack(): string | undefined {
     if (this.#complaint !== undefined)
       return `stopped: line ${this.#line} ${this.#complaint}; nothing after it was stored`;
-    return this.#context.call.signal.aborted ? `interrupted before line ${this.#line}` : this.#tally.lack;
+    if (this.#context.call.signal.aborted) return `interrupted before line ${this.#line}`;
+    return this.#bytes === 0 ? 'the input is empty, as after an export that has failed' : this.#tally.lack;
   }
 }
 

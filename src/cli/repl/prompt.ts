@@ -33,6 +33,9 @@ type RunCommand = (
 
 const OWN_COMMANDS: readonly string[] = ['help', 'select', 'quit', 'exit'];
 
+/** Commands without which the following lines would do something else. */
+const PRECONDITIONS: readonly string[] = ['MULTI', 'WATCH', 'SELECT', 'AUTH'];
+
 const HELP = `put KEY VALUE [--ttl SECONDS]   get KEY        delete KEY     where KEY
 status [--watch]                ring           keyrange       keyrange-read
 events [--follow]               drain ID       forget ID      forfeit PARTITION
@@ -97,7 +100,12 @@ class Prompt {
   }
 
   #ended(): ExitStatus {
-    return this.#parts.world.terminal.out ? exit.done : this.#status;
+    return this.#isInteractive ? exit.done : this.#status;
+  }
+
+  get #isInteractive(): boolean {
+    const { out, isInputPiped } = this.#parts.world.terminal;
+    return out && !isInputPiped;
   }
 
   /** Reports an unreachable cluster at once, not at the first command. */
@@ -138,7 +146,13 @@ class Prompt {
       return own ? this.#runOwn(split.args, signal) : this.#runRaw(split.args, signal);
     });
     if (status !== exit.done) this.#status = status;
-    return true;
+    return status === exit.done || this.#goesOnAfterFailure(arg.toUpperCase());
+  }
+
+  #goesOnAfterFailure(name: string): boolean {
+    if (this.#isInteractive || !PRECONDITIONS.includes(name)) return true;
+    this.#parts.world.complain(`stopped: the lines after ${name} depend on it, and were not run`);
+    return false;
   }
 
   async #help(): Promise<ExitStatus> {

@@ -87,6 +87,7 @@ describe('import of an export', () => {
     ['that announces no last line', [a], /^0,1 stored$/],
     ['that is sorted', [begin, end, a, b], /^0,2 stored$/],
     ['that is joined with others', [a, begin, a, b, end, begin, a, b, end, b], /^0,6 stored$/],
+    ['that is empty', [], /^1,0 stored,the input is empty/],
     ['without its last line', [begin, a, b], /^1,2 stored,the export is cut short/],
     ['that is cut short before another', [begin, a, begin, a, b, end], /^1,3 stored,the export is cut short/],
     ['without a line in the middle', [begin, b, end], /^1,1 stored,the export has only 1 of its 2 lines/],

@@ -211,6 +211,20 @@ describe('the prompt', () => {
     expect((await typed(cluster, ['GET k'], pipe)).out).to.equal('v\n');
   });
 
+  it('runs no line of a pipe behind a transaction that it has refused', async () => {
+    const asked: string[] = [];
+    const cluster = mapCluster({ command: (args) => Promise.resolve(asked.push(String(args[0]))) });
+    for (const terminal of [pipe, { ...person, isInputPiped: true }]) {
+      const { status, err } = await typed(cluster, ['multi', 'decrby balance 10', 'discard'], terminal);
+      expect([status === 0, asked.includes('decrby')]).to.deep.equal([false, false]);
+      expect(err.at(-1)).to.include('were not run');
+    }
+  });
+
+  it('takes help for a value behind a command', async () => {
+    expect((await typed(mapCluster(), ['put k help', 'get k'], pipe)).out).to.equal('inserted\nhelp\n');
+  });
+
   it('has help', async () => {
     expect((await typed(mapCluster(), ['help'])).out).to.contain('put KEY VALUE');
   });
