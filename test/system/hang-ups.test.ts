@@ -171,6 +171,25 @@ describe('three machines, with a client that hangs up', function () {
   });
 });
 
+describe('a server that is stopped', function () {
+  this.timeout(60_000);
+
+  it('first runs the commands of a client that has sent and closed', async () => {
+    const servers = await startPiazzaServers(1);
+    try {
+      const [server] = servers;
+      const socket = await sent(server, `CLIENT REPLY OFF\r\n${'INCR n\r\nGET n\r\n'.repeat(350)}`);
+      socket.destroy();
+      await pause(20);
+      expect(await server.stop()).to.equal(0);
+      await server.start();
+      await eventually(server, 'GET n', '350');
+    } finally {
+      await removeAll(servers);
+    }
+  });
+});
+
 describe('a sole server that has stood still', function () {
   this.timeout(60_000);
 

@@ -139,10 +139,9 @@ function look(looksPerBeat: number, intervalMs: number): void {
   const work = crashMonitor?.workDuring(command) ?? command;
   watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, work, ...progress });
   const { isBusy } = watchdog.verdict;
-  if (isBusy) {
-    noteNow(memory, 'busyAt');
-    noteBusyIn(cells, intervalMs);
-  }
+  if (isBusy) noteNow(memory, 'busyAt');
+  // The first look after the whole process has stood still may find the loop late and working, too.
+  if (isBusy && before.isBusy) noteBusyIn(cells, intervalMs);
   looks += 1;
   clearTimeout(glancing);
   glance(undefined, looks % looksPerBeat === 0 || (isBusy && !before.isBusy));

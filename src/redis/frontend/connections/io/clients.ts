@@ -32,8 +32,8 @@ import { RespConnection, type RespHandler } from './connection.ts';
 import { LargeCommands } from './large-commands.ts';
 import { InFlight, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
-import { Departures } from '../departures.ts';
-import { idleClock } from '../../../../common/io/clock.ts';
+import { DEPARTURE_MS_MAX, Departures } from '../departures.ts';
+import { idleClock, until } from '../../../../common/io/clock.ts';
 import type { Clock } from '../../../../common/runner.ts';
 import { HANDSHAKE_MS_MAX } from '../../../../common/io/cluster-secret.ts';
 
@@ -132,6 +132,11 @@ export class Clients {
         this.#remove(connection);
       },
     };
+  }
+
+  /** Resolves when the commands of clients that have sent and closed are answered, or have had their time. */
+  finishDepartures(): Promise<void> {
+    return until(() => !this.#deps.departures.areAny, DEPARTURE_MS_MAX);
   }
 
   get max(): number {

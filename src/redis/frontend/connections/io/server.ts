@@ -116,6 +116,8 @@ export interface RespServer {
   beforeInput(check: () => void): void;
   /** Closes the connections of all clients, also those that are not accepted yet, and drops their commands. */
   dropClients(): void;
+  /** To be awaited before a stop: clients that have sent and closed cannot be told that their commands were dropped. */
+  finishDepartures(): Promise<void>;
   /** Accepts no more clients, writes the replies that are known, and closes every connection. */
   close(): Promise<void>;
 }
@@ -194,6 +196,7 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     beforeInput: (check) => void (clients.beforeInput = check),
     // Linux queues one more connection than it is asked to.
     dropClients: () => clients.dropAll((BACKLOG + 1) * listeners.length),
+    finishDepartures: () => clients.finishDepartures(),
     close: async () => {
       // The list is emptied, since later settings must not be applied to a closed listener.
       for (const listener of listeners.splice(0)) listener.close();
