@@ -34,7 +34,7 @@ type RunCommand = (
 const OWN_COMMANDS: readonly string[] = ['help', 'select', 'quit', 'exit'];
 
 /** Commands without which the following lines would do something else. */
-const PRECONDITIONS: readonly string[] = ['MULTI', 'WATCH', 'SELECT', 'AUTH'];
+const PRECONDITIONS: readonly string[] = ['MULTI', 'WATCH', 'SELECT', 'AUTH', 'HELLO'];
 
 const HELP = `put KEY VALUE [--ttl SECONDS]   get KEY        delete KEY     where KEY
 status [--watch]                ring           keyrange       keyrange-read
