@@ -193,6 +193,7 @@ describe('what the coordination server is shown', () => {
         ownKeys: 2,
         ownBytes: 260,
         previousPartitions: 0,
+        previousBytes: 0,
         previousKeys: 0,
         isLowOnSpace: false,
         commands: 2,
