@@ -4,7 +4,7 @@
  *
  *     ring.js, style.css   the dashboard
  *     tree.js, tree.css    its tree of a JSON document, which is loaded when a document is opened
- *     reports.js           its pages Search and Slow log, and its view of filters and series, loaded on demand
+ *     reports.js           its pages Clients, Search and Slow log, and its view of filters and series, loaded on demand
  *     lab.js, lab.css      the laboratory's page
  *     world.js             its worker: the simulator (`world.ts`)
  *

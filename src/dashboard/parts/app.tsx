@@ -9,7 +9,6 @@ import { useUpdates } from '../io/updates.ts';
 import { usePlaying } from '../io/playback.ts';
 import { useTheme } from '../io/theme.ts';
 import { bytesOf } from '../keys.ts';
-import { Clients } from './clients.tsx';
 import { CommandLine } from './command-line.tsx';
 import { Banner } from './findings.tsx';
 import { Header, type Page, PAGES } from './header.tsx';
@@ -95,7 +94,9 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
           {choice}
         </Data>
       ) : undefined}
-      {page === 'clients' && lastStatus ? <Clients isOneList={isOneRedis(lastStatus)} /> : undefined}
+      {page === 'clients' && lastStatus ? (
+        <LazyReport page={page} scene={scene} status={status} isOneList={isOneRedis(lastStatus)} />
+      ) : undefined}
       {page === 'search' || page === 'slowlog' || page === 'hotkeys' ? (
         <LazyReport page={page} scene={scene} status={status} isOneList={hasOneList(present)} />
       ) : undefined}

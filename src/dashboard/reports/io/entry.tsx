@@ -1,12 +1,13 @@
 /**
- * The entry point of the separately loaded bundle with the Search, Slow log and Hot keys pages. The bundle has its own
- * copy of Preact, and its pages need no unmounting. It also finds the partitions of keys, and shows Bloom filters,
- * time series and vector sets.
+ * The entry point of the separately loaded bundle with the Clients, Search, Slow log and Hot keys pages. The bundle has
+ * its own copy of Preact, and its pages need no unmounting. It also finds the partitions of keys, and shows Bloom
+ * filters, time series and vector sets.
  */
 import { render } from 'preact';
 
 import type { Status } from '../../../common/message/admin.ts';
 import { type ModuleProps, ModuleValue } from '../../data/parts/module-value.tsx';
+import { Clients } from '../../parts/clients.tsx';
 import { HotKeys } from '../../parts/hot-keys.tsx';
 import { SlowLog } from '../../parts/slow-log.tsx';
 import type { Scene } from '../../scene.ts';
@@ -15,13 +16,14 @@ import { Indexes } from '../../search/parts/indexes.tsx';
 export { partitionOfKey } from '../../../common/slot.ts';
 
 export interface ReportProps {
-  readonly page: 'search' | 'slowlog' | 'hotkeys';
+  readonly page: 'clients' | 'search' | 'slowlog' | 'hotkeys';
   readonly scene: Scene;
   readonly status: Status | undefined;
   readonly isOneList: boolean;
 }
 
 function Report({ page, scene, status, isOneList }: ReportProps) {
+  if (page === 'clients') return <Clients isOneList={isOneList} />;
   if (page === 'hotkeys') return <HotKeys scene={scene} isOneList={isOneList} />;
   return page === 'search' ? <Indexes status={status} /> : <SlowLog isOneList={isOneList} />;
 }
