@@ -15,4 +15,8 @@ describe('clients that send and close, or give up', () => {
       expect(trial.counts.givenUp).to.be.at.least(2);
     });
   }
+
+  it('have the rest of a pipeline dropped if its owner wakes without a failover', () => {
+    expect(new HangUpTrial(5330, 'two-phase').run().counts.givenUp).to.be.above(0);
+  });
 });

@@ -150,5 +150,8 @@ for (const kind of SOCKETS)
       await pause(GIVEN_UP_MS + 20);
       client.socket.destroy();
       await until('the handler is told', () => hasGivenUp);
+      scene.echo.tickets[0].answer(OK);
+      await until('it is forgotten', () => scene.echo.ends === 1);
+      expect(scene.echo.handed, 'the rest is dropped').to.equal(1);
     });
   });

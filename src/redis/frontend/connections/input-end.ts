@@ -2,8 +2,8 @@
  * What the end of a client's input means for its commands (E13).
  *
  * Commands that have arrived run, although nobody may read their replies. But a client that has waited before it hung
- * up has *given up*, and may have written elsewhere since: what a failure holds up is then not sent again. After a
- * refusal the rest is dropped, so that no command runs long after its client has left.
+ * up has *given up*, and may have written elsewhere since: nothing of its commands is then begun, or sent again. The
+ * rest is also dropped after a refusal, so that no command runs long after its client has left.
  */
 import { isUncertain, refusalIn } from '../../../common/fault.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -79,17 +79,16 @@ export class InputEnd {
     const client = this.#client;
     const hasGivenUp = this.#deps.clock.now() - this.#progressAt >= GIVEN_UP_MS;
     if (hasGivenUp && client.pending > 0) client.onGivenUp?.();
-    if (this.#holdsOthers(isStalled, hasGivenUp)) this.#deps.departures.add(client);
-    const isHeldUp = client.isSuspended && client.pending === 0;
+    if (!hasGivenUp && this.#holdsOthers(isStalled)) this.#deps.departures.add(client);
     if (dismiss !== undefined) dismiss(true);
-    else if (!isStalled || client.isClosing || (hasGivenUp && isHeldUp)) client.closeAfterReplies();
+    else if (!isStalled || client.isClosing || hasGivenUp) client.closeAfterReplies();
   }
 
   /** Whether a new connection could overtake the client's commands. One that has not logged in delays nobody. */
-  #holdsOthers(isStalled: boolean, hasGivenUp: boolean): boolean {
+  #holdsOthers(isStalled: boolean): boolean {
     const { user, inputBytes, pending, isBlocked } = this.#client;
     if (user === undefined) return false;
-    return (isStalled && inputBytes > 0 && !isBlocked) || (pending > Number(isBlocked) && !hasGivenUp);
+    return (isStalled && inputBytes > 0 && !isBlocked) || pending > Number(isBlocked);
   }
 
   noteReply(reply: Reply, raw?: Buffer): void {

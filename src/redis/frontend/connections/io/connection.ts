@@ -408,6 +408,8 @@ export class RespConnection implements Holder {
       this.#input.push(this.#socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end));
       if (!this.#stalled) this.#pump();
       else if (!this.#readsOn()) this.#stall();
+      // The turn's end notes progress again, so that a long script in this turn does not pass for the client's wait.
+      if (this.#stalled) this.#deps.turn.add(this.#work);
     }
     this.#afterCommands();
   }
