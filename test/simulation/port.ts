@@ -36,7 +36,9 @@ export class Port {
     const { process } = gateway;
     const options = { handler: gateway.dispatcher, nextId: () => FIRST_ID + (this.#accepted += 1) };
     const turn = new TickEnd((work) => process.in(TURN_MS, work));
-    this.#clients = new Clients({ ...respLimits, commandsMax }, options, turn, clockOf(process));
+    // Work takes no simulated time.
+    const time = { idleMs: () => process.clock.monotonic(), ...clockOf(process) };
+    this.#clients = new Clients({ ...respLimits, commandsMax }, options, turn, time);
     const { clock } = process;
     const clocks = {
       monotonic: () => clock.monotonic(),

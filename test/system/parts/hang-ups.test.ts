@@ -143,6 +143,21 @@ for (const kind of SOCKETS)
       expect(hasGivenUp).to.equal(false);
     });
 
+    it('keeps its commands if the server notices its hang-up late, after long work', async () => {
+      const client = await stalledWith([
+        ['LATER', 'b'],
+        ['ECHO', 'c'],
+      ]);
+      scene.echo.tickets[0].answer(OK);
+      while (scene.echo.tickets.length < 2) await new Promise(setImmediate);
+      client.socket.end();
+      for (const end = performance.now() + GIVEN_UP_MS + 50; performance.now() < end;);
+      await until('its end is noticed', () => scene.echo.connections[0].hasHungUp());
+      scene.echo.tickets[1].answer(OK);
+      await client.gone();
+      expect(scene.echo.handed).to.equal(3);
+    });
+
     it('has given up if it has waited before it hangs up', async () => {
       const client = await stalledWith([['ECHO', 'b']]);
       let hasGivenUp = false;

@@ -19,6 +19,14 @@ import type { Departures } from './departures.ts';
 /** The wait without progress after which a hang-up means giving up. A failover after a hang takes longer, and so do usual timeouts. */
 export const GIVEN_UP_MS = 250;
 
+/** A thread that has not waited this long for input was busy, and may only have noticed an early hang-up late. */
+const IDLE_MS_MIN = GIVEN_UP_MS / 10;
+
+export interface InputClock extends Pick<Clock, 'now'> {
+  /** For how long this thread has waited for input so far. */
+  idleMs(): number;
+}
+
 interface Client extends PolledClient {
   readonly pending: number;
   readonly isSuspended: boolean;
@@ -28,7 +36,7 @@ interface Client extends PolledClient {
 }
 
 interface InputEndDeps {
-  readonly clock: Pick<Clock, 'now'>;
+  readonly clock: InputClock;
   readonly departures: Departures;
 }
 
@@ -38,6 +46,7 @@ export class InputEnd {
   readonly #client: Client;
   readonly #deps: InputEndDeps;
   #progressAt = LONG_AGO;
+  #idleMsAtProgress = 0;
   /** Whether the connection has had no command but its login, and there were departures whenever input has come. */
   #mayWait = true;
 
@@ -47,8 +56,10 @@ export class InputEnd {
   }
 
   /** Called when input has been handled, and in each turn that brings a stalled client a reply or room. */
-  noteProgress(): void {
-    this.#progressAt = this.#deps.clock.now();
+  noteProgress(isStalled: boolean): void {
+    const { clock } = this.#deps;
+    this.#progressAt = clock.now();
+    if (isStalled) this.#idleMsAtProgress = clock.idleMs();
   }
 
   /** Whether the input that has just come may have to wait for departures. */
@@ -77,9 +88,11 @@ export class InputEnd {
     if (this.isOver) return;
     this.isOver = true;
     const client = this.#client;
-    const hasGivenUp = this.#deps.clock.now() - this.#progressAt >= GIVEN_UP_MS;
-    if (hasGivenUp && client.pending > 0) client.onGivenUp?.();
-    if (!hasGivenUp && this.#holdsOthers(isStalled)) this.#deps.departures.add(client);
+    const { clock, departures } = this.#deps;
+    const hasWaited = clock.now() - this.#progressAt >= GIVEN_UP_MS;
+    const hasGivenUp = hasWaited && clock.idleMs() - this.#idleMsAtProgress >= IDLE_MS_MIN;
+    if (hasWaited && client.pending > 0) client.onGivenUp?.();
+    if (!hasGivenUp && this.#holdsOthers(isStalled)) departures.add(client);
     if (dismiss !== undefined) dismiss(true);
     else if (!isStalled || client.isClosing || hasGivenUp) client.closeAfterReplies();
   }

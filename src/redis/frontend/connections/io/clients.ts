@@ -33,6 +33,7 @@ import { LargeCommands } from './large-commands.ts';
 import { InFlight, type ConnectionLimits, type Traffic, TickEnd } from './shared.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
 import { DEPARTURE_MS_MAX, Departures } from '../departures.ts';
+import type { InputClock } from '../input-end.ts';
 import { idleClock, until } from '../../../../common/io/clock.ts';
 import type { Clock } from '../../../../common/runner.ts';
 import { HANDSHAKE_MS_MAX } from '../../../../common/io/cluster-secret.ts';
@@ -74,6 +75,8 @@ interface Entrance {
   readonly isEncrypted: boolean;
 }
 
+const threadsClock: Clock & InputClock = { idleMs: () => performance.nodeTiming.idleTime, ...idleClock };
+
 export class Clients {
   readonly connections = new Map<number, RespConnection>();
   readonly guard: ClientGuard<RespConnection>;
@@ -102,7 +105,7 @@ export class Clients {
   /** How many more new connections may have waited through a standstill, and the turns since the last of them. */
   readonly #stale = { left: 0, quietTurns: 0 };
 
-  constructor(limits: RespLimits, options: ClientsOptions, turn = new TickEnd(), clock: Clock = idleClock) {
+  constructor(limits: RespLimits, options: ClientsOptions, turn = new TickEnd(), clock = threadsClock) {
     const { handler, latencies, encryption, log, nextId } = options;
     this.#nextId = nextId ?? (() => this.accepted);
     const cut = (connection: RespConnection, why: string): void => this.#cut(connection, why);

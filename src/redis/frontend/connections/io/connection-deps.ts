@@ -4,7 +4,7 @@ import type { Latencies } from '../../../../common/latencies.ts';
 import type { Limited } from '../../../resp/client-limits.ts';
 import type { Holder, ClientMemory } from '../client-memory.ts';
 import type { Departures } from '../departures.ts';
-import type { Clock } from '../../../../common/runner.ts';
+import type { InputClock } from '../input-end.ts';
 import type { SegmentPool } from '../../../resp/writer.ts';
 import type { ClientGuard } from './client-guard.ts';
 import type { Handler } from './handler.ts';
@@ -16,7 +16,7 @@ export interface ConnectionDeps<Connection extends Holder & Limited> {
   readonly handler: Handler<Connection>;
   readonly pool: SegmentPool;
   readonly turn: TickEnd;
-  readonly clock: Pick<Clock, 'now'>;
+  readonly clock: InputClock;
   readonly departures: Departures;
   /** Called before input is handled. It may close the connection. */
   beforeInput(): void;

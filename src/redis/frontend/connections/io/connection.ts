@@ -408,8 +408,6 @@ export class RespConnection implements Holder {
       this.#input.push(this.#socket.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end));
       if (!this.#stalled) this.#pump();
       else if (!this.#readsOn()) this.#stall();
-      // The turn's end notes progress again, so that a long script in this turn does not pass for the client's wait.
-      if (this.#stalled) this.#deps.turn.add(this.#work);
     }
     this.#afterCommands();
   }
@@ -428,7 +426,7 @@ export class RespConnection implements Holder {
   #afterCommands(): void {
     this.#flush();
     this.#count();
-    this.#inputEnd.noteProgress();
+    this.#inputEnd.noteProgress(this.#stalled);
     // The write may have freed room. A stalled connection resumes in the next turn, to be fair to others.
     if (this.#stalled && this.#hasRoom()) this.#deps.turn.add(this.#work);
   }
