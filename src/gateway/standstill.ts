@@ -34,11 +34,9 @@ export class Standstill {
     this.#last = this.#read();
   }
 
-  /** A quick check, for use before input is read or a command is sent on. Only the wall clock shows a suspend here. */
+  /** A quick check, for use before input is read or a command is sent on. The wall clock also shows a suspend. */
   check(): void {
-    const { monotonic, wall } = this.#last;
-    const passedMs = Math.max(this.#clocks.monotonic() - monotonic, this.#clocks.wall() - wall);
-    if (passedMs >= this.failureTimeoutMs) this.sample();
+    if (Math.abs(this.#clocks.wall() - this.#last.wall) >= this.failureTimeoutMs) this.sample();
   }
 
   /** Unlike the wall clock, the uptime tells a suspend from a clock that was set. */

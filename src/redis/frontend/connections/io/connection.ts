@@ -426,7 +426,7 @@ export class RespConnection implements Holder {
   #afterCommands(): void {
     this.#flush();
     this.#count();
-    this.#inputEnd.noteProgress(this.#stalled);
+    if (this.#stalled || this.pending > 0) this.#inputEnd.noteProgress(this.#stalled);
     // The write may have freed room. A stalled connection resumes in the next turn, to be fair to others.
     if (this.#stalled && this.#hasRoom()) this.#deps.turn.add(this.#work);
   }
