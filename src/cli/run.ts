@@ -96,7 +96,7 @@ function forParser(argv: readonly string[]): readonly string[] {
   const at = argv.findIndex((arg, index) => !arg.startsWith('-') && !VALUED.has(argv[index - 1] ?? ''));
   const name = argv[at] ?? '';
   if (argv.slice(0, at).includes('--')) return shielded(argv);
-  if (commandNames.includes(name)) return shieldedFromHelp(shielded(argv), (before) => !VALUED.has(before));
+  if (commandNames.includes(name)) return shieldedFromHelp(shielded(argv), VALUED);
   if (!isRedisCommand(name)) return shielded(argv);
   return [...shielded(argv.slice(0, at)), ...shielded(argv.slice(at), true)];
 }

@@ -30,13 +30,10 @@ export function shielded(argv: readonly string[], isRedis = false): readonly str
   ];
 }
 
-/** Shields a key, value or file that is named `help`. `isOperand` tells it by the argument before it. */
-export const shieldedFromHelp = (
-  argv: readonly string[],
-  isOperand: (before: string) => boolean,
-): readonly string[] =>
+/** Shields a key, value or file that is named `help`, but not the value of one of the `valued` options. */
+export const shieldedFromHelp = (argv: readonly string[], valued: ReadonlySet<string>): readonly string[] =>
   argv.map((arg, index) =>
-    arg === 'help' && index > 0 && isOperand(argv[index - 1] ?? '') ? MARK + arg : arg,
+    arg === 'help' && index > 0 && !valued.has(argv[index - 1] ?? '') ? MARK + arg : arg,
   );
 
 export const plainArg = (arg: string): string => (arg.startsWith(MARK) ? arg.slice(MARK.length) : arg);

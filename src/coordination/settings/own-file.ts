@@ -21,7 +21,7 @@ function allPasswordsOf(file: DeclaredUsers | undefined): readonly string[] {
   return passwordsOf(users, [...users.keys()]);
 }
 
-/** Those of the passwords for whose users the file has only other passwords. */
+/** The logins (`user hash`) whose user has passwords in the file, but not this one. */
 function lackedBy(file: DeclaredUsers | undefined, logins: readonly string[]): readonly string[] {
   const users = usersOfFile(file);
   return [...new Set(logins)].filter((login) => {

@@ -2,7 +2,7 @@
  * What the end of a client's input means for its commands (E13).
  *
  * Commands that have arrived run, although nobody may read their replies. But a client that has waited before it hung
- * up has *given up*, and may have written elsewhere since: nothing of its commands is then begun, or sent again. The
+ * up has *given up*, and may have written elsewhere since: none of its commands is then begun, or sent again. The
  * rest is also dropped after a refusal, so that no command runs long after its client has left.
  */
 import { isUncertain, refusalIn } from '../../../common/fault.ts';
@@ -16,7 +16,10 @@ import type { PolledClient } from '../../resp/suspension/hang-up.ts';
 import { SuspendedCommand } from '../../resp/suspension/suspended-command.ts';
 import type { Departures } from './departures.ts';
 
-/** The wait without progress after which a hang-up means giving up. A failover after a hang takes longer, and so do usual timeouts. */
+/**
+ * The wait without progress after which a hang-up means giving up. A failover after a hang takes longer, and so do
+ * usual timeouts.
+ */
 export const GIVEN_UP_MS = 250;
 
 /** A thread that has not waited this long for input was busy, and may only have noticed an early hang-up late. */
@@ -29,7 +32,6 @@ export interface InputClock extends Pick<Clock, 'now'> {
 
 interface Client extends PolledClient {
   readonly pending: number;
-  readonly isSuspended: boolean;
   readonly isBlocked: boolean;
   readonly inputBytes: number;
   readonly user: object | undefined;
@@ -55,7 +57,7 @@ export class InputEnd {
     this.#deps = deps;
   }
 
-  /** Called when input has been handled, and in each turn that brings a stalled client a reply or room. */
+  /** Called when input has left commands unanswered, and in each turn that brings a stalled client a reply or room. */
   noteProgress(isStalled: boolean): void {
     const { clock } = this.#deps;
     this.#progressAt = clock.now();
