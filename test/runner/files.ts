@@ -9,11 +9,16 @@ export const allFiles = filesBelow('test', '.test.ts');
 /** A unit test only computes. The others start processes, open ports and wait. */
 export const isUnit = (file: string): boolean => !/^test\/(system|browser|benchmarks)\//.test(file);
 
-/** These files need all processors to keep up, like those in `test/system/alone`. */
-export const demandingFiles: readonly string[] = below('system', ['long/move-by-scan', 'long/move-in']);
+/** These files need all processors to keep up. */
+export const demandingFiles: readonly string[] = below('system', [
+  'limits/busy-machine',
+  'limits/greedy-clients',
+  'limits/hogs',
+  'moves/move-by-scan',
+  'moves/move-in',
+]);
 
-export const runsAlone = (file: string): boolean =>
-  file.startsWith('test/system/alone/') || demandingFiles.includes(file);
+export const runsAlone = (file: string): boolean => demandingFiles.includes(file);
 
 /** Only these files reach another machine: npm's registry. */
 export const usesRegistry = (file: string): boolean => textOf(file).includes("run('npm'");
@@ -27,11 +32,11 @@ export const sharesCluster = (file: string): boolean =>
 /** The system tests of `npm test`: each program, both modes and the dashboard. None may fail for lack of a tool. */
 export const smokeFiles: readonly string[] = [
   ...below('system', [
-    'new-user',
-    'parts/costs',
-    'parts/dashboard-pages',
-    'server/archived',
-    'server/machines',
+    'backups/archived',
+    'cluster/machines',
+    'commands/costs',
+    'installation/new-user',
+    'monitoring/dashboard-pages',
   ]),
   ...below('browser', ['machines']),
 ];

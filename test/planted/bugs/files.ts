@@ -1,8 +1,8 @@
 /** Damaged files that are believed. The simulation damages records and not files, so tests of the real store find these. */
 import type { Bug } from '../bug.ts';
 
-const LOG_TEST = 'test/system/parts/damaged-log.test.ts';
-const TABLES_TEST = 'test/system/parts/damaged-tables.test.ts';
+const LOG_TEST = 'test/system/damage/damaged-log.test.ts';
+const TABLES_TEST = 'test/system/damage/damaged-tables.test.ts';
 
 export const files: readonly Bug[] = [
   {
@@ -96,7 +96,7 @@ export const files: readonly Bug[] = [
     name: 'range-without-bounds',
     rule: 'I13',
     leavesOut: 'A damaged key that has left a range is not missed.',
-    test: 'test/system/parts/damaged-tables.test.ts',
+    test: 'test/system/damage/damaged-tables.test.ts',
     edits: [{ file: 'src/storage/integrity/table-reads.ts', find: 'this.#checkBound(to);', replace: '' }],
   },
   {

@@ -14,7 +14,7 @@ export const journal: readonly Bug[] = [
     rule: 'J13',
     leavesOut:
       'After a pause, old messages of a leader count as a contact, and the operator is told of too small a loss.',
-    test: 'test/system/parts/last-contact.test.ts',
+    test: 'test/system/failover/last-contact.test.ts',
     edits: [
       {
         file: 'src/coordination/election/contact-tracker.ts',

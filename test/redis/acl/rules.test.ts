@@ -1,4 +1,4 @@
-/** The words that change a user's rules. Beside a real Redis they are in `test/system/parts/redis-access.test.ts`. */
+/** The words that change a user's rules. Beside a real Redis they are in `test/system/moves/redis-access.test.ts`. */
 import { expect } from 'chai';
 
 import { RulesDraft } from '../../../src/redis/acl/drafts.ts';

@@ -1,4 +1,4 @@
-/** Beside Valkey, these commands are tried with random arguments (`test/system/parts/redis-oracle.test.ts`). */
+/** Beside Valkey, these commands are tried with random arguments (`test/system/oracles/redis-oracle.test.ts`). */
 import { expect } from 'chai';
 
 import { encodeReply } from '../../../../src/redis/resp/writer.ts';

@@ -1,4 +1,4 @@
-/** Registers and counts are compared with those of Valkey in `test/system/parts/hyperloglog.test.ts`. */
+/** Registers and counts are compared with those of Valkey in `test/system/oracles/hyperloglog.test.ts`. */
 import { expect } from 'chai';
 
 import { ENCODING_LIMITS_PRESET } from '../../../../src/redis/keyspace/encoding-limits.ts';

@@ -1,4 +1,4 @@
-/** Streams in payloads, dumps and lines of export. Real servers take part in `system/parts/stream-oracle.test.ts`. */
+/** Streams in payloads, dumps and lines of export. Real servers take part in `system/oracles/stream-oracle.test.ts`. */
 import { expect } from 'chai';
 
 import { parseRecord, recordText } from '../../../../src/transfer/files/ndjson.ts';

@@ -1,4 +1,4 @@
-/** XNACK. A real Redis takes part in `system/parts/stream-oracle.test.ts`. */
+/** XNACK. A real Redis takes part in `system/oracles/stream-oracle.test.ts`. */
 import { expect } from 'chai';
 
 import { decodeCollection } from '../../../../src/redis/datatypes/collection.ts';

@@ -1,4 +1,4 @@
-/** Idempotent producers. A real Redis takes part in `system/parts/stream-oracle.test.ts`. */
+/** Idempotent producers. A real Redis takes part in `system/oracles/stream-oracle.test.ts`. */
 import { expect } from 'chai';
 
 import { parseRecord, recordText } from '../../../../src/transfer/files/ndjson.ts';

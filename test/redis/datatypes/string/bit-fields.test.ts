@@ -1,4 +1,4 @@
-/** Beside Valkey, BITFIELD is tried with random arguments (`test/system/parts/redis-oracle.test.ts`). */
+/** Beside Valkey, BITFIELD is tried with random arguments (`test/system/oracles/redis-oracle.test.ts`). */
 import { expect } from 'chai';
 
 import { expectTalk } from '../model.ts';

@@ -1,4 +1,4 @@
-/** The commands about single bits. Beside a real Redis they are tried with random arguments (`test/system/parts/redis-oracle.test.ts`). */
+/** The commands about single bits. Beside a real Redis they are tried with random arguments (`test/system/oracles/redis-oracle.test.ts`). */
 import { expectTalk } from '../model.ts';
 
 describe('SETBIT and GETBIT', () => {

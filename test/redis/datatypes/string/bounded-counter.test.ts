@@ -1,4 +1,4 @@
-/** INCREX. A real Redis takes part in `system/parts/redis-oracle.test.ts`. */
+/** INCREX. A real Redis takes part in `system/oracles/redis-oracle.test.ts`. */
 import { expect } from 'chai';
 
 import { encodeReply } from '../../../../src/redis/resp/writer.ts';

@@ -1,4 +1,4 @@
-/** The commands of vector sets. `system/parts/vector-set-oracle.test.ts` compares them with a real Redis. */
+/** The commands of vector sets. `system/oracles/vector-set-oracle.test.ts` compares them with a real Redis. */
 import { expect } from 'chai';
 import fc from 'fast-check';
 

@@ -1,4 +1,4 @@
-/** MIGRATE when its connection to the target fails, or something happens between its steps. Real targets take part in `system/server/migrate.test.ts`. */
+/** MIGRATE when its connection to the target fails, or something happens between its steps. Real targets take part in `system/moves/migrate.test.ts`. */
 import { expect } from 'chai';
 
 import { Failure, OK, type Reply } from '../../../../src/common/reply.ts';

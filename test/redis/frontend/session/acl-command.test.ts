@@ -1,4 +1,4 @@
-/** Most replies are compared with those of a real Redis in `test/system/parts/redis-access.test.ts`. */
+/** Most replies are compared with those of a real Redis in `test/system/moves/redis-access.test.ts`. */
 import { expect } from 'chai';
 
 import { GuardedDispatcher } from '../../../support/fakes/guarded-dispatcher.ts';

@@ -1,0 +1,212 @@
+/** What a client has sent runs in its time, or never: clients that send and close, or give up at a server that hangs. */
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import {
+  type PiazzaServer,
+  removeAll,
+  startPiazzaServers,
+  untilHealthy,
+} from '../../support/processes/piazza-servers.ts';
+import { pause, type Program, until } from '../../support/processes/program.ts';
+import { describeWith, startServer, valkey9 } from '../../support/processes/real-redis.ts';
+
+interface Place {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Time for a woken server to run whatever it still would. */
+const AFTERMATH_MS = 1_500;
+
+async function sent({ host, port }: Place, text: string): Promise<Socket> {
+  const socket = connect({ host, port }).on('error', () => undefined);
+  await once(socket, 'connect');
+  await new Promise((resolve) => socket.write(text, resolve));
+  return socket;
+}
+
+/** A server takes nothing from a client that resets its connection before it is accepted, for lack of its address. */
+async function forget(place: Place, text: string, ending: 'destroy' | 'resetAndDestroy'): Promise<void> {
+  const socket = await sent(place, ending === 'destroy' ? text : 'PING\r\n');
+  if (ending === 'resetAndDestroy') {
+    await once(socket, 'data');
+    await new Promise((resolve) => socket.write(text, resolve));
+  }
+  socket[ending]();
+}
+
+async function ask({ host, port }: Place, name: string, ...args: readonly string[]): Promise<unknown> {
+  const redis = new Redis({ host, port, enableReadyCheck: false }).on('error', () => undefined);
+  return await redis.call(name, ...args).finally(() => redis.disconnect());
+}
+
+const eventually = (place: Place, command: string, expected: string): Promise<unknown> =>
+  until(`${command} gives ${expected}`, async () => {
+    const [name, ...args] = command.split(' ');
+    return (await ask(place, name, ...args).then(String, String)) === expected;
+  });
+
+/** All inputs fit into one read of Redis, which runs them whole. */
+function runsWhatWasSent(placeOf: () => Place): void {
+  for (const ending of ['destroy', 'resetAndDestroy'] as const) {
+    it(`runs 200 commands before ${ending}, and before the client's next connection`, async () => {
+      for (let round = 0; round < 5; round += 1) {
+        const key = `n-${ending}-${round}`;
+        await forget(placeOf(), `INCR ${key}\r\n`.repeat(200), ending);
+        expect(await ask(placeOf(), 'GET', key)).to.equal('200');
+      }
+    });
+
+    it(`runs two transactions before ${ending}, and no unfinished one`, async () => {
+      const [a, b, c, d, e] = [...'abcde'].map((name) => `${name}-${ending}`);
+      const lines = `MULTI\r\nSET ${a} 1\r\nSET ${b} 2\r\nEXEC\r\nMULTI\r\nSET ${c} 3\r\nSET ${d} 4\r\nEXEC\r\n`;
+      await forget(placeOf(), `${lines}MULTI\r\nSET ${e} 5\r\n`, ending);
+      await eventually(placeOf(), `MGET ${a} ${b} ${c} ${d} ${e}`, '1,2,3,4,');
+    });
+  }
+
+  it('stops at a command that would block', async () => {
+    (await sent(placeOf(), `${'INCR before\r\n'.repeat(200)}BLPOP none 0\r\nSET after 1\r\n`)).destroy();
+    await eventually(placeOf(), 'GET before', '200');
+    await pause(100);
+    await ask(placeOf(), 'RPUSH', 'none', 'kept');
+    expect([await ask(placeOf(), 'LPOP', 'none'), await ask(placeOf(), 'GET', 'after')]).to.eql([
+      'kept',
+      null,
+    ]);
+  });
+}
+
+/** Sends a write to the hung server, gives it up, and writes the key elsewhere. */
+async function givesUpAt(hung: Place, program: Program, elsewhere: Place, closes: boolean): Promise<void> {
+  const known = await sent(hung, 'PING\r\n');
+  await once(known, 'data');
+  program.signal('SIGSTOP');
+  known.write('SET state running\r\n');
+  const queued = await sent(hung, 'SET state running\r\n');
+  await pause(1_000);
+  if (closes) for (const socket of [known, queued]) socket.destroy();
+  await eventually(elsewhere, 'SET state done', 'OK');
+  program.signal('SIGCONT');
+  await pause(AFTERMATH_MS);
+  await eventually(hung, 'EXISTS state', '1');
+  expect(await ask(hung, 'GET', 'state')).to.equal('done');
+  await until('the clients are told', () => known.resume().destroyed && queued.resume().destroyed);
+}
+
+describeWith(valkey9(), 'Valkey, with a client that hangs up', (program) => {
+  let server;
+  before(async () => void (server = await startServer(program)));
+  after(() => server.stop());
+  runsWhatWasSent(() => ({ host: HOST, port: server.port }));
+});
+
+for (const sockets of ['auto', 'net'])
+  describe(`a ring on ${sockets} sockets, with a client that hangs up`, function () {
+    this.timeout(90_000);
+    let cluster: ClusterProcesses;
+    const gateway = (): Place => ({ host: HOST, port: cluster.ports.port });
+    before(async () => {
+      cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--sockets', sockets] });
+    });
+    after(() => cluster?.end());
+
+    runsWhatWasSent(gateway);
+
+    it('runs no write that was given up at its hung gateway', async () => {
+      const { owner } = await cluster.where('state');
+      await givesUpAt(gateway(), cluster.coordination, { host: HOST, port: owner.port }, true);
+      expect(cluster.story).to.include('this process stood still');
+    });
+  });
+
+describe('three machines, with a client that hangs up', function () {
+  this.timeout(90_000);
+  let servers: readonly PiazzaServer[];
+  before(async () => void (servers = await startPiazzaServers(3)));
+  after(() => removeAll(servers));
+
+  async function roles(): Promise<readonly PiazzaServer[]> {
+    await untilHealthy(servers);
+    const address = await servers[0].namedMaster();
+    const isMaster = ({ host, port }: Place): number => Number(`${host}:${port}` === address);
+    return servers.toSorted((one, other) => isMaster(other) - isMaster(one));
+  }
+
+  runsWhatWasSent(() => servers[1]);
+
+  it('run all that has arrived of a long pipeline', async () => {
+    const [master] = await roles();
+    (await sent(master, 'INCR long\r\n'.repeat(2_500))).destroy();
+    await eventually(master, 'GET long', '2500');
+  });
+
+  it('keep their clients through a long script', async () => {
+    const [master] = await roles();
+    const script = 'local sum = 0 for i = 1, tonumber(ARGV[1]) do sum = sum + i % 7 end return 1';
+    const idle = (await sent(master, 'PING\r\n')).resume();
+    for (let steps = 1e7, tookMs = 0; tookMs < 1_000; steps *= 2) {
+      const beganAt = performance.now();
+      expect(await ask(master, 'EVAL', script, '1', 'busy', `${steps}`)).to.equal(1);
+      tookMs = performance.now() - beganAt;
+    }
+    expect(idle.destroyed).to.equal(false);
+    idle.destroy();
+    expect(master.program.tail).not.to.include('stood still');
+  });
+
+  it('run no write that was given up at a hung master', async () => {
+    const [master, other] = await roles();
+    await givesUpAt(master, master.program, other, true);
+  });
+
+  it('run no write from a hung replica, although its client has not closed', async () => {
+    const [master, other] = await roles();
+    await givesUpAt(other, other.program, master, false);
+  });
+});
+
+describe('a server that is stopped', function () {
+  this.timeout(60_000);
+
+  it('first runs the commands of a client that has sent and closed', async () => {
+    const servers = await startPiazzaServers(1);
+    try {
+      const [server] = servers;
+      const socket = await sent(server, `CLIENT REPLY OFF\r\n${'INCR n\r\nGET n\r\n'.repeat(350)}`);
+      socket.destroy();
+      await pause(20);
+      expect(await server.stop()).to.equal(0);
+      await server.start();
+      await eventually(server, 'GET n', '350');
+    } finally {
+      await removeAll(servers);
+    }
+  });
+});
+
+describe('a sole server that has stood still', function () {
+  this.timeout(60_000);
+
+  it('keeps its clients, and runs their commands, as Redis does', async () => {
+    const servers = await startPiazzaServers(1);
+    try {
+      const [server] = servers;
+      const socket = await sent(server, 'PING\r\n');
+      await once(socket, 'data');
+      server.program.signal('SIGSTOP');
+      socket.write('SET state running\r\n');
+      await pause(1_000);
+      server.program.signal('SIGCONT');
+      await eventually(server, 'GET state', 'running');
+      socket.destroy();
+    } finally {
+      await removeAll(servers);
+    }
+  });
+});

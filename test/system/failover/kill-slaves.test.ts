@@ -1,0 +1,110 @@
+/** Slaves are killed under load: whatever was acknowledged is there, and the copies come back by themselves. */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { loadedCluster } from '../../support/processes/loaded-cluster.ts';
+import { pause } from '../../support/processes/program.ts';
+import { isWhole } from '../../support/wholeness.ts';
+
+/** Long enough that the load has met every slave. */
+const STEADY_MS = 1_000;
+
+// The other protocols are tested in three-copies.test.ts.
+describe('a cluster of four slaves under load', function () {
+  this.timeout(120_000);
+  const start = loadedCluster();
+
+  it('loses nothing that it acknowledged when a slave is killed, heals, and stands the next kill', async () => {
+    const { cluster, load } = await start();
+    const jobs = new Jobs(cluster.ports.port);
+    let living = 4;
+    for (const victim of ['s2', 's3']) {
+      load.start();
+      await pause(STEADY_MS);
+      await cluster.kill(victim);
+      living -= 1;
+      await cluster.reach(`healthy without ${victim}`, isWhole(living));
+      await pause(STEADY_MS);
+      await load.stop();
+      await load.readAll();
+      expect(load.ledger.violations, load.summary).to.deep.equal([]);
+    }
+    expect(await jobs.end(), `of ${jobs.taken} jobs`).to.deep.equal([]);
+    expect(jobs.taken).to.be.above(100);
+    // The gateway asks again until it knows what became of a write.
+    const uncertain = load.troublesOf('gateway').filter((text) => text.includes('UNCERTAIN'));
+    expect(uncertain, load.summary).to.deep.equal([]);
+  });
+});
+
+describe('a cluster of four slaves of which two are dead', function () {
+  this.timeout(120_000);
+  const start = loadedCluster();
+
+  it('says which keys it has lost while two are dead, never "absent", and has them when these return', async () => {
+    const { cluster, load } = await start();
+    await Promise.all([cluster.kill('s1'), cluster.kill('s2')]);
+    await cluster.reach('unavailable', ({ state }) => state === 'unavailable');
+    const { lost = [] } = await cluster.status();
+    expect(lost.length).to.be.above(0);
+    for (const { slaves } of lost) expect(slaves).to.have.members(['s1', 's2']);
+    const { errors } = await load.readEach();
+    expect(errors.length).to.be.above(0);
+    for (const error of errors) expect(error).to.match(/^CLUSTERDOWN .*is lost/);
+    expect(await replyOf(cluster, 'DBSIZE')).to.match(/^CLUSTERDOWN /);
+    expect(load.ledger.violations, load.summary).to.deep.equal([]);
+
+    await cluster.startAll();
+    await load.readAll();
+    expect(load.ledger.violations, load.summary).to.deep.equal([]);
+  });
+});
+
+/** Workers that take jobs of 2 and 60 KiB with GETDEL: what the reply does not bring is gone. */
+class Jobs {
+  taken = 0;
+  readonly #gateway: Redis;
+  readonly #workers: readonly Promise<void>[];
+  readonly #lost: string[] = [];
+  #isOver = false;
+
+  constructor(port: number) {
+    this.#gateway = new Redis({ host: HOST, port });
+    this.#workers = Array.from({ length: 16 }, (_, worker) => this.#work(worker));
+  }
+
+  /** Returns what became of the jobs that did not arrive. */
+  async end(): Promise<readonly string[]> {
+    this.#isOver = true;
+    await Promise.all(this.#workers);
+    this.#gateway.disconnect();
+    return this.#lost;
+  }
+
+  async #work(worker: number): Promise<void> {
+    for (let number = 0; !this.#isOver; number += 1) {
+      const name = `job:${worker}:${number}`;
+      const job = name.padEnd(worker % 2 === 0 ? 2_048 : 60 << 10, '.');
+      try {
+        await this.#gateway.set(name, job);
+        const taken = await this.#gateway.getdel(name);
+        if (taken === job) this.taken += 1;
+        else this.#lost.push(`${name}: ${taken?.slice(0, 40) ?? 'nobody got it'}`);
+      } catch (error) {
+        this.#lost.push(`${name}: ${String(error)}`);
+      }
+    }
+  }
+}
+
+async function replyOf({ ports }: ClusterProcesses, command: string): Promise<string> {
+  const gateway = new Redis({ host: HOST, port: ports.port });
+  try {
+    return await gateway
+      .call(command)
+      .then(String, (error: unknown) => (error instanceof Error ? error.message : ''));
+  } finally {
+    gateway.disconnect();
+  }
+}
