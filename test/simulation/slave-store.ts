@@ -3,7 +3,7 @@ import { LOG_LETTER } from '../../src/slave/log/store-layout.ts';
 import type { State, StoreName } from '../../src/slave/state.ts';
 import { CommitWatch, costOf } from '../../src/slave/tables/commit-watch.ts';
 import { TABLE_JOBS } from '../../src/slave/tables/table-jobs.ts';
-import { isStalled, stallBytesOf } from '../../src/slave/write-stall.ts';
+import { isStalled, stallBytesOf } from '../../src/slave/persistence/write-stall.ts';
 import { checkClearing } from './clearing-invariants.ts';
 import type { Directory } from './disk.ts';
 import type { Process } from './process.ts';

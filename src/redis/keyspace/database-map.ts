@@ -8,7 +8,7 @@
  *
  * FLUSHDB of a large database swaps it with an empty spare database, whose number is too high for clients to select.
  * The old database is flagged as *discarded*, by the top bit of its entry in the record's second half. A background
- * sweep deletes its keys, and then clears the flag (`slave/discarded.ts`).
+ * sweep deletes its keys, and then clears the flag (`slave/serving/writes/discarded.ts`).
  *
  * Commands, replies and events have the selected numbers. Effects, the log and the tables have the stored ones.
  */

@@ -1,7 +1,7 @@
 /** Derives from a slave's state its registration message, and facts about its peers and leases. */
 import type { HeldPartition, Registration } from '../../common/message/control.ts';
 import type { Instant } from '../../common/time.ts';
-import { damageReportOf } from '../damage-reports.ts';
+import { damageReportOf } from '../integrity/damage-reports.ts';
 import { isSalvaged } from '../replication/table-damage.ts';
 import { isAuthority } from '../replication/replica.ts';
 import { hardStatesOf, replicasOf, type State } from '../state.ts';

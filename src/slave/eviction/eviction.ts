@@ -21,7 +21,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { evicted } from '../../redis/commands/events.ts';
 import { KEY_BYTES } from '../../redis/keyspace/weight.ts';
 import { WriteSet } from '../../redis/keyspace/write-set.ts';
-import { clearDiscarded } from '../discarded.ts';
+import { clearDiscarded } from '../serving/writes/discarded.ts';
 import { mayHaveDiscarded } from '../replication/discarded-databases.ts';
 import { isHeldBack } from '../migration/sender.ts';
 import { unlessBroken } from '../replication/table-damage.ts';

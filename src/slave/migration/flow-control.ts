@@ -10,7 +10,7 @@
 import { scaledToMemory } from '../../common/memory/limits.ts';
 import { CHECKPOINT_BYTES } from '../replication/checkpointer.ts';
 import { type Host, learningOf, type Replica } from '../replication/replica.ts';
-import { hasFullMemtable } from '../write-stall.ts';
+import { hasFullMemtable } from '../persistence/write-stall.ts';
 
 /** Whether the learner's memtables are too large. A damaged slave makes no checkpoints, and has its own limit (K2). */
 function isAheadOfTables(replica: Replica, host: Host): boolean {

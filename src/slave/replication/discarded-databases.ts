@@ -1,4 +1,4 @@
-/** Whether a replica holds keys that FLUSHDB has discarded. `slave/discarded.ts` deletes them. */
+/** Whether a replica holds keys that FLUSHDB has discarded. `slave/serving/writes/discarded.ts` deletes them. */
 import { DATABASE_MAP_KEY } from '../../redis/keyspace/database-map.ts';
 import type { Replica } from './replica.ts';
 

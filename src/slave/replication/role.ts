@@ -109,7 +109,7 @@ export interface Owner {
   waiters: Waiters | undefined;
 }
 
-/** A background pass that deletes the keys of a database after FLUSHDB (`slave/discarded.ts`). */
+/** A background pass that deletes the keys of a database after FLUSHDB (`slave/serving/writes/discarded.ts`). */
 export interface Clearing {
   readonly database: number;
   /** The store key at which the pass continues. */

@@ -130,7 +130,7 @@ export interface Table {
   /** The scrub pass over this table that is under way. */
   scrub: TableScrub | undefined;
   isDamaged: boolean;
-  /** The digest of the last checkpoint that all members make at the same entry, for comparison (`digests.ts`). */
+  /** The digest of the last checkpoint that all members make at the same entry (`integrity/digests.ts`). */
   agreed: TableDigest | undefined;
   /**
    * The sequence number from which the table exactly matches its log position. Before that, it may contain newer values

@@ -6,7 +6,7 @@ export const damage: readonly Bug[] = [
     name: 'scrub-ignores-checkpoints',
     rule: 'K1',
     leavesOut: 'A checkpoint does not correct the totals of a pass, so a sound table is taken for damaged.',
-    test: 'test/slave/scrub.test.ts',
+    test: 'test/slave/integrity/scrub.test.ts',
     edits: [
       {
         file: 'src/slave/tables/checkpoint.ts',
@@ -19,7 +19,7 @@ export const damage: readonly Bug[] = [
     name: 'checkpoint-replaces-unchecked',
     rule: 'K2',
     leavesOut: 'A checkpoint takes the digest of a damaged record off the sum, and tells nobody.',
-    test: 'test/slave/damage-reports.test.ts',
+    test: 'test/slave/integrity/damage-reports.test.ts',
     edits: [
       {
         file: 'src/slave/tables/merge.ts',
@@ -32,7 +32,7 @@ export const damage: readonly Bug[] = [
     name: 'miss-of-damaged-table-believed',
     rule: 'K3',
     leavesOut: 'A key that a damaged table lacks is taken for absent.',
-    test: 'test/slave/damage-reports.test.ts',
+    test: 'test/slave/integrity/damage-reports.test.ts',
     edits: [
       {
         file: 'src/slave/tables/tables.ts',
@@ -58,7 +58,7 @@ export const damage: readonly Bug[] = [
     name: 'damaged-follower-without-bound',
     rule: 'K2',
     leavesOut: 'A damaged follower takes entries until its memory runs out.',
-    test: 'test/slave/damage-reports.test.ts',
+    test: 'test/slave/integrity/damage-reports.test.ts',
     edits: [
       { file: 'src/slave/replication/table-damage.ts', find: 'damage?.isFull === true', replace: 'false' },
     ],
@@ -81,14 +81,22 @@ export const damage: readonly Bug[] = [
     rule: 'G4',
     leavesOut: 'A former member wipes its data although every member is damaged or dead.',
     test: 'test/slave/migration/source-check.test.ts',
-    edits: [{ file: 'src/slave/housekeeping.ts', find: ' && hasSoundMember(state, one)', replace: '' }],
+    edits: [
+      { file: 'src/slave/housekeeping/housekeeping.ts', find: ' && hasSoundMember(state, one)', replace: '' },
+    ],
   },
   {
     name: 'checkpoints-outrun-the-check',
     rule: 'K5',
     leavesOut: 'A table grows faster than it is checked, so its learner is never adopted.',
     test: 'test/slave/migration/source-check.test.ts',
-    edits: [{ file: 'src/slave/housekeeping.ts', find: ' && !isCheckBehind(replica, host)', replace: '' }],
+    edits: [
+      {
+        file: 'src/slave/housekeeping/housekeeping.ts',
+        find: ' && !isCheckBehind(replica, host)',
+        replace: '',
+      },
+    ],
   },
   {
     name: 'learner-adopted-unchecked',

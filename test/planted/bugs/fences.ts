@@ -7,8 +7,8 @@ const RESULTS = 'src/coordination/reconfiguration/results.ts';
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
 const HARD_STATE = 'src/slave/replication/hard-state.ts';
 const OWNER = 'src/slave/replication/owner.ts';
-const CONTROL = 'src/slave/control-input.ts';
-const CONFIGURATIONS = 'src/slave/configurations.ts';
+const CONTROL = 'src/slave/inputs/control-input.ts';
+const CONFIGURATIONS = 'src/slave/control/configurations.ts';
 
 const OWN_LOG_FOR_THE_BEST = {
   file: OWNER,
@@ -258,8 +258,8 @@ export const fences: readonly Bug[] = [
       },
       {
         file: CONFIGURATIONS,
-        find: "import { takeOffice } from './replication/owner.ts';",
-        replace: "import { onPeerLink, takeOffice } from './replication/owner.ts';",
+        find: "import { takeOffice } from '../replication/owner.ts';",
+        replace: "import { onPeerLink, takeOffice } from '../replication/owner.ts';",
       },
     ],
   },

@@ -82,7 +82,7 @@ export const files: readonly Bug[] = [
     rule: 'I14',
     leavesOut:
       'Records that are damaged on disk are kept for returning members, so a sound slave is damaged.',
-    test: 'test/slave/damage-reports.test.ts',
+    test: 'test/slave/integrity/damage-reports.test.ts',
     edits: [{ file: 'src/slave/log/record-log.ts', find: 'log.soundFrom = log.nextIndex;', replace: '' }],
   },
   {

@@ -170,12 +170,12 @@ export const grow: readonly Bug[] = [
         replace: 'slave === host.self.slave,',
       },
       {
-        file: 'src/slave/peer-input.ts',
+        file: 'src/slave/inputs/peer-input.ts',
         find: '  replica.peers.get(slave)?.member.store === store;\n',
         replace: '  replica.peers.has(slave);\n',
       },
       {
-        file: 'src/slave/peer-input.ts',
+        file: 'src/slave/inputs/peer-input.ts',
         find: '    (member) => member.slave === from && member.store === store,\n',
         replace: '    (member) => member.slave === from,\n',
       },

@@ -130,7 +130,7 @@ export const leases: readonly Bug[] = [
       },
       { file: LEASES, find: '!mayGive || !replica.peers.has(to)', replace: '!mayGive' },
       {
-        file: 'src/slave/peer-input.ts',
+        file: 'src/slave/inputs/peer-input.ts',
         find: 'onPing((index) => sharedAt(state, speaker, index), ',
         replace: 'onPing((index) => state.replicas[index], ',
       },

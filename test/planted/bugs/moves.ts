@@ -71,7 +71,11 @@ export const moves: readonly Bug[] = [
     test: SIMULATION,
     edits: [
       { file: 'src/common/move.ts', find: "isUnderWay(one) && one.stage !== 'out';", replace: 'false;' },
-      { file: 'src/slave/sweep.ts', find: 'keepsExpired(move);', replace: 'move !== undefined;' },
+      {
+        file: 'src/slave/housekeeping/sweep.ts',
+        find: 'keepsExpired(move);',
+        replace: 'move !== undefined;',
+      },
     ],
   },
   {
@@ -80,7 +84,11 @@ export const moves: readonly Bug[] = [
     leavesOut: 'The sweep goes by the clock, and removes keys and marks.',
     test: SIMULATION,
     edits: [
-      { file: 'src/slave/sweep.ts', find: 'view === undefined || keepsExpired(move);', replace: 'false;' },
+      {
+        file: 'src/slave/housekeeping/sweep.ts',
+        find: 'view === undefined || keepsExpired(move);',
+        replace: 'false;',
+      },
     ],
   },
   {

@@ -232,7 +232,7 @@ export const sickness: readonly Bug[] = [
     leavesOut: 'A slave that was killed knows entries to be committed only up to its last checkpoint.',
     test: 'test/slave/log/commit-mark.test.ts',
     edits: [
-      { file: 'src/slave/replication/recovery.ts', find: '  recallCommitted(state, store);', replace: '' },
+      { file: 'src/slave/persistence/recovery.ts', find: '  recallCommitted(state, store);', replace: '' },
     ],
   },
   {
@@ -257,10 +257,10 @@ export const sickness: readonly Bug[] = [
     name: 'discarded-keys-left',
     rule: 'W11',
     leavesOut: 'A discarded database loses its mark while it still has keys.',
-    test: 'test/slave/discarded.test.ts',
+    test: 'test/slave/serving/writes/discarded.test.ts',
     edits: [
       {
-        file: 'src/slave/discarded.ts',
+        file: 'src/slave/serving/writes/discarded.ts',
         find: 'part.next === undefined && !clearing.hasFound',
         replace: 'true',
       },

@@ -222,7 +222,7 @@ export const stores: readonly Bug[] = [
     worlds: { ...CRASHES, kinds: ['crash-behind', 'crash', 'stalled-tables', 'slow-disk'] },
     edits: [
       {
-        file: 'src/slave/retention.ts',
+        file: 'src/slave/persistence/retention.ts',
         find: 'replica.table.checkpointed.seq >= seq &&',
         replace: 'replica.table.applied.seq >= seq &&',
       },

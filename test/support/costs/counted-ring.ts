@@ -14,7 +14,7 @@ import { greetingOf } from '../../../src/gateway/greeting.ts';
 import { RequestParser } from '../../../src/redis/resp/request.ts';
 import { ReplyScanner } from '../../../src/redis/resp/scanner.ts';
 import { encodeCommand, encodeReply, RespWriter } from '../../../src/redis/resp/writer.ts';
-import { InputBatch } from '../../../src/slave/input-batch.ts';
+import { InputBatch } from '../../../src/slave/inputs/input-batch.ts';
 import { decodePeer, encodePeer } from '../../../src/slave/peers/codec.ts';
 import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
 import { step, wakeAt } from '../../../src/slave/slave.ts';

@@ -20,7 +20,7 @@ import type {
 import { interpreter } from './dispatcher-options.ts';
 import { commandOf, runOf } from '../../../src/redis/commands/registry.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
-import { recover } from '../../../src/slave/replication/recovery.ts';
+import { recover } from '../../../src/slave/persistence/recovery.ts';
 import { growOf, isInSync, learningOf, type Replica } from '../../../src/slave/replication/replica.ts';
 import type { Request } from '../../../src/slave/serving/requests/request.ts';
 import { checkInvariants, step } from '../../../src/slave/slave.ts';

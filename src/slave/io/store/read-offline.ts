@@ -7,7 +7,7 @@ import { openDiskStore } from '../../../storage/io/disk-store.ts';
 import type { TableStore } from '../../../storage/table-store.ts';
 import { LOG_LETTER } from '../../log/store-layout.ts';
 import { advance } from '../../replication/history.ts';
-import { recover } from '../../replication/recovery.ts';
+import { recover } from '../../persistence/recovery.ts';
 import { canResume, isMember } from '../../replication/replica.ts';
 import { init, replicasOf } from '../../state.ts';
 import { isIntactRecord } from '../../tables/record.ts';

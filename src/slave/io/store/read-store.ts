@@ -10,7 +10,7 @@ import type { OrderedStore } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
 import { logSpan } from '../../log/store-layout.ts';
 import { noteSalvaged } from '../../replication/table-damage.ts';
-import { recover } from '../../replication/recovery.ts';
+import { recover } from '../../persistence/recovery.ts';
 import { beginGuarded } from '../../serving/requests/evaluation.ts';
 import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';

@@ -5,12 +5,12 @@
  * late, or after the owner has already sent the same configuration (in a `probe` frame). It is ignored if the replica
  * has promised to reject that epoch (is fenced at a newer one).
  */
-import type { Partition } from '../common/ids.ts';
-import { type Configuration, hasMember } from '../common/view.ts';
-import { adopt, release } from './replication/hard-state.ts';
-import { takeOffice } from './replication/owner.ts';
-import type { Replica } from './replication/replica.ts';
-import { replicaAt, type State } from './state.ts';
+import type { Partition } from '../../common/ids.ts';
+import { type Configuration, hasMember } from '../../common/view.ts';
+import { adopt, release } from '../replication/hard-state.ts';
+import { takeOffice } from '../replication/owner.ts';
+import type { Replica } from '../replication/replica.ts';
+import { replicaAt, type State } from '../state.ts';
 
 export function onConfiguration(state: State, index: Partition, configuration: Configuration): void {
   if (configuration.epoch === 0) return;

@@ -1,10 +1,10 @@
 /** When commits wait for a checkpoint of many small keys, and what that says about the disk. */
 import { expect } from 'chai';
 
-import { instant } from '../../src/common/time.ts';
-import { CommitWatch } from '../../src/slave/tables/commit-watch.ts';
-import { isStalled, stallBytesOf } from '../../src/slave/write-stall.ts';
-import { cluster, configuration, K1, type SlaveBench } from '../support/fakes/slave-bench.ts';
+import { instant } from '../../../src/common/time.ts';
+import { CommitWatch } from '../../../src/slave/tables/commit-watch.ts';
+import { isStalled, stallBytesOf } from '../../../src/slave/persistence/write-stall.ts';
+import { cluster, configuration, K1, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 
 /** Its log goes on, and its tables do not. */
 function write(bench: SlaveBench, name: string, thousands: number): void {

@@ -6,16 +6,16 @@
  * Invariant: a database stays marked as discarded until a pass finds no committed key in it. No key is added to it
  * (W11).
  */
-import { DATABASE_MAP_KEY } from '../redis/keyspace/database-map.ts';
-import { WriteSet } from '../redis/keyspace/write-set.ts';
-import { writeMap } from '../redis/commands/generic/swap.ts';
-import { databaseSpan, placeInTable } from './log/store-layout.ts';
-import type { Replica } from './replication/replica.ts';
-import type { Clearing, Owner } from './replication/role.ts';
-import type { WriteBatch } from './serving/writes/write-batch.ts';
-import type { State } from './state.ts';
-import { ColdRanges } from './tables/cold-ranges.ts';
-import { type SnapshotPart, snapshotPart } from './tables/snapshot-part.ts';
+import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
+import { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { writeMap } from '../../../redis/commands/generic/swap.ts';
+import { databaseSpan, placeInTable } from '../../log/store-layout.ts';
+import type { Replica } from '../../replication/replica.ts';
+import type { Clearing, Owner } from '../../replication/role.ts';
+import type { WriteBatch } from './write-batch.ts';
+import type { State } from '../../state.ts';
+import { ColdRanges } from '../../tables/cold-ranges.ts';
+import { type SnapshotPart, snapshotPart } from '../../tables/snapshot-part.ts';
 
 const PART_BYTES = 1 << 20;
 

@@ -1,9 +1,9 @@
 /** What a slave looks after when nobody asks: all of it bounded, none of it needed for safety. */
 import { expect } from 'chai';
 
-import { epoch } from '../../src/common/ids.ts';
-import type { Change } from '../../src/common/store/ordered-store.ts';
-import { unheardPeers } from '../../src/slave/housekeeping.ts';
+import { epoch } from '../../../src/common/ids.ts';
+import type { Change } from '../../../src/common/store/ordered-store.ts';
+import { unheardPeers } from '../../../src/slave/housekeeping/housekeeping.ts';
 import {
   cluster,
   configuration,
@@ -14,7 +14,7 @@ import {
   P,
   SETTINGS,
   type SlaveBench,
-} from '../support/fakes/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 function alone(logKeepBytes = 0): SlaveBench {
   const [a] = cluster(configuration(3, 'a'), { logKeepBytes }, 'a') as [SlaveBench];

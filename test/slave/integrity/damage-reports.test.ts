@@ -1,9 +1,9 @@
 /** A slave whose tables are damaged goes on, and lets nothing come of the damage (K2, K3). */
 import { expect } from 'chai';
 
-import { NO_MAXMEMORY } from '../../src/common/maxmemory.ts';
-import { damageReportOf } from '../../src/slave/damage-reports.ts';
-import { ServingScene } from '../support/fakes/serving-scene.ts';
+import { NO_MAXMEMORY } from '../../../src/common/maxmemory.ts';
+import { damageReportOf } from '../../../src/slave/integrity/damage-reports.ts';
+import { ServingScene } from '../../support/fakes/serving-scene.ts';
 import {
   cluster,
   configuration,
@@ -14,9 +14,9 @@ import {
   P,
   type SlaveBench,
   wireView,
-} from '../support/fakes/slave-bench.ts';
-import { hide, scrub, spoil } from '../support/fakes/table-damage.ts';
-import { fillTable, grow, grown, pair, valueAt } from './migration/growing.ts';
+} from '../../support/fakes/slave-bench.ts';
+import { hide, scrub, spoil } from '../../support/fakes/table-damage.ts';
+import { fillTable, grow, grown, pair, valueAt } from '../migration/growing.ts';
 
 const codeOf = (reply: string | undefined): string | undefined => reply?.split(' ')[0];
 

@@ -4,17 +4,17 @@
  * A message is accepted only if the partition's configuration lists its sender, with the same store id (N3). Other
  * messages are dropped. The sender retries, and its cluster view will have caught up by then.
  */
-import type { Partition, SlaveId, StoreId } from '../common/ids.ts';
-import { onCopyBegin, onCopyPart } from './migration/receiver.ts';
-import { onCopyOffer, onCopyState, onLearnerAck } from './migration/sender.ts';
-import type { AckItem, PeerMessage, ProbeItem } from './peers/messages.ts';
-import { onAppend, onCommit, onFetch, onCatchUp, onProbe } from './replication/follower.ts';
-import { onAck, onFetched, onPeerLink, onPosition } from './replication/owner.ts';
-import { onPing, onPong } from './replication/leases.ts';
-import { forgetRolls, onRenew, onRenewed } from './replication/renewal.ts';
-import { growOf, learningOf, type Replica } from './replication/replica.ts';
-import { onElected } from './elected.ts';
-import { isPartition, replicaAt, replicasOf, type State } from './state.ts';
+import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
+import { onCopyBegin, onCopyPart } from '../migration/receiver.ts';
+import { onCopyOffer, onCopyState, onLearnerAck } from '../migration/sender.ts';
+import type { AckItem, PeerMessage, ProbeItem } from '../peers/messages.ts';
+import { onAppend, onCommit, onFetch, onCatchUp, onProbe } from '../replication/follower.ts';
+import { onAck, onFetched, onPeerLink, onPosition } from '../replication/owner.ts';
+import { onPing, onPong } from '../replication/leases.ts';
+import { forgetRolls, onRenew, onRenewed } from '../replication/renewal.ts';
+import { growOf, learningOf, type Replica } from '../replication/replica.ts';
+import { onElected } from '../control/elected.ts';
+import { isPartition, replicaAt, replicasOf, type State } from '../state.ts';
 
 export function onPeerOpened(state: State, slave: SlaveId, store: StoreId): void {
   state.links.set(slave, store);

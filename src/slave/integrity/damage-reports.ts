@@ -6,11 +6,11 @@
  *
  * Damage is detected elsewhere (`replication/table-damage.ts`).
  */
-import type { Partition } from '../common/ids.ts';
-import type { DamageReport } from '../common/message/control.ts';
-import { hasLiveOthers } from './serving/requests/damage-replies.ts';
-import { isMember } from './replication/replica.ts';
-import { replicasOf, type State } from './state.ts';
+import type { Partition } from '../../common/ids.ts';
+import type { DamageReport } from '../../common/message/control.ts';
+import { hasLiveOthers } from '../serving/requests/damage-replies.ts';
+import { isMember } from '../replication/replica.ts';
+import { replicasOf, type State } from '../state.ts';
 
 /** Returns undefined if the slave knows of no damage. */
 export function damageReportOf(state: State): DamageReport | undefined {

@@ -1,11 +1,11 @@
 /** The sweep keeps up with one partition, in slices. */
 import { expect } from 'chai';
 
-import { wakeAt } from '../../src/slave/slave.ts';
-import { URGENT_TICK_MS } from '../../src/slave/state.ts';
-import { countKeys } from '../../src/slave/tables/tables.ts';
-import { FILL_MS, type SlaveBench } from '../support/fakes/slave-bench.ts';
-import { SlaveDispatcher } from '../support/fakes/slave-dispatcher.ts';
+import { wakeAt } from '../../../src/slave/slave.ts';
+import { URGENT_TICK_MS } from '../../../src/slave/state.ts';
+import { countKeys } from '../../../src/slave/tables/tables.ts';
+import { FILL_MS, type SlaveBench } from '../../support/fakes/slave-bench.ts';
+import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
 const KEYS = 10_000;
 

@@ -10,13 +10,13 @@
  * first. The replica therefore notes where its log ends when `digestsOf` is first called (`exactFrom`). All parts were
  * read by then, so it reports digests only from that position on.
  */
-import type { Partition } from '../common/ids.ts';
-import type { PartitionDigests } from '../common/message/control.ts';
-import { after } from '../common/time.ts';
-import { noteDamage } from './replication/table-damage.ts';
-import { isMember, type Replica } from './replication/replica.ts';
-import { replicasOf, type State } from './state.ts';
-import { digestOfTable } from './tables/tables.ts';
+import type { Partition } from '../../common/ids.ts';
+import type { PartitionDigests } from '../../common/message/control.ts';
+import { after } from '../../common/time.ts';
+import { noteDamage } from '../replication/table-damage.ts';
+import { isMember, type Replica } from '../replication/replica.ts';
+import { replicasOf, type State } from '../state.ts';
+import { digestOfTable } from '../tables/tables.ts';
 
 /** To be called on each tick. */
 export function reportDigests(state: State): void {

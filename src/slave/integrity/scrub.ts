@@ -6,16 +6,16 @@
  * A small store is read once per interval. In a large store, passes run back to back, and pauses between slices limit
  * them to a small share of the event loop's time. After a slow slice, such as one read from disk, slices get smaller.
  */
-import { after, type Instant } from '../common/time.ts';
-import { isAnyChecked } from './migration/source-check.ts';
-import { checkSources } from './migration/sender.ts';
-import { advanceScrub, unlessBroken } from './replication/table-damage.ts';
-import type { Host } from './replication/replica.ts';
-import type { State } from './state.ts';
-import type { AllCounted } from './tables/audit.ts';
-import { confirmTable } from './tables/table-recovery.ts';
-import type { Table } from './tables/tables.ts';
-import { pauseMsAfter, SLICE_MS } from '../common/scheduler.ts';
+import { after, type Instant } from '../../common/time.ts';
+import { isAnyChecked } from '../migration/source-check.ts';
+import { checkSources } from '../migration/sender.ts';
+import { advanceScrub, unlessBroken } from '../replication/table-damage.ts';
+import type { Host } from '../replication/replica.ts';
+import type { State } from '../state.ts';
+import type { AllCounted } from '../tables/audit.ts';
+import { confirmTable } from '../tables/table-recovery.ts';
+import type { Table } from '../tables/tables.ts';
+import { pauseMsAfter, SLICE_MS } from '../../common/scheduler.ts';
 
 /** The bounds of the pause after a slice. */
 const REST_MS_MIN = 100;

@@ -3,11 +3,11 @@
  * backlog is a set of files with older entries, for an absent slave or a lagging archiver (G6, A6). A *learner* is a
  * replica that is catching up, to become a member of the partition.
  */
-import type { LogPosition } from '../common/message/archive.ts';
-import { after, type Instant } from '../common/time.ts';
-import { hasOutdated, trimRecords } from './log/record-log.ts';
-import { growOf, isMember, type Replica } from './replication/replica.ts';
-import type { State } from './state.ts';
+import type { LogPosition } from '../../common/message/archive.ts';
+import { after, type Instant } from '../../common/time.ts';
+import { hasOutdated, trimRecords } from '../log/record-log.ts';
+import { growOf, isMember, type Replica } from '../replication/replica.ts';
+import type { State } from '../state.ts';
 
 /** How long a former member keeps its data. It is long enough for a host to reboot and then resync partially. */
 export const RETIRED_KEEP_MS = 300_000;

@@ -2,11 +2,11 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { expirySpans, sumKey } from '../../src/slave/log/store-layout.ts';
-import { wakeAt } from '../../src/slave/slave.ts';
-import { cluster, configuration, K1, K2, P, type SlaveBench } from '../support/fakes/slave-bench.ts';
-import { hide, scrub, SCRUB_MS, spoil, spoilAt, tamper } from '../support/fakes/table-damage.ts';
-import { fillTable, manyNames } from './migration/growing.ts';
+import { expirySpans, sumKey } from '../../../src/slave/log/store-layout.ts';
+import { wakeAt } from '../../../src/slave/slave.ts';
+import { cluster, configuration, K1, K2, P, type SlaveBench } from '../../support/fakes/slave-bench.ts';
+import { hide, scrub, SCRUB_MS, spoil, spoilAt, tamper } from '../../support/fakes/table-damage.ts';
+import { fillTable, manyNames } from '../migration/growing.ts';
 
 function alone(...commands: readonly string[]): SlaveBench {
   const [bench] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];

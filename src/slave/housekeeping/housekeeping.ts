@@ -5,45 +5,52 @@
  * These tasks run on the timer tick, each at its own pace. Safety depends on none of them. The work per tick is
  * bounded, so that it never stalls the event loop.
  */
-import { selectedCounts } from './serving/reads/scan.ts';
-import type { SlaveId } from '../common/ids.ts';
-import { scaledToMemory } from '../common/memory/limits.ts';
-import { severityOf } from '../common/message/health.ts';
-import { indexSummaryOf } from '../common/message/index-summary.ts';
-import { after, FOREVER, type Instant, later, sooner } from '../common/time.ts';
-import { reportDigests } from './digests.ts';
-import { evictSome, isEvictionDue } from './eviction/eviction.ts';
-import { isWithholding, sendWithheldAcks } from './migration/flow-control.ts';
-import { sendWaiting, tickGrow } from './migration/sender.ts';
-import { isCheckBehind } from './migration/source-check.ts';
+import { selectedCounts } from '../serving/reads/scan.ts';
+import type { SlaveId } from '../../common/ids.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
+import { severityOf } from '../../common/message/health.ts';
+import { indexSummaryOf } from '../../common/message/index-summary.ts';
+import { after, FOREVER, type Instant, later, sooner } from '../../common/time.ts';
+import { reportDigests } from '../integrity/digests.ts';
+import { evictSome, isEvictionDue } from '../eviction/eviction.ts';
+import { isWithholding, sendWithheldAcks } from '../migration/flow-control.ts';
+import { sendWaiting, tickGrow } from '../migration/sender.ts';
+import { isCheckBehind } from '../migration/source-check.ts';
 import {
   abandonDropped,
   canCheckpointsRelieve,
   CHECKPOINT_BYTES,
   checkpointSome,
-} from './replication/checkpointer.ts';
-import { hasOutdated } from './log/record-log.ts';
-import { discard } from './replication/hard-state.ts';
-import { giveUpLate } from './replication/history.ts';
-import { remindSource } from './replication/follower.ts';
-import { remindPeers } from './replication/owner.ts';
-import { renew } from './replication/renewal.ts';
-import { type Host, isCaughtUp, isOpen, isRetired, learningOf, type Replica } from './replication/replica.ts';
-import { giveUpParked, remindOthers } from './serving/requests/parked.ts';
-import { pausesEndAt } from './serving/backup/pause.ts';
-import { replicasOf, type State, TICK_MS, URGENT_TICK_MS } from './state.ts';
-import { DatabaseCounts, type Keyspace } from '../common/database-counts.ts';
-import { countKeys, countSome, isDirty, isSlowToCount } from './tables/tables.ts';
+} from '../replication/checkpointer.ts';
+import { hasOutdated } from '../log/record-log.ts';
+import { discard } from '../replication/hard-state.ts';
+import { giveUpLate } from '../replication/history.ts';
+import { remindSource } from '../replication/follower.ts';
+import { remindPeers } from '../replication/owner.ts';
+import { renew } from '../replication/renewal.ts';
+import {
+  type Host,
+  isCaughtUp,
+  isOpen,
+  isRetired,
+  learningOf,
+  type Replica,
+} from '../replication/replica.ts';
+import { giveUpParked, remindOthers } from '../serving/requests/parked.ts';
+import { pausesEndAt } from '../serving/backup/pause.ts';
+import { replicasOf, type State, TICK_MS, URGENT_TICK_MS } from '../state.ts';
+import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
+import { countKeys, countSome, isDirty, isSlowToCount } from '../tables/tables.ts';
 import { sweepSome, sweepWithin } from './sweep.ts';
-import { unlessBroken } from './replication/table-damage.ts';
-import { RETIRED_KEEP_MS, trimLog } from './retention.ts';
-import { scrubSome } from './scrub.ts';
-import { indexReportsOf } from './search/reports.ts';
-import { probesDueAt, tendHealth } from './health/probing.ts';
-import { takesManyKeys } from './tables/checkpoint.ts';
-import { hasFullMemtable, hasTooManyKeys, waitingKeysOf } from './write-stall.ts';
-import { tendIndexCache } from './search/caching.ts';
-import { indexSome } from './search/indexing.ts';
+import { unlessBroken } from '../replication/table-damage.ts';
+import { RETIRED_KEEP_MS, trimLog } from '../persistence/retention.ts';
+import { scrubSome } from '../integrity/scrub.ts';
+import { indexReportsOf } from '../search/reports.ts';
+import { probesDueAt, tendHealth } from '../health/probing.ts';
+import { takesManyKeys } from '../tables/checkpoint.ts';
+import { hasFullMemtable, hasTooManyKeys, waitingKeysOf } from '../persistence/write-stall.ts';
+import { tendIndexCache } from '../search/caching.ts';
+import { indexSome } from '../search/indexing.ts';
 
 /**
  * The interval between a table's checkpoints; the tables are staggered. The interval is long, so that repeated writes

@@ -1,7 +1,7 @@
 /** Members report digests of the same positions (K7). */
 import { expect } from 'chai';
 
-import type { TableDigest } from '../../src/common/message/control.ts';
+import type { TableDigest } from '../../../src/common/message/control.ts';
 import {
   cluster,
   configuration,
@@ -10,8 +10,8 @@ import {
   K2,
   P,
   type SlaveBench,
-} from '../support/fakes/slave-bench.ts';
-import { SCRUB_MS } from '../support/fakes/table-damage.ts';
+} from '../../support/fakes/slave-bench.ts';
+import { SCRUB_MS } from '../../support/fakes/table-damage.ts';
 
 const lastOf = (bench: SlaveBench): readonly TableDigest[] =>
   bench.toldOf('digests').at(-1)?.items[0]?.digests ?? [];

@@ -5,26 +5,26 @@
  * A slave's partitions share one budget, round-robin. If a sweep exhausts it, the next sweep follows soon, so even a
  * single partition keeps up with its writers, and clients are served in between. A removal is a normal write (W4).
  */
-import { ABANDONED, databaseOf, hashOfNote, isFieldNote, type Key, keyIn, nameOf } from '../common/ids.ts';
-import { noteProgress } from '../common/progress.ts';
-import { keepsExpired } from '../common/move.ts';
-import { lockOn, mayHaveLocks } from './replication/locks.ts';
-import { prefetchRecord, type Table } from './tables/tables.ts';
-import { stamp, type Stamp } from '../common/time.ts';
-import { WriteSet } from '../redis/keyspace/write-set.ts';
-import { clearDiscarded } from './discarded.ts';
-import { hasDiscarded } from './replication/discarded-databases.ts';
-import { isHeldBack } from './migration/sender.ts';
-import { unlessBroken } from './replication/table-damage.ts';
-import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
-import { isPaused } from './serving/backup/pause.ts';
-import { removeFields } from './serving/writes/field-notes.ts';
-import { WriteBatch } from './serving/writes/write-batch.ts';
-import { type State, URGENT_TICK_MS } from './state.ts';
-import { costOfKey, expiredKeys, nextExpiryOf } from './tables/expired.ts';
-import { LONG_AGO, pageKey } from '../redis/keyspace/pages/write-set-pages.ts';
-import type { TableStore } from '../storage/table-store.ts';
-import { areFieldsNamed } from './serving/notifications/command-notifications.ts';
+import { ABANDONED, databaseOf, hashOfNote, isFieldNote, type Key, keyIn, nameOf } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { keepsExpired } from '../../common/move.ts';
+import { lockOn, mayHaveLocks } from '../replication/locks.ts';
+import { prefetchRecord, type Table } from '../tables/tables.ts';
+import { stamp, type Stamp } from '../../common/time.ts';
+import { WriteSet } from '../../redis/keyspace/write-set.ts';
+import { clearDiscarded } from '../serving/writes/discarded.ts';
+import { hasDiscarded } from '../replication/discarded-databases.ts';
+import { isHeldBack } from '../migration/sender.ts';
+import { unlessBroken } from '../replication/table-damage.ts';
+import { isAuthority, isOpen, type Replica, stampNow } from '../replication/replica.ts';
+import { isPaused } from '../serving/backup/pause.ts';
+import { removeFields } from '../serving/writes/field-notes.ts';
+import { WriteBatch } from '../serving/writes/write-batch.ts';
+import { type State, URGENT_TICK_MS } from '../state.ts';
+import { costOfKey, expiredKeys, nextExpiryOf } from '../tables/expired.ts';
+import { LONG_AGO, pageKey } from '../../redis/keyspace/pages/write-set-pages.ts';
+import type { TableStore } from '../../storage/table-store.ts';
+import { areFieldsNamed } from '../serving/notifications/command-notifications.ts';
 
 /** The most keys that one sweep removes. That takes some milliseconds. */
 const BUDGET = 2_048;

@@ -1,12 +1,12 @@
 /** A large FLUSHDB beside another database: one log entry, after which the sweep deletes the keys. */
 import { expect } from 'chai';
 
-import { DATABASES_MAX } from '../../src/common/ids.ts';
-import { UNSWAPPED } from '../../src/redis/keyspace/database-map.ts';
-import { hasDiscarded } from '../../src/slave/replication/discarded-databases.ts';
-import { dataSpan } from '../../src/slave/log/store-layout.ts';
-import { configuration, type SlaveBench } from '../support/fakes/slave-bench.ts';
-import { SlaveDispatcher } from '../support/fakes/slave-dispatcher.ts';
+import { DATABASES_MAX } from '../../../../src/common/ids.ts';
+import { UNSWAPPED } from '../../../../src/redis/keyspace/database-map.ts';
+import { hasDiscarded } from '../../../../src/slave/replication/discarded-databases.ts';
+import { dataSpan } from '../../../../src/slave/log/store-layout.ts';
+import { configuration, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 const KEYS = 12_000;
 

@@ -9,18 +9,18 @@
  */
 import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
-import { hearStamp, isMember, type Replica } from './replica.ts';
-import { clearLeftovers } from './leftovers.ts';
-import { advance } from './history.ts';
+import { hearStamp, isMember, type Replica } from '../replication/replica.ts';
+import { clearLeftovers } from '../replication/leftovers.ts';
+import { advance } from '../replication/history.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { readCommitMark } from '../log/commit-mark.ts';
 import { noteRecord } from '../log/record-log.ts';
 import { decodeItems, type Entry, type LogItem } from '../log/entry.ts';
-import { decodeHardState, recallHardState, release } from './hard-state.ts';
+import { decodeHardState, recallHardState, release } from '../replication/hard-state.ts';
 import { replicaAt, replicasOf, type State } from '../state.ts';
 import { indexOfLog, logSpan, partitionOfKey, hardStateSpan } from '../log/store-layout.ts';
 import { recoverTable } from '../tables/table-recovery.ts';
-import { unlessBroken } from './table-damage.ts';
+import { unlessBroken } from '../replication/table-damage.ts';
 
 const PART = { records: 1_024, bytes: 16 << 20 };
 

@@ -5,13 +5,13 @@
  *
  * Invariant: a WAL commit never waits for a checkpoint that is itself waiting for the WAL.
  */
-import { scaledToMemory } from '../common/memory/limits.ts';
-import { canCheckpointsRelieve } from './replication/checkpointer.ts';
-import { unsettledBytesOf } from './replication/history.ts';
-import { type Host, isMember, type Replica } from './replication/replica.ts';
-import { replicasOf, type State } from './state.ts';
-import { takesManyKeys } from './tables/checkpoint.ts';
-import { BEHIND_BYTES } from './tables/commit-watch.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
+import { canCheckpointsRelieve } from '../replication/checkpointer.ts';
+import { unsettledBytesOf } from '../replication/history.ts';
+import { type Host, isMember, type Replica } from '../replication/replica.ts';
+import { replicasOf, type State } from '../state.ts';
+import { takesManyKeys } from '../tables/checkpoint.ts';
+import { BEHIND_BYTES } from '../tables/commit-watch.ts';
 
 /** In a large store, each key of a checkpoint may cost a page. */
 const PAGE_BYTES = 4_096;

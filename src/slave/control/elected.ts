@@ -7,11 +7,11 @@
  * An owner announces itself once it has opened the partition to clients. By then a majority holds an entry of its
  * epoch, so no older configuration can come back.
  */
-import type { SlaveId } from '../common/ids.ts';
-import type { AdoptedConfiguration, HeldPartition } from '../common/message/control.ts';
-import type { View } from '../common/view.ts';
+import type { SlaveId } from '../../common/ids.ts';
+import type { AdoptedConfiguration, HeldPartition } from '../../common/message/control.ts';
+import type { View } from '../../common/view.ts';
 import { onConfiguration } from './configurations.ts';
-import { isPartition, type State } from './state.ts';
+import { isPartition, type State } from '../state.ts';
 
 /** Announces the partitions opened in this step to the coordination server and to all linked slaves. */
 export function spreadElected(state: State): void {

@@ -1,12 +1,12 @@
 /** Peers' frames: a message counts only from the member that it claims to be of. */
 import { expect } from 'chai';
 
-import { START } from '../../src/slave/log/position.ts';
-import { epoch, partition, slaveId } from '../../src/common/ids.ts';
-import { stamp } from '../../src/common/time.ts';
-import type { PeerMessage } from '../../src/slave/peers/messages.ts';
-import { entry } from '../support/entries.ts';
-import { cluster, configuration, P, SlaveBench, storeOf } from '../support/fakes/slave-bench.ts';
+import { START } from '../../../src/slave/log/position.ts';
+import { epoch, partition, slaveId } from '../../../src/common/ids.ts';
+import { stamp } from '../../../src/common/time.ts';
+import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
+import { entry } from '../../support/entries.ts';
+import { cluster, configuration, P, SlaveBench, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const E3 = { partition: P, epoch: epoch(3) };
 

@@ -1,10 +1,10 @@
 /** What the coordination server says, at a slave: it may come twice, late, or beside a probe that told the same. */
 import { expect } from 'chai';
 
-import { epoch, partition } from '../../src/common/ids.ts';
-import { slotOf } from '../../src/common/slot.ts';
-import { instant } from '../../src/common/time.ts';
-import { refusalOf } from '../../src/slave/serving/requests/authority.ts';
+import { epoch, partition } from '../../../src/common/ids.ts';
+import { slotOf } from '../../../src/common/slot.ts';
+import { instant } from '../../../src/common/time.ts';
+import { refusalOf } from '../../../src/slave/serving/requests/authority.ts';
 import {
   cluster,
   configuration,
@@ -15,7 +15,7 @@ import {
   P,
   SETTINGS,
   SlaveBench,
-} from '../support/fakes/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 const NEVER = { epoch: epoch(0), members: [], ownerNonce: '' };
 

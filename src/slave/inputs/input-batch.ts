@@ -7,8 +7,8 @@
  *
  * Any other input reaches the state machine only after everything that arrived before it.
  */
-import type { UntimedInput } from '../common/runner.ts';
-import type { Arrival, Input } from './state.ts';
+import type { UntimedInput } from '../../common/runner.ts';
+import type { Arrival, Input } from '../state.ts';
 
 interface Host {
   /** Runs `then` once all input of this event-loop turn has been read. */

@@ -1,31 +1,31 @@
 /**
  * Handles the coordination server's messages to a slave. Messages may arrive twice or late.
  *
- * The partition configurations in a cluster view are passed to `configurations.ts`.
+ * The partition configurations in a cluster view are passed to `control/configurations.ts`.
  */
-import { addTo } from '../common/util/add-to.ts';
-import { isLoading } from '../common/dump-load.ts';
-import type { Epoch, Partition } from '../common/ids.ts';
-import type { FenceReply, ToSlave, MembersRequest } from '../common/message/control.ts';
-import { after } from '../common/time.ts';
-import { versionHas, featureVersionOf } from '../common/feature-version.ts';
-import { changeView, viewOf } from '../common/view.ts';
-import { NO_MAXMEMORY } from '../common/maxmemory.ts';
-import { isUnderWay } from '../common/move.ts';
-import { librariesFrom } from '../redis/frontend/scripting/libraries.ts';
-import { onConfiguration } from './configurations.ts';
-import { onIrreplaceable, onRebuild, tellDamageAgain } from './damage-reports.ts';
-import { onDiverged } from './digests.ts';
-import { withElections } from './elected.ts';
-import { onConfirmed } from './serving/requests/authority.ts';
-import { noteMinCopies } from './serving/writes/replicas-to-write.ts';
-import { onDropGrow, onGrow, tellGrown } from './migration/sender.ts';
-import { fence } from './replication/hard-state.ts';
-import { protocols } from './replication/protocols.ts';
-import { growOf, isFenced, isMember, isOpen, type Replica, whenDurable } from './replication/replica.ts';
-import { isPartition, replicaAt, replicasOf, type State } from './state.ts';
-import { noteView, reportHealth } from './health/probing.ts';
-import { type Drain, isAnswering } from './replication/drain.ts';
+import { addTo } from '../../common/util/add-to.ts';
+import { isLoading } from '../../common/dump-load.ts';
+import type { Epoch, Partition } from '../../common/ids.ts';
+import type { FenceReply, ToSlave, MembersRequest } from '../../common/message/control.ts';
+import { after } from '../../common/time.ts';
+import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
+import { changeView, viewOf } from '../../common/view.ts';
+import { NO_MAXMEMORY } from '../../common/maxmemory.ts';
+import { isUnderWay } from '../../common/move.ts';
+import { librariesFrom } from '../../redis/frontend/scripting/libraries.ts';
+import { onConfiguration } from '../control/configurations.ts';
+import { onIrreplaceable, onRebuild, tellDamageAgain } from '../integrity/damage-reports.ts';
+import { onDiverged } from '../integrity/digests.ts';
+import { withElections } from '../control/elected.ts';
+import { onConfirmed } from '../serving/requests/authority.ts';
+import { noteMinCopies } from '../serving/writes/replicas-to-write.ts';
+import { onDropGrow, onGrow, tellGrown } from '../migration/sender.ts';
+import { fence } from '../replication/hard-state.ts';
+import { protocols } from '../replication/protocols.ts';
+import { growOf, isFenced, isMember, isOpen, type Replica, whenDurable } from '../replication/replica.ts';
+import { isPartition, replicaAt, replicasOf, type State } from '../state.ts';
+import { noteView, reportHealth } from '../health/probing.ts';
+import { type Drain, isAnswering } from '../replication/drain.ts';
 
 export function onControl(state: State, message: ToSlave): void {
   // The cast is safe, because the handler was chosen by the message's kind.
