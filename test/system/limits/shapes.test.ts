@@ -1,4 +1,4 @@
-/** Beside a real Redis, with members and keys that are long, alike or empty (`test/comparison`). Larger ones are in `system/long`. */
+/** Beside a real Redis, with members and keys that are long, alike or empty (`test/comparison`). Larger ones are in `shapes-at-machines.test.ts`. */
 import { describeScenes } from '../../comparison/scene-tests.ts';
 import { Scene, TYPES } from '../../comparison/scene.ts';
 
