@@ -33,11 +33,23 @@
  *   PIAZZA UPGRADE FINISH   earlier versions are refused from now on, and new features are enabled
  *
  * The decoders accept any text, and return undefined if it is not valid. They keep fields that they do not know, so
- * older clients can read the replies of newer servers.
+ * older clients can read the replies of newer servers. The types that the library exports are written out as
+ * interfaces, since users read them; the others follow from their shapes.
  */
 import { type Hold, holds } from './holds.ts';
 import type { Waiting } from '../text/waiting-text.ts';
-import { flag, list, number, oneOf, optional, record, REFUSED, type Shape, text } from '../wire/shape.ts';
+import {
+  flag,
+  list,
+  number,
+  oneOf,
+  optional,
+  record,
+  REFUSED,
+  type Shape,
+  text,
+  type TypeOf,
+} from '../wire/shape.ts';
 import { type Maxmemory, maxmemory } from '../maxmemory.ts';
 import type { Move } from '../move.ts';
 import { move } from './value-shapes.ts';
@@ -127,80 +139,6 @@ export interface Healing {
   readonly copiedBytes?: number;
   /** The rate over the last few seconds. */
   readonly bytesPerSecond?: number;
-}
-
-export interface Coordination {
-  readonly pid: number;
-  readonly uptimeMs: number;
-  /** The server's version of Piazza. Omitted by earlier versions. */
-  readonly version?: string;
-}
-
-/** The state of the voters: the replicas of the coordination servers' metadata log (journal). */
-export interface QuorumStatus {
-  /** The coordination server that leads, if there are several. */
-  readonly leader?: string | undefined;
-  /** The reachable voters: slaves and coordination servers. */
-  readonly keepers: readonly string[];
-  /** The number of unreachable voters. */
-  readonly away: number;
-  /**
-   * The voters without which there would be no quorum. If such a voter's directory is lost now (or its host, in a
-   * cluster of several hosts), the cluster cannot be reconfigured until other voters return.
-   */
-  readonly critical: readonly string[];
-  readonly hasMachines?: boolean | undefined;
-  /** Why the cluster cannot be reconfigured at present. Omitted if it can. */
-  readonly trouble?: string;
-  /**
-   * When this server last had contact with a leader, in milliseconds since 1970. Set only with `trouble`, and only if
-   * known.
-   */
-  readonly lastContactAt?: number | undefined;
-}
-
-export type ServerState = 'leads' | 'standby' | 'down';
-
-/** A coordination server. */
-export interface ServerStatus {
-  /** The host:port for slaves and other coordination servers. */
-  readonly address: string;
-  readonly state: ServerState;
-  /** The server's version of Piazza. Omitted while the server is down. */
-  readonly version?: string | undefined;
-  /** In a `piazza-server`, the id of the slave in the same process. That slave's `usage` covers the whole process. */
-  readonly slave?: string | undefined;
-  /** Omitted if the server has no zone, or is of an earlier version that reports none. */
-  readonly zone?: string | undefined;
-  readonly usage?: Usage | undefined;
-}
-
-/** The programs on one machine, which fail together. */
-export interface MachineStatus {
-  /** For a `piazza-server`, its client host:port. If slaves and coordination servers run separately, just the host. */
-  readonly address: string;
-  readonly servers: readonly ServerStatus[];
-  /** The ids of the slaves. */
-  readonly slaves: readonly string[];
-}
-
-/** Whether the cluster would stay available, without data loss, if any one machine (or zone) failed now. */
-export interface Safety {
-  readonly isSafe: boolean;
-  /** Why the cluster is not safe. */
-  readonly why?: string;
-  /** The fields from which `why` is rendered. Left out by earlier versions. */
-  readonly parts?: readonly PhrasePart[];
-}
-
-/** How the active ACL users compare with those that the coordination servers' options and config files declare. */
-export interface UsersStatus {
-  /** The servers, grouped so that all servers in a group declare the same users. */
-  readonly groups: readonly (readonly string[])[];
-  /** Whether the users were changed at runtime, so that they differ from the declared users. */
-  readonly isOverridden: boolean;
-  /** Whether all servers declare the same users, but a later save or edit has others. Left out if not, and by earlier versions. */
-  readonly areFilesOutdated?: boolean;
 }
 
 /** The reply to `PIAZZA STATUS` and HTTP `/status`, and the output of `piazza-client status --json`. */
@@ -447,23 +385,90 @@ const slaveStatus = record<SlaveStatus>({
   uncertain: optional(uncertainCounts),
   usage: optional(usage),
 });
-const server = record<ServerStatus>({
+
+/** A coordination server. */
+const server = record({
+  /** The host:port for slaves and other coordination servers. */
   address: phrase,
   state: oneOf('leads', 'standby', 'down'),
+  /** The server's version of Piazza. Omitted while the server is down. */
   version: optional(phrase),
+  /** In a `piazza-server`, the id of the slave in the same process. That slave's `usage` covers the whole process. */
   slave: optional(phrase),
+  /** Omitted if the server has no zone, or is of an earlier version that reports none. */
   zone: optional(phrase),
   usage: optional(usage),
 });
+export type ServerStatus = TypeOf<typeof server>;
+export type ServerState = ServerStatus['state'];
+
 const parts = optional(
   all(record<PhrasePart>({ text: phrase, isName: optional(flag), oneRedis: optional(phrase) })),
 );
-const safety = record<Safety>({ isSafe: flag, why: optional(phrase), parts });
-const machine = record<MachineStatus>({
+
+/** Whether the cluster would stay available, without data loss, if any one machine (or zone) failed now. */
+const safety = record({
+  isSafe: flag,
+  /** Why the cluster is not safe. */
+  why: optional(phrase),
+  /** The fields from which `why` is rendered. Left out by earlier versions. */
+  parts,
+});
+export type Safety = TypeOf<typeof safety>;
+
+/** The programs on one machine, which fail together. */
+const machine = record({
+  /** For a `piazza-server`, its client host:port. If slaves and coordination servers run separately, just the host. */
   address: phrase,
   servers: all(server),
+  /** The ids of the slaves. */
   slaves: all(phrase),
 });
+export type MachineStatus = TypeOf<typeof machine>;
+
+const coordination = record({
+  pid: count,
+  uptimeMs: count,
+  /** The server's version of Piazza. Omitted by earlier versions. */
+  version: optional(phrase),
+});
+export type Coordination = TypeOf<typeof coordination>;
+
+/** The state of the voters: the replicas of the coordination servers' metadata log (journal). */
+const quorum = record({
+  /** The coordination server that leads, if there are several. */
+  leader: optional(phrase),
+  /** The reachable voters: slaves and coordination servers. */
+  keepers: all(phrase),
+  /** The number of unreachable voters. */
+  away: count,
+  /**
+   * The voters without which there would be no quorum. If such a voter's directory is lost now (or its host, in a
+   * cluster of several hosts), the cluster cannot be reconfigured until other voters return.
+   */
+  critical: all(phrase),
+  hasMachines: optional(flag),
+  /** Why the cluster cannot be reconfigured at present. Omitted if it can. */
+  trouble: optional(phrase),
+  /**
+   * When this server last had contact with a leader, in milliseconds since 1970. Set only with `trouble`, and only if
+   * known.
+   */
+  lastContactAt: optional(count),
+});
+export type QuorumStatus = TypeOf<typeof quorum>;
+
+/** How the active ACL users compare with those that the coordination servers' options and config files declare. */
+const users = record({
+  /** The servers, grouped so that all servers in a group declare the same users. */
+  groups: all(all(phrase)),
+  /** Whether the users were changed at runtime, so that they differ from the declared users. */
+  isOverridden: flag,
+  /** Whether all servers declare the same users, but a later save or edit has others. Left out if not, and by earlier versions. */
+  areFilesOutdated: optional(flag),
+});
+export type UsersStatus = TypeOf<typeof users>;
+
 const status = record<Status>({
   epoch: count,
   replication: phrase,
@@ -483,18 +488,8 @@ const status = record<Status>({
   lost: optional(all(record<LostPartition>({ partition: count, slaves: all(phrase) }))),
   diverged: optional(all(record<DivergedPartition>({ partition: count, slaves: all(phrase) }))),
   lossyLinks: optional(all(all(phrase))),
-  coordination: optional(record<Coordination>({ pid: count, uptimeMs: count, version: optional(phrase) })),
-  journal: optional(
-    record<QuorumStatus>({
-      leader: optional(phrase),
-      keepers: all(phrase),
-      away: count,
-      critical: all(phrase),
-      hasMachines: optional(flag),
-      trouble: optional(phrase),
-      lastContactAt: optional(count),
-    }),
-  ),
+  coordination: optional(coordination),
+  journal: optional(quorum),
   level: optional(count),
   upgrading: optional(all(phrase)),
   isUpgradeFinal: optional(flag),
@@ -507,9 +502,7 @@ const status = record<Status>({
   maxmemory: optional(maxmemory),
   dump: optional(oneOf('choosing', 'loading')),
   move: optional(move),
-  users: optional(
-    record<UsersStatus>({ groups: all(all(phrase)), isOverridden: flag, areFilesOutdated: optional(flag) }),
-  ),
+  users: optional(users),
 });
 const where = record<Where>({
   key: phrase,

@@ -1,8 +1,8 @@
 /** A summary of a slave's search indexes, for the cluster status. It stays small even with thousands of indexes. */
-import { INDEX_STATES, type IndexReport, type IndexState } from '../index-report.ts';
+import { INDEX_STATES, type IndexReport } from '../index-report.ts';
 import { quoted } from '../text/quoted.ts';
 import { hash32 } from '../util/hash.ts';
-import { flag, list, number, oneOf, optional, record, text } from '../wire/shape.ts';
+import { flag, list, number, oneOf, optional, record, text, type TypeOf } from '../wire/shape.ts';
 
 /**
  * The most indexes that are listed; the rest are only counted. Each listed index costs four metric series per slave.
@@ -14,22 +14,16 @@ const TEXT_BYTES_MAX = 80;
 /** The maximum length after escaping: up to four characters per byte, plus the hash that ends a truncated text. */
 const TEXT_LENGTH_MAX = 4 * TEXT_BYTES_MAX + 16;
 
-export interface IndexSummary {
-  readonly counts: Readonly<Record<IndexState, number>>;
+const amount = number(0, Number.MAX_SAFE_INTEGER);
+
+export const indexSummary = record({
+  counts: record({ failed: amount, 'over-limit': amount, building: amount, ready: amount }),
   /** The memory of all indexes. */
-  readonly bytes: number;
+  bytes: amount,
   /**
    * Indexes that are not ready come first, then those with failures, then the largest. Their texts are escaped as in
    * redis-cli.
    */
-  readonly listed: readonly IndexReport[];
-}
-
-const amount = number(0, Number.MAX_SAFE_INTEGER);
-
-export const indexSummary = record<IndexSummary>({
-  counts: record({ failed: amount, 'over-limit': amount, building: amount, ready: amount }),
-  bytes: amount,
   listed: list(
     record<IndexReport>({
       name: text(TEXT_LENGTH_MAX),
@@ -45,6 +39,7 @@ export const indexSummary = record<IndexSummary>({
     LISTED_MAX,
   ),
 });
+export type IndexSummary = TypeOf<typeof indexSummary>;
 
 export function indexSummaryOf(reports: readonly IndexReport[]): IndexSummary {
   const counts = { failed: 0, 'over-limit': 0, building: 0, ready: 0 };

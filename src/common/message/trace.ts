@@ -7,59 +7,44 @@
  * trace gives each span's duration, but not its offset within the enclosing span. Spans never contain keys or values.
  */
 import type { Reply } from '../reply.ts';
-import { integer, list, number, optional, record, text } from '../wire/shape.ts';
+import { integer, list, number, optional, record, text, type TypeOf } from '../wire/shape.ts';
 import { decoderOf } from './json.ts';
 
-/** An event, `ms` after the start of its span. */
-export interface Mark {
-  readonly what: string;
-  readonly ms: number;
-}
-
-export interface Span {
-  /** The process that measured the span. */
-  readonly by: string;
-  /** A slave's span has a partition and an epoch. That of a cross-partition transaction has only its host. */
-  readonly partition?: number | undefined;
-  readonly epoch?: number | undefined;
-  readonly tookMs: number;
-  readonly marks: readonly Mark[];
-}
+const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 /**
  * Sums from which mean write times are computed: the number of measured writes, and their total microseconds from
  * arrival until they were in the owner's log, on its disk, and committed.
  */
-export interface WriteTimes {
-  readonly writes: number;
-  readonly loggedUs: number;
-  readonly storedUs: number;
-  readonly committedUs: number;
-}
-
-export const NO_WRITES: WriteTimes = { writes: 0, loggedUs: 0, storedUs: 0, committedUs: 0 };
-
-const count = integer(0, Number.MAX_SAFE_INTEGER);
-
-export const writeTimes = record<WriteTimes>({
+export const writeTimes = record({
   writes: count,
   loggedUs: count,
   storedUs: count,
   committedUs: count,
 });
+export type WriteTimes = TypeOf<typeof writeTimes>;
+
+export const NO_WRITES: WriteTimes = { writes: 0, loggedUs: 0, storedUs: 0, committedUs: 0 };
 
 const SPANS_MAX = 16;
 const MARKS_MAX = 64;
 const phrase = text(256);
 const ms = number(0, Number.MAX_SAFE_INTEGER);
 
-const span = record<Span>({
+/** An event, `ms` after the start of its span. */
+const mark = record({ what: phrase, ms });
+export type Mark = TypeOf<typeof mark>;
+
+const span = record({
+  /** The process that measured the span. */
   by: phrase,
+  /** A slave's span has a partition and an epoch. That of a cross-partition transaction has only its host. */
   partition: optional(ms),
   epoch: optional(ms),
   tookMs: ms,
-  marks: list(record<Mark>({ what: phrase, ms }), MARKS_MAX),
+  marks: list(mark, MARKS_MAX),
 });
+export type Span = TypeOf<typeof span>;
 
 export const decodeSpans = decoderOf(list(span, SPANS_MAX));
 

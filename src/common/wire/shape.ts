@@ -1,13 +1,18 @@
 /**
  * Runtime validators ("shapes"), which check untrusted values field by field before they are given a static type.
  *
- * A shape takes any value, and returns the checked value or `REFUSED`. Shapes are combined into larger ones. Their
- * types follow from those of the values, so the compiler checks that a schema has the same fields as its type. Unknown
+ * A shape takes any value, and returns the checked value or `REFUSED`. Shapes are combined into larger ones. Unknown
  * fields are dropped. An absent field may be undefined or, as in MessagePack, nil.
+ *
+ * A message is declared once, as a shape, and its type is `TypeOf<typeof shape>`. A type that is declared elsewhere is
+ * passed in, as in `record<Status>({ … })`, and the compiler then checks that the shape has the same fields.
  */
 export const REFUSED: unique symbol = Symbol('refused');
 
 export type Shape<T> = (value: unknown) => T | typeof REFUSED;
+
+/** The type of the values that a shape accepts. */
+export type TypeOf<S> = S extends Shape<infer T> ? T : never;
 
 export type Fields<T> = { readonly [Name in keyof T]-?: Shape<T[Name]> };
 
@@ -68,8 +73,22 @@ export const list =
     return taken;
   };
 
-export function record<T extends object>(fields: Fields<T>): Shape<T> {
-  const shapes = Object.entries<Shape<unknown>>(fields);
+type AnyFields = Readonly<Record<string, Shape<unknown>>>;
+
+/** Merges an intersection, so that editors and declaration files show one plain object type. */
+type Merged<T> = { [Name in keyof T]: T[Name] } & {};
+
+/** The record with these fields. A field is optional if its shape accepts undefined. */
+export type RecordOf<F> = Merged<
+  { readonly [Name in keyof F as undefined extends TypeOf<F[Name]> ? never : Name]: TypeOf<F[Name]> } & {
+    readonly [Name in keyof F as undefined extends TypeOf<F[Name]> ? Name : never]?: TypeOf<F[Name]>;
+  }
+>;
+
+export function record<F extends AnyFields>(fields: F): Shape<RecordOf<F>>;
+export function record<T extends object>(fields: Fields<T>): Shape<T>;
+export function record(fields: AnyFields): Shape<object> {
+  const shapes = Object.entries(fields);
   return (value) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return REFUSED;
     const taken: Record<string, unknown> = {};
@@ -79,8 +98,7 @@ export function record<T extends object>(fields: Fields<T>): Shape<T> {
       // A field that was left out stays left out.
       if (field !== undefined || Object.hasOwn(value, name)) taken[name] = field;
     }
-    // `Fields<T>` has a shape for every field of T, and each of them has accepted its field.
-    return taken as T;
+    return taken;
   };
 }
 
@@ -95,17 +113,19 @@ type FieldsByKind<T extends Tagged> = {
   readonly [Kind in T['kind']]: Fields<Omit<Extract<T, { readonly kind: Kind }>, 'kind'>>;
 };
 
+type UnionOf<Kinds> = {
+  [Kind in keyof Kinds]: Merged<{ readonly kind: Kind } & RecordOf<Kinds[Kind]>>;
+}[keyof Kinds];
+
 /** Validates a union that is discriminated by `kind`. `kinds` lists each variant's fields, except `kind` itself. */
-export function union<T extends Tagged>(kinds: FieldsByKind<T>): Shape<T> {
+export function union<Kinds extends Readonly<Record<string, AnyFields>>>(kinds: Kinds): Shape<UnionOf<Kinds>>;
+export function union<T extends Tagged>(kinds: FieldsByKind<T>): Shape<T>;
+export function union(kinds: Readonly<Record<string, AnyFields>>): Shape<object> {
   const shapes = new Map<unknown, Shape<object>>();
-  for (const [kind, fields] of Object.entries<Fields<object>>(kinds)) {
-    const same: Shape<unknown> = (value) => (value === kind ? kind : REFUSED);
-    shapes.set(kind, record<object>({ kind: same, ...fields }));
-  }
+  for (const [kind, fields] of Object.entries(kinds))
+    shapes.set(kind, record({ kind: oneOf(kind), ...fields }));
   return (value) => {
     if (typeof value !== 'object' || value === null) return REFUSED;
-    const taken = shapes.get(ownField(value, 'kind'))?.(value) ?? REFUSED;
-    // `FieldsByKind<T>` has the fields of every kind of T, and those of this kind have been accepted.
-    return taken as T | typeof REFUSED;
+    return shapes.get(ownField(value, 'kind'))?.(value) ?? REFUSED;
   };
 }
