@@ -15,10 +15,8 @@ import { isWithoutRecord, type ParsedRecord, parseRecord } from './files/ndjson.
 import { isIndex } from './indexes/differences.ts';
 import { loadCatalog } from './indexes/loading.ts';
 import { type Item, nameOf } from './load/batches.ts';
-import { isPart, takesLarge } from './load/large-collection.ts';
 import { Loader } from './load/loader.ts';
 import { leftOut, type Omission } from './omission.ts';
-import { TOO_EARLY } from './unsupported-data.ts';
 import { ProgressBar } from './progress.ts';
 import type { CatalogItem } from '../redis/dumps/indexes/catalog-item.ts';
 
@@ -55,7 +53,6 @@ class Importer {
   #expired = 0;
   /** Whether the current value had already expired when its first line was read. A large value spans several lines. */
   #isExpired = false;
-  #takesLarge: boolean | undefined;
   /** What is wrong with the line at which the import stopped. */
   #complaint: string | undefined;
   /** The number of keys passed to the loader. */
@@ -183,10 +180,6 @@ class Importer {
     if (this.#isExpired) {
       this.#expired += Number(isEnd);
       return true;
-    }
-    if (records.some(isPart) && !(this.#takesLarge ??= await takesLarge(this.#context))) {
-      this.#complaint = `has a ${TOO_EARLY}`;
-      return false;
     }
     this.#taken += Number(isEnd);
     for (const record of records)

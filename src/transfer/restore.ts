@@ -10,17 +10,12 @@ import { DumpError } from '../redis/rdb/dump-error.ts';
 import type { DumpRecord } from '../redis/dumps/reader.ts';
 import { quoted } from '../common/text/quoted.ts';
 import { matchesExactly } from '../common/glob/glob.ts';
-import type { Feature } from '../common/feature-version.ts';
-import { typeOfRecord } from '../redis/datatypes/table.ts';
-import { SHORT_KEY_BYTES_MAX } from '../common/limits.ts';
 import { UsageError } from '../client/errors.ts';
 import { nameOf } from './load/batches.ts';
 import { dumpComplaint, dumpRecords, newReader, usersIn } from './files/dump-file.ts';
 import { DumpedLibraries, librariesText } from './cluster/dumped-libraries.ts';
 import { addUsers } from './cluster/dumped-users.ts';
 import { findsKeys, hasKeys, isWritable } from './cluster/databases.ts';
-import { isPart, takesLarge } from './load/large-collection.ts';
-import { clusterLacksSearch, clusterSupports } from './cluster/features.ts';
 import { loadCatalog, indexesText } from './indexes/loading.ts';
 import { skipping } from './skipped-keys.ts';
 import { Loader } from './load/loader.ts';
@@ -28,14 +23,10 @@ import {
   blessedText,
   BAD_LIBRARY,
   isTooLarge,
-  KEY_TOO_EARLY,
   type Kind,
   misfitOf,
   UnsupportedData,
   MISSING,
-  TOO_EARLY,
-  TYPE_TOO_EARLY,
-  VALUE_TOO_EARLY,
 } from './unsupported-data.ts';
 import { leftOut, type Omission, unverified } from './omission.ts';
 import type { Context, KeptSource, Report } from './context.ts';
@@ -95,9 +86,6 @@ export class Restore {
   /** Caches whether the cluster has each database. */
   readonly #databases = new Map<number, boolean>();
   #isWithoutCluster = false;
-  #takesLarge: boolean | undefined;
-  #takesLongKeys: boolean | undefined;
-  readonly #features = new Map<Feature, boolean>();
   /** The reader of the latest pass over the dump. */
   #reader = newReader();
   /** The multi-part collections that the check found unstorable in a later part. None of their parts is written. */
@@ -163,22 +151,8 @@ export class Restore {
     return kind !== undefined || this.#isWithoutCluster ? kind : this.#misfitHere(record);
   }
 
-  async #takesType({ isCollection, value }: DumpRecord): Promise<boolean> {
-    const feature = isCollection && value !== undefined ? typeOfRecord(value)?.featureOf?.(value) : undefined;
-    if (feature === undefined) return true;
-    const isTaken = this.#features.get(feature) ?? (await clusterSupports(this.#context, feature));
-    this.#features.set(feature, isTaken);
-    return isTaken;
-  }
-
   /** Why this particular cluster cannot store the record. */
-  async #misfitHere(record: DumpRecord): Promise<Kind | undefined> {
-    const { database } = record;
-    if (!(await this.#takesType(record))) return record.type === 'string' ? VALUE_TOO_EARLY : TYPE_TOO_EARLY;
-    if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
-    const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
-    if (isLong && !(this.#takesLongKeys ??= await clusterSupports(this.#context, 'long-keys')))
-      return KEY_TOO_EARLY;
+  async #misfitHere({ database }: DumpRecord): Promise<Kind | undefined> {
     if (database === 0) return undefined;
     const isThere = this.#databases.get(database) ?? (await isWritable(this.#context, database));
     this.#databases.set(database, isThere);
@@ -214,19 +188,18 @@ export class Restore {
     } catch (error) {
       return `${this.#name} ${await dumpComplaint(error, this.#source)}`;
     }
-    await this.#checkCatalog(options, options.isPartly ? skipped : stopping);
+    this.#checkCatalog(options, options.isPartly ? skipped : stopping);
     return this.#verdict(options, stopping, skipped);
   }
 
   /** Indexes are not restored if only matching keys, or only strings, are wanted. */
-  async #checkCatalog(
+  #checkCatalog(
     { match, isStringsOnly, skippedIndexes = [] }: RestoreOptions,
     unsupported: UnsupportedData,
-  ): Promise<void> {
+  ): void {
     const items = withoutSkipped(this.#reader.catalog, skipping(skippedIndexes));
     if (items.length === 0 || match !== undefined || isStringsOnly) return;
-    const lacksSearch = !this.#isWithoutCluster && (await clusterLacksSearch(this.#context));
-    this.#catalog = fitting(items, unsupported, lacksSearch);
+    this.#catalog = fitting(items, unsupported);
   }
 
   /** Returns why the search indexes cannot be loaded, if they cannot. */

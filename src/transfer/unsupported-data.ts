@@ -15,15 +15,6 @@ const NAMES_MAX = 20;
 /** Longer names are truncated. */
 const NAME_BYTES_MAX = 60;
 
-/** Data that must wait for the end of an upgrade, because servers of the previous version would misread it. */
-export const TOO_EARLY = 'collection that is too large until piazza-client upgrade --finish';
-
-export const KEY_TOO_EARLY = 'key that is too long until piazza-client upgrade --finish';
-
-export const TYPE_TOO_EARLY = 'key whose type must wait for piazza-client upgrade --finish';
-
-export const VALUE_TOO_EARLY = 'value that is too large until piazza-client upgrade --finish';
-
 /** Only detected by loading the library (`dumped-libraries.ts`), not by `misfitOf`. */
 export const BAD_LIBRARY = 'function library that cannot be loaded';
 
@@ -42,10 +33,6 @@ const kinds = {
   'key of a missing database': 'keys of missing databases',
   'value of more than 128 MiB': 'values of more than 128 MiB',
   'key of more than 64 KiB': 'keys of more than 64 KiB',
-  [TOO_EARLY]: 'collections that are too large until piazza-client upgrade --finish',
-  [VALUE_TOO_EARLY]: 'values that are too large until piazza-client upgrade --finish',
-  [KEY_TOO_EARLY]: 'keys that are too long until piazza-client upgrade --finish',
-  [TYPE_TOO_EARLY]: 'keys whose types must wait for piazza-client upgrade --finish',
 } as const;
 
 export type Kind = keyof typeof kinds;
@@ -64,10 +51,7 @@ export function misfitOf({ database, key, type, value, isKeyTooLong }: DumpRecor
  * Whether the only problem is size. A strings-only restore may skip other types, but must not skip an oversized string.
  */
 export const isTooLarge = (kind: Kind): boolean =>
-  kind === 'value of more than 128 MiB' ||
-  kind === 'key of more than 64 KiB' ||
-  kind === KEY_TOO_EARLY ||
-  kind === VALUE_TOO_EARLY;
+  kind === 'value of more than 128 MiB' || kind === 'key of more than 64 KiB';
 
 export class UnsupportedData {
   readonly #counts = new Map<Kind, number>();

@@ -159,7 +159,6 @@ describe('import', () => {
   it('stores a collection in parts if it is too large for one write', async () => {
     const asked: string[] = [];
     const cluster = mapCluster({
-      status: () => Promise.resolve({ ...status, level: 3 }),
       command: ([arg = '', , ...rest]) => {
         asked.push(`${String(arg)} ${rest.length}`);
         return Promise.resolve(arg === 'LLEN' ? 140_000 : 1);
@@ -170,13 +169,6 @@ describe('import', () => {
     const { err } = await load(content, cluster);
     expect(err).to.deep.equal(['1 stored']);
     expect([asked[0], asked[1], asked.at(-1)]).to.deep.equal(['RPUSH 4096', 'PEXPIRE 1', 'RENAME 1']);
-
-    asked.length = 0;
-    const early = await load(content + line('a', '1'), mapCluster({ command: cluster.command }));
-    expect([early.err[1], asked]).to.deep.equal([
-      'stopped: line 1 has a collection that is too large until piazza-client upgrade --finish; nothing after it was stored',
-      [],
-    ]);
   });
 
   it('leaves out what has expired, and hands on when the rest will', async () => {

@@ -139,7 +139,6 @@ export class Applier {
       isSkipped: this.#isSkipped,
       isIndexSkipped: this.#isIndexSkipped,
       canSwap: api.canSwap,
-      lacksSearch: api.lacksSearch,
       together: api.together,
       onRefusal: this.#options.onRefusal,
     }));
@@ -183,7 +182,6 @@ export class Applier {
       signal,
       isSkipped: this.#isSkipped,
       isIndexSkipped: this.#isIndexSkipped,
-      lacksSearch: api.lacksSearch,
       partitions: api.partitions,
       together: api.together,
       databases,

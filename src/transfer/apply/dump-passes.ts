@@ -31,7 +31,6 @@ export interface DumpDeps extends Sharding {
   readonly isSkipped: IsSkipped;
   /** Undefined if this dump's search indexes are ignored, because they are copied from another source server. */
   readonly isIndexSkipped: IsSkipped | undefined;
-  readonly lacksSearch: boolean;
   /** The number of databases in the cluster. */
   readonly databases: number;
   readonly sweepBytes: number;
@@ -69,7 +68,7 @@ export class DumpPass {
           throw new ApplyError(vectorSetRefusal(record.key));
     });
     if (this.#unsupported.count > 0) return this.#unfit();
-    const obstacle = obstacleIn(this.#catalog, this.#deps.lacksSearch);
+    const obstacle = obstacleIn(this.#catalog);
     return obstacle === undefined ? undefined : new ApplyError(obstacle);
   }
 

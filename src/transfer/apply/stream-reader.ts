@@ -57,7 +57,6 @@ export interface StreamDeps {
    */
   readonly isIndexSkipped: IsSkipped | undefined;
   readonly canSwap: boolean;
-  readonly lacksSearch?: boolean;
   readonly together?: SlotRules | undefined;
   /** Called for each command that Piazza refuses, and whose keys are copied instead. */
   readonly onRefusal: (name: string, why: string) => void;
@@ -105,14 +104,14 @@ export class ReplicationStreamReader {
 
   constructor(
     from: ResumePoint,
-    { queues, stale, isSkipped, isIndexSkipped, canSwap, lacksSearch, together, onRefusal }: StreamDeps,
+    { queues, stale, isSkipped, isIndexSkipped, canSwap, together, onRefusal }: StreamDeps,
   ) {
     this.#canSwap = canSwap;
     this.#queues = queues;
     this.#stale = stale;
     this.#onRefusal = onRefusal;
     this.#routing = { partitions: queues.partitions, together, isSkipped };
-    this.#indexRouting = isIndexSkipped && { lacksSearch, isIndexSkipped, advice: SKIP_ADVICE };
+    this.#indexRouting = isIndexSkipped && { isIndexSkipped, advice: SKIP_ADVICE };
     this.#point = from;
     this.#pushed = from.offset;
     this.#database = from.database;

@@ -66,7 +66,6 @@ export async function checkMove(context: Context, options: CheckOptions): Promis
     isSkipped: skipping(options.skip),
     unsupported: new UnsupportedData(),
     partitions: api.partitions,
-    lacksSearch: api.lacksSearch,
     skip: options.skip,
     isByScan: options.isByScan,
   };

@@ -35,8 +35,8 @@ export interface SourceFacts {
 export interface ClusterFacts {
   readonly status: Status;
   readonly databases: number;
-  /** The cluster's `--redis-version`. Undefined if it is too old to have one. */
-  readonly redisVersion?: string | undefined;
+  /** The cluster's `--redis-version`. */
+  readonly redisVersion: string;
   /** 0 means no limit. */
   readonly maxmemory: number;
 }

@@ -11,18 +11,17 @@ import { type CheckFinding, notChecked } from './finding.ts';
 export interface IndexCheck {
   readonly skip: readonly string[];
   readonly isByScan: boolean;
-  readonly lacksSearch: boolean;
 }
 
 export async function indexFindings(
   server: Pick<RemoteServer, 'name' | 'ask'>,
-  { skip, isByScan, lacksSearch }: IndexCheck,
+  { skip, isByScan }: IndexCheck,
 ): Promise<readonly CheckFinding[]> {
   const items = withoutSkipped(await catalogOfRedis(server), skippingIndexes(skip));
   const findings: CheckFinding[] = [];
   const warn = (text: string): void => void findings.push({ severity: 'warning', text });
   // An index that FT.INFO does not fully describe stops only a scan, since the source's dump has its definition.
-  const obstacle = obstacleIn(isByScan ? items : items.filter((item) => !isUnread(item)), lacksSearch);
+  const obstacle = obstacleIn(isByScan ? items : items.filter((item) => !isUnread(item)));
   if (obstacle !== undefined) findings.push({ severity: 'obstacle', text: obstacle });
   const lack = items.find(isUnread)?.lack;
   if (lack !== undefined && !isByScan)

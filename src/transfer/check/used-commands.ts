@@ -7,7 +7,6 @@ import { commandMetadata } from '../../redis/commands/command-metadata.ts';
 import { adviceFor } from '../../redis/commands/refused.ts';
 import { commandOf, type CommandSpec, subcommandOf } from '../../redis/commands/registry.ts';
 import type { CheckFinding, ClusterFacts, SourceFacts } from './finding.ts';
-import { featureVersionOf, versionHas } from '../../common/feature-version.ts';
 
 const PREFIX = 'cmdstat_';
 
@@ -34,14 +33,13 @@ export function commandFindings(
   const lacking = used.filter(([name]) => specOf(name) === undefined && !NOT_OF_APPLICATIONS.has(name));
   // The applications of a Redis Cluster keep the keys of a command in one slot already.
   const alone = sources.filter(({ info }) => info.get('cluster_enabled') !== '1');
-  const takesAnyKeys = versionHas(featureVersionOf(status), 'cross-partition-transactions');
   return [
     ...lackingFindings(lacking),
     ...Array.from(
       new Set(used.flatMap(([name]) => WARNINGS.get(name) ?? [])),
       (text) => ({ severity: 'warning', text }) as const,
     ),
-    ...(status.partitions > 1 ? ringFindings(callsAt(alone), takesAnyKeys) : []),
+    ...(status.partitions > 1 ? ringFindings(callsAt(alone)) : []),
   ];
 }
 
@@ -79,14 +77,12 @@ function lackingFindings(lacking: Calls): readonly CheckFinding[] {
 
 const isForOperators = (name: string): boolean => commandMetadata.get(name)?.flags.includes('admin') === true;
 
-function ringFindings(used: Calls, takesAnyKeys: boolean): readonly CheckFinding[] {
+function ringFindings(used: Calls): readonly CheckFinding[] {
   const several = used.filter(([name]) => name === 'exec' || mayCrossPartitions(specOf(name)));
   if (several.length === 0) return [];
   const what = `${callsText(several)} if the keys are in several partitions`;
   const cure = 'keep such keys together with --together or a {tag}';
-  return takesAnyKeys
-    ? [{ severity: 'note', text: `a ring takes longer for ${what}: if they are busy or large, ${cure}` }]
-    : [{ severity: 'warning', text: `a ring refuses ${what}: upgrade it, or give such keys the same {tag}` }];
+  return [{ severity: 'note', text: `a ring takes longer for ${what}: if they are busy or large, ${cure}` }];
 }
 
 const mayCrossPartitions = (spec: CommandSpec | undefined): boolean =>

@@ -1,5 +1,6 @@
 /** Finds the databases of a cluster that have keys, for commands that process all databases. */
-import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../../common/ids.ts';
+import { DATABASES_MAX } from '../../common/ids.ts';
+import { isList } from '../../common/reply.ts';
 import { RefusedError } from '../../client/errors.ts';
 import { HIDDEN_BY } from '../../redis/frontend/session/renamed-commands.ts';
 import type { Context } from '../context.ts';
@@ -41,7 +42,7 @@ export async function findsKeys({ cluster, call }: Asking): Promise<boolean> {
 }
 
 async function* usedDatabases(context: Asking, attempt: Attempting = (ask) => ask()): AsyncGenerator<number> {
-  for await (const database of databasesToCount(() => attempt(() => listDatabases(context)))) {
+  for (const database of await attempt(() => databasesToCount(context))) {
     const keys = await attempt(() => keysIn(context, database));
     // Database 0 always exists, so for it undefined only means that the reply was not a number.
     if (keys === undefined && database > 0) return;
@@ -50,24 +51,21 @@ async function* usedDatabases(context: Asking, attempt: Attempting = (ask) => as
 }
 
 /**
- * Yields the databases that may have keys, in order. The caller stops at the first database that does not exist. So
- * `list`, which earlier versions do not support, is only called for clusters with more than 256 databases.
+ * The databases that may have keys, in order. If the server refuses to list them, as a Redis does, these are all
+ * possible databases, and the caller stops at the first that does not exist.
  */
-async function* databasesToCount(list: () => Promise<readonly number[]>): AsyncGenerator<number> {
-  for (let database = 0; database <= EARLIER_DATABASES_MAX; database += 1) yield database;
-  yield* (await list()).filter((database) => database > EARLIER_DATABASES_MAX);
-}
-
-/** Lists the databases in use, or all possible databases if the user lacks permission to list them. */
-async function listDatabases({ cluster, call }: Asking): Promise<readonly number[]> {
+async function databasesToCount({ cluster, call }: Asking): Promise<readonly number[]> {
   try {
     const reply = await cluster.command(['PIAZZA', 'KEYSPACE'], { ...call, purpose: 'read' });
-    if (Array.isArray(reply)) return reply.map(Number);
+    if (isList(reply)) return [...new Set([0, ...reply.map(Number)])];
   } catch (error) {
-    if (!(error instanceof RefusedError) || error.code !== 'NOPERM') throw error;
+    if (!(error instanceof RefusedError)) throw error;
   }
-  return Array.from({ length: DATABASES_MAX }, (_, database) => database);
+  return allDatabases();
 }
+
+export const allDatabases = (): readonly number[] =>
+  Array.from({ length: DATABASES_MAX }, (_, database) => database);
 
 /** Whether the error says that `rename-command` has disabled the command. */
 export const isDisabled = (error: string): boolean => error.includes(HIDDEN_BY);

@@ -9,7 +9,6 @@ import { randomBytes, randomInt } from 'node:crypto';
 
 import { isShortage } from '../../common/fault.ts';
 import { type Partition, partition as partitionAt } from '../../common/ids.ts';
-import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { move } from '../../common/message/value-shapes.ts';
 import { failureInBatch, type Move, moveAfter, type MoveChange } from '../../common/move.ts';
@@ -20,7 +19,6 @@ import {
   type Unpacked,
 } from '../../redis/frontend/transactions/packed-commands.ts';
 import { hasKeys } from './databases.ts';
-import { lacksSearch } from './features.ts';
 import type { Context } from '../context.ts';
 import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../client/errors.ts';
 import { judge } from '../../client/retry.ts';
@@ -83,29 +81,20 @@ export class MoveApi {
   readonly together: SlotRules | undefined;
   /** Whether a batch may have SWAPDB. */
   readonly canSwap: boolean;
-  /** Whether the cluster is a ring that cannot hold search indexes yet. */
-  readonly lacksSearch: boolean;
   readonly #deps: MoveApiDeps;
   /** Each partition's last known applied offset, used by `write`. */
   readonly #appliedOffsets = new Map<number, number>();
 
   private constructor(deps: MoveApiDeps, status: Status) {
     this.#deps = deps;
-    this.canSwap = status.partitions === 1 && versionHas(featureVersionOf(status), 'swapped-databases');
-    this.lacksSearch = lacksSearch(status);
+    this.canSwap = status.partitions === 1;
     this.partitions = status.partitions;
     this.together = status.together;
   }
 
-  /** @throws RefusedError if the cluster is not a Piazza, or its upgrade is not finished. */
+  /** @throws RefusedError if the cluster is not a Piazza, or is of another protocol. */
   static async open(deps: MoveApiDeps): Promise<MoveApi> {
-    const status = await deps.cluster.status(deps.call);
-    if (!versionHas(featureVersionOf(status), 'moves'))
-      throw new RefusedError(
-        'ERR',
-        'a move needs a finished upgrade: upgrade all servers of the cluster first',
-      );
-    return new MoveApi(deps, status);
+    return new MoveApi(deps, await deps.cluster.status(deps.call));
   }
 
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined if there never was a move. */

@@ -5,15 +5,13 @@ import { AnswerError } from '../../client/errors.ts';
 
 type Asker = Pick<Context, 'cluster' | 'call'>;
 
-/** Undefined if the cluster does not know the setting. */
-export async function textSetting({ cluster, call }: Asker, name: string): Promise<string | undefined> {
+export async function textSetting({ cluster, call }: Asker, name: string): Promise<string> {
   const reply = await cluster.command(['CONFIG', 'GET', name], { ...call, purpose: 'read' });
   const value = isList(reply) ? reply[1] : undefined;
-  return Buffer.isBuffer(value) ? value.toString() : undefined;
+  if (!Buffer.isBuffer(value)) throw new AnswerError(`the cluster does not answer CONFIG GET ${name}`);
+  return value.toString();
 }
 
 export async function numberSetting(asker: Asker, name: 'databases' | 'maxmemory'): Promise<number> {
-  const text = await textSetting(asker, name);
-  if (text === undefined) throw new AnswerError(`the cluster does not answer CONFIG GET ${name}`);
-  return Number(text);
+  return Number(await textSetting(asker, name));
 }

@@ -13,8 +13,6 @@ import { oversizedDictionariesIn } from './dictionaries.ts';
 
 export const SKIP_ADVICE = '--skip-index leaves indexes out';
 
-export const RING_LACKS_SEARCH = 'search in a ring needs a finished upgrade';
-
 export const onlyInDatabase0 = (database: number): string =>
   `it is in database ${database}, and Piazza has indexes only in database 0`;
 
@@ -38,31 +36,23 @@ export const withoutSkipped = (items: readonly CatalogItem[], isSkipped: IsSkipp
   );
 
 /** Returns the items that a cluster can hold, and adds the other indexes to `unsupported`. */
-export function fitting(
-  items: readonly CatalogItem[],
-  unsupported: UnsupportedData,
-  lacksSearch = false,
-): readonly CatalogItem[] {
+export function fitting(items: readonly CatalogItem[], unsupported: UnsupportedData): readonly CatalogItem[] {
   const unfit = new Set<string>();
   for (const item of items.filter(({ kind }) => kind === 'index')) {
-    const why = lacksSearch ? RING_LACKS_SEARCH : schemaOf(item);
+    const why = schemaOf(item);
     if (typeof why !== 'string') continue;
     unsupported.add(BAD_INDEX, Buffer.from(item.name, 'latin1'), why);
     unfit.add(item.name);
   }
-  const refused = refusedDictionariesIn(items, lacksSearch);
+  const refused = refusedDictionariesIn(items);
   for (const [name, why] of refused) unsupported.add(BAD_INDEX, Buffer.from(name, 'latin1'), why);
   const fits = (item: CatalogItem): boolean =>
     isDictionary(item) ? !refused.has(item.name) : item.index === undefined || !unfit.has(item.index);
-  return lacksSearch ? [] : items.filter(fits);
+  return items.filter(fits);
 }
 
 /** The reason for each dictionary that the cluster cannot hold. */
-function refusedDictionariesIn(
-  items: readonly CatalogItem[],
-  lacksSearch: boolean,
-): ReadonlyMap<string, string> {
-  if (lacksSearch) return new Map(items.filter(isDictionary).map(({ name }) => [name, RING_LACKS_SEARCH]));
+function refusedDictionariesIn(items: readonly CatalogItem[]): ReadonlyMap<string, string> {
   return new Map(
     Array.from(oversizedDictionariesIn(items), ([name, error]) => [
       name,
@@ -72,8 +62,8 @@ function refusedDictionariesIn(
 }
 
 /** An error message that lists the unsupported indexes, or undefined if there are none. */
-export function obstacleIn(items: readonly CatalogItem[], lacksSearch = false): string | undefined {
+export function obstacleIn(items: readonly CatalogItem[]): string | undefined {
   const unsupported = new UnsupportedData();
-  fitting(items, unsupported, lacksSearch);
+  fitting(items, unsupported);
   return unsupported.count === 0 ? undefined : `the source has ${unsupported.text}; ${SKIP_ADVICE}`;
 }

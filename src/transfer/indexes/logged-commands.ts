@@ -7,7 +7,7 @@ import { isKeyword } from '../../redis/resp/parse/keyword.ts';
 import { commandOf } from '../../redis/search/schema/create-command.ts';
 import { ApplyError, nameText } from '../apply/apply-error.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
-import { schemaOf, onlyInDatabase0, RING_LACKS_SEARCH } from './compatibility.ts';
+import { schemaOf, onlyInDatabase0 } from './compatibility.ts';
 
 type Args = readonly Buffer[];
 type Logged = Required<Pick<Part, 'args' | 'database'>>;
@@ -20,8 +20,6 @@ const NAME =
 export const isOnIndex = (name: string): boolean => NAME.test(name);
 
 export interface IndexRouting {
-  /** Whether the cluster is a ring that cannot hold search indexes yet. */
-  readonly lacksSearch?: boolean | undefined;
   readonly isIndexSkipped: IsSkipped;
   /** The advice appended to the error about an index that Piazza cannot hold. */
   readonly advice: string;
@@ -45,17 +43,15 @@ export function translated(name: string, logged: Logged, routing: IndexRouting):
 function argsFor(
   name: string,
   { args, database }: Logged,
-  { lacksSearch, isIndexSkipped, advice }: IndexRouting,
+  { isIndexSkipped, advice }: IndexRouting,
 ): Args | undefined {
   const action = NAME.exec(name)?.[1] ?? '';
   const named = indexIn(action, args);
   // Only valkey-search creates indexes in other databases.
   const isElsewhere = action === 'create' && database > 0;
   const index = named && isElsewhere ? Buffer.concat([Buffer.from(`db${database}:`), named]) : named;
-  if (index === undefined || isIndexSkipped(index.toString('latin1')))
-    return lacksSearch ? undefined : removalOf(action, args);
-  const lack = isElsewhere ? onlyInDatabase0(database) : refusalOf(action, args);
-  const why = lacksSearch ? RING_LACKS_SEARCH : lack;
+  if (index === undefined || isIndexSkipped(index.toString('latin1'))) return removalOf(action, args);
+  const why = isElsewhere ? onlyInDatabase0(database) : refusalOf(action, args);
   if (why !== undefined)
     throw new ApplyError(`Piazza cannot hold the search index ${nameText(index)}: ${why}; ${advice}`);
   return [Buffer.from(name.replace(/^_/, '').toUpperCase()), ...args.slice(1)];

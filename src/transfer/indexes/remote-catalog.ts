@@ -34,9 +34,9 @@ const NO_INDEX = /^(?!NOPERM .*permission).*(?:unknown index|no such index|not f
 /** A word whose query plans show which fields have PHONETIC. */
 const PROBE = 'piazza';
 
-/** Whether the error means that the server has no search, like a ring of an earlier version. */
+/** Whether the error means that the server has no search. */
 export const lacksSearch = (error: string): boolean =>
-  /(unknown|unsupported) command|not (available|supported)|search needs all keys/i.test(error);
+  /(unknown|unsupported) command|not (available|supported)/i.test(error);
 
 export async function catalogOfPiazza(server: Asked): Promise<Items> {
   const reply = await server.ask(['FT._CATALOG']);

@@ -21,9 +21,7 @@ import { slotOf } from '../../common/slot.ts';
 import { PART_BYTES_MAX } from '../../common/limits.ts';
 import { RefusedError } from '../../client/errors.ts';
 import type { Args } from '../../client/args.ts';
-import type { Context } from '../context.ts';
 import { TEXTS_MAX } from '../parts.ts';
-import { clusterSupports } from '../cluster/features.ts';
 import { typeOfRecord } from '../../redis/datatypes/table.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
@@ -33,10 +31,6 @@ const SKEW_MS = 60_000;
 
 /** How much of a key's name is included in the name of its temporary key. */
 const NAME_BYTES_MAX = 64;
-
-/** Whether the cluster supports collections that are too large for one write. */
-export const takesLarge = (context: Context): Promise<boolean> =>
-  clusterSupports(context, 'paged-collections');
 
 /** Whether the record is a JSON document. A document always comes in one record, and is stored by one write. */
 export const isOneText = ({

@@ -173,7 +173,7 @@ export class Loader {
 
   /**
    * Stores a key with one command. A collection whose RESTORE would block the server for long is stored with several
-   * smaller commands instead. If a Redis, an older Piazza or the user's ACL refuses those, RESTORE is used after all.
+   * smaller commands instead. If a Redis or the user's ACL refuses those, RESTORE is used after all.
    */
   #storeWhole(item: Item): Promise<Reply> {
     const atOnce = (): Promise<Reply> => this.#command(restoring(item, this.#keeps), item.database);

@@ -118,7 +118,7 @@ function warningsOf(facts: OutFacts): readonly Rule[] {
       dividesKeys,
       'warning',
       isPiazza
-        ? 'is a ring: a transaction or script over several partitions takes longer, and older versions refuse it'
+        ? 'is a ring: a transaction or script over several partitions takes longer'
         : 'needs the keys of a transaction or a script in one slot: give them the same {tag}',
     ],
   ];

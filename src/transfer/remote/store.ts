@@ -6,10 +6,10 @@
  */
 import { askTheGateway } from '../../common/fault.ts';
 import { parseRedisAddress } from '../../common/address.ts';
-import { EARLIER_DATABASES_MAX, type Key } from '../../common/ids.ts';
+import type { Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
-import { isDisabled } from '../cluster/databases.ts';
+import { allDatabases, isDisabled } from '../cluster/databases.ts';
 import type { Context } from '../context.ts';
 import { RefusedError, UnreachableError } from '../../client/errors.ts';
 import { aboutDataServer, type Endpoint, type Master, mastersOf, refusalOf, RemoteServer } from './server.ts';
@@ -238,16 +238,14 @@ async function endsDatabases(gateway: RemoteServer, reply: Reply): Promise<boole
 }
 
 /**
- * Yields database numbers in groups; the caller stops at the first database that does not exist. PIAZZA KEYSPACE lists
- * the non-empty databases, but is used only beyond 256, since older versions, which have at most 256, lack it.
+ * Yields the databases that may have keys, in groups. If the gateway refuses to list them, these are all possible
+ * databases, and the caller stops at the first that does not exist.
  */
 async function* databasesOf(gateway: RemoteServer): AsyncGenerator<readonly number[]> {
-  for (let from = 0; from <= EARLIER_DATABASES_MAX; from += COUNTED_TOGETHER)
-    yield Array.from({ length: COUNTED_TOGETHER }, (_, index) => from + index);
-  const listed = await gateway.demand(['PIAZZA', 'KEYSPACE']);
-  const rest = (isList(listed) ? listed.map(Number) : []).filter((number) => number > EARLIER_DATABASES_MAX);
-  for (let from = 0; from < rest.length; from += COUNTED_TOGETHER)
-    yield rest.slice(from, from + COUNTED_TOGETHER);
+  const listed = await gateway.ask(['PIAZZA', 'KEYSPACE']);
+  const numbers = isList(listed) ? [...new Set([0, ...listed.map(Number)])] : allDatabases();
+  for (let from = 0; from < numbers.length; from += COUNTED_TOGETHER)
+    yield numbers.slice(from, from + COUNTED_TOGETHER);
 }
 
 const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise<readonly RemoteServer[]> =>

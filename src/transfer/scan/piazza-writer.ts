@@ -3,7 +3,6 @@ import { partitionOfKey } from '../../common/slot.ts';
 import { BatchWriter } from '../apply/batch-writer.ts';
 import { partOf } from '../apply/dump-passes.ts';
 import type { MoveApi } from '../cluster/move-api.ts';
-import { RING_LACKS_SEARCH } from '../indexes/compatibility.ts';
 import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
 
 export class PiazzaWriter implements Writer {
@@ -50,7 +49,6 @@ export class PiazzaWriter implements Writer {
   }
 
   async changeIndex(command: readonly Buffer[]): Promise<string | undefined> {
-    if (this.#api.lacksSearch) return `ERR ${RING_LACKS_SEARCH}`;
     await this.#batches.untilCommitted();
     const outcome = await this.#api.write({
       id: this.#id,

@@ -35,9 +35,6 @@ const REST_SHARE_MIN = 1 / 6;
 /** Stands for a reply that timed out. */
 const LATE = new Simple('LATE');
 
-/** The errors with which servers refuse an unknown subcommand. */
-const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of arguments)/;
-
 export type SnapshotStep = 'FILL' | 'HOLD' | 'TAKE' | 'SALVAGE' | 'QUIESCE' | 'CAPTURE' | 'RELEASE';
 
 export interface SnapshotPage {
@@ -124,7 +121,7 @@ export class SnapshotCommands {
     return reply instanceof Simple ? reply.text : strange(arg);
   }
 
-  /** Whether this partition's owner says that it knows of a cross-partition transaction. An older one refuses. */
+  /** Whether this partition's owner says that it knows of a cross-partition transaction. False if it cannot say. */
   async hasParticipated(index: number): Promise<boolean> {
     try {
       return (await this.#ask('PARTICIPATED', index, '-')) === 1;
@@ -149,15 +146,13 @@ export class SnapshotCommands {
     return this.#askIn(0, arg, index, ...rest);
   }
 
-  async #askIn(database: number, arg: string, index: number, ...rest: Args): Promise<Reply> {
+  #askIn(database: number, arg: string, index: number, ...rest: Args): Promise<Reply> {
     const { cluster, call } = this.#context;
-    const args = [...SNAPSHOT, arg, String(index), ...rest];
-    try {
-      return await cluster.command(args, { ...call, database, purpose: 'read' });
-    } catch (error) {
-      if (!(error instanceof RefusedError) || !UNKNOWN.test(error.message)) throw error;
-      throw new RefusedError('ERR', 'a server is too old for this backup: upgrade all servers first');
-    }
+    return cluster.command([...SNAPSHOT, arg, String(index), ...rest], {
+      ...call,
+      database,
+      purpose: 'read',
+    });
   }
 }
 
@@ -167,8 +162,6 @@ export async function reportDone({ cluster, call, world }: Context): Promise<voi
     await cluster.command([...SNAPSHOT, admin.done], { ...call, purpose: 'read' });
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
-    // Older servers do not record backups. They reject the subcommand as unknown, or for lacking a partition argument.
-    if (UNKNOWN.test(error.message) || error.message === 'no such partition') return;
     world.complain(`the backup is complete, but the cluster may not have recorded that: ${error.message}`);
   }
 }

@@ -219,18 +219,6 @@ describe('backup', () => {
       expect(opened).to.deep.equal(['f', 'f']);
       expect(keysIn(files.get('f private'), /k\d\d\d\x04=old/g)).to.deep.equal(all('old'));
     });
-
-    it('says so if a server is of an earlier version', async () => {
-      const cluster: Cluster = {
-        ...slaves.cluster,
-        command: (args, call) =>
-          args[2] === 'FILL'
-            ? Promise.reject(new RefusedError('ERR', "unknown subcommand 'SNAPSHOT'. Try PIAZZA STATUS."))
-            : slaves.cluster.command(args, call),
-      };
-      const { err } = await told(stringWorld(cluster), 'backup', 'f', '--exact');
-      expect(err).to.deep.equal(['ERR a server is too old for this backup: upgrade all servers first']);
-    });
   });
 
   it('writes the rest without what is lost, names that, and fails', async () => {

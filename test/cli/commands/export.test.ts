@@ -1,11 +1,10 @@
 import { expect } from 'chai';
 
 import { RefusedError } from '../../../src/client/errors.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { ExportOutput } from '../../../src/transfer/files/export-output.ts';
 import { partText } from '../../../src/transfer/files/ndjson.ts';
-import { mapCluster, status as healthy, stringWorld, told } from '../string-world.ts';
+import { mapCluster, stringWorld, told } from '../string-world.ts';
 import { Slaves, worldOf } from './backup-world.ts';
 
 const partOf = (texts: readonly (string | Buffer)[], goesOn?: true, scores: readonly number[] = []) => ({
@@ -109,9 +108,7 @@ describe('import of a value in several lines', () => {
     ['a part is cut short', [first.replace(/.{4}","goesOn/, '","goesOn')], 'line 1 has no valid'],
   ] as const)
     it(`fails if ${what}`, async () => {
-      const world = stringWorld(
-        mapCluster({ status: () => Promise.resolve({ ...healthy, level: FEATURE_VERSION }) }),
-      );
+      const world = stringWorld(mapCluster());
       world.files.set('f', lines.join('\n'));
       const { status, err } = await told(world, 'import', 'f');
       expect([status, err.at(-1)].join())

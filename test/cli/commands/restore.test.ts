@@ -6,7 +6,7 @@ import { valueIn } from '../../../src/redis/dumps/payload.ts';
 import { OK } from '../../../src/common/reply.ts';
 import { dumpOf as libraryDumpOf, textsIn } from '../../../src/redis/frontend/scripting/library-dump.ts';
 import { dumpOf, sealed } from '../../redis/rdb/dump-bytes.ts';
-import { mapCluster, status as clusterStatus } from '../string-world.ts';
+import { mapCluster } from '../string-world.ts';
 import { instant, cluster, restored } from './restore-world.ts';
 
 const two = dumpOf(0, 'a', '1', 0, 'b', '2');
@@ -103,11 +103,11 @@ describe('restore', () => {
       ['restored 1 key; 0 refused', 'added 1 user; 1 kept as they were'],
     ]);
     const setUser = 'ACL SETUSER app on #22 ~app:* -@all +get';
-    expect(asked).to.deep.equal(['DBSIZE', 'DBSIZE', 'SET a 1', 'ACL USERS', setUser]);
+    expect(asked).to.deep.equal(['PIAZZA KEYSPACE', 'DBSIZE', 'DBSIZE', 'SET a 1', 'ACL USERS', setUser]);
 
     asked.length = 0;
     await restored(dump, there);
-    expect(asked).to.deep.equal(['DBSIZE', 'DBSIZE', 'SET a 1']);
+    expect(asked).to.deep.equal(['PIAZZA KEYSPACE', 'DBSIZE', 'DBSIZE', 'SET a 1']);
 
     const refusing = mapCluster({
       command: ([name, arg], options) =>
@@ -155,7 +155,6 @@ describe('restore', () => {
   });
 
   it('counts and names what cannot be stored, and leaves it out if it may', async () => {
-    const stream = [0, 0, 0, 0, 0];
     const dump = dumpOf(
       0,
       'a',
@@ -164,12 +163,6 @@ describe('restore', () => {
       'jobs',
       1,
       'x',
-      15,
-      'mails',
-      ...stream,
-      15,
-      'events',
-      ...stream,
       245,
       '#!lua name=lib\nx',
       254,
@@ -193,33 +186,27 @@ describe('restore', () => {
       1,
       '',
       [
-        'f has 2 keys whose types must wait for piazza-client upgrade --finish, ' +
-          '1 function library that cannot be loaded, 3 keys of missing databases: ' +
-          `"mails", "events", "lib" (Error compiling function: user_function:2: '=' expected near '<eof>'), "${'k'.repeat(60)}"…, "far", "further"` +
+        'f has 1 function library that cannot be loaded, 3 keys of missing databases: ' +
+          `"lib" (Error compiling function: user_function:2: '=' expected near '<eof>'), "${'k'.repeat(60)}"…, "far", "further"` +
           '; --partly leaves all that out; nothing was restored',
       ],
     ]);
     const partly = await restored(dump, cluster(), ['--partly']);
-    expect([partly.status, partly.err.at(-1)]).to.deep.equal([0, 'restored 2 keys; 0 refused; 6 left out']);
-    expect(partly.err[0]).to.match(/^left out: 2 keys whose types .*: "mails", "events", .*"further"$/);
+    expect([partly.status, partly.err.at(-1)]).to.deep.equal([0, 'restored 2 keys; 0 refused; 4 left out']);
+    expect(partly.err[0]).to.match(/^left out: 1 function library .*: "lib" .*"further"$/);
     const strings = await restored(dump, cluster(), ['--strings-only']);
     expect([strings.status, strings.text, strings.err.at(-1)]).to.deep.equal([
       0,
       'a=1',
-      'restored 1 key; 0 refused; 7 left out',
+      'restored 1 key; 0 refused; 5 left out',
     ]);
   });
 
-  it('names a key that is too long for this cluster, and takes the rest if it may', async () => {
-    for (const [bytes, kind] of [
-      [1_025, 'key that is too long until piazza-client upgrade --finish'],
-      [65_537, 'key of more than 64 KiB'],
-    ] as const) {
-      const dump = dumpOf(0, 'k'.repeat(bytes), '2', 0, 'a', '1');
-      expect((await restored(dump)).err.join()).to.contain(`f has 1 ${kind}: "kkk`);
-      const { status, err, text } = await restored(dump, cluster(), ['--partly']);
-      expect([status, text, err.at(-1)]).to.deep.equal([0, 'a=1', 'restored 1 key; 0 refused; 1 left out']);
-    }
+  it('names a key that is too long, and takes the rest if it may', async () => {
+    const dump = dumpOf(0, 'k'.repeat(65_537), '2', 0, 'a', '1');
+    expect((await restored(dump)).err.join()).to.contain('f has 1 key of more than 64 KiB: "kkk');
+    const { status, err, text } = await restored(dump, cluster(), ['--partly']);
+    expect([status, text, err.at(-1)]).to.deep.equal([0, 'a=1', 'restored 1 key; 0 refused; 1 left out']);
   });
 
   it('says that a dump has no checksum, and takes it', async () => {
@@ -350,17 +337,11 @@ describe('restore', () => {
     expect(asked[1]).to.deep.equal(['RESTORE', 'user', '0', 'ABSTTL', 'name', 'Ada']);
   });
 
-  it('refuses a string that is too large before the upgrade is finished, also if it takes only strings', async () => {
-    const dump = dumpOf(0, 'k'.repeat(65_537), '2', 0, 'big', 'v'.repeat(16 * 1024 * 1024 + 1));
-    const earlier = { ...cluster(), status: () => Promise.resolve({ ...clusterStatus, level: 4 }) };
-    const { status, err, text } = await restored(dump, earlier, ['--strings-only'], {
-      keepSource: () =>
-        Promise.resolve({ bytes: undefined, read: () => inOne(dump), close: () => Promise.resolve() }),
-    });
+  it('refuses a key that is too long, also if it takes only strings', async () => {
+    const dump = dumpOf(0, 'k'.repeat(65_537), '2', 0, 'a', '1');
+    const { status, err, text } = await restored(dump, cluster(), ['--strings-only']);
     expect([status, text]).to.deep.equal([1, '']);
-    expect(err.join()).to.match(
-      /^f has 1 key of more than 64 KiB, 1 value that is too large until piazza-client upgrade --finish: "k+"…, "big"; --partly/,
-    );
+    expect(err.join()).to.match(/^f has 1 key of more than 64 KiB: "k+"…; --partly/);
   });
 
   it('writes nothing of a damaged dump, and says what is wrong', async () => {

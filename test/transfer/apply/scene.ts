@@ -8,7 +8,6 @@ import type { ApplyEnd } from '../../../src/transfer/apply/progress.ts';
 import type { Args } from '../../../src/client/args.ts';
 import { type Key, key } from '../../../src/common/ids.ts';
 import type { KeyRecord } from '../../../src/common/key-record.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { failedInBatch } from '../../../src/common/move.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { EMPTY } from '../../../src/common/util/empty.ts';
@@ -36,7 +35,6 @@ export interface Setting {
   readonly dump?: Buffer;
   readonly stream?: Buffer;
   readonly partitions?: number;
-  readonly featureVersion?: number;
   readonly seed?: number;
   /** Of a hundred batches, so many are lost, so many come late, and so many lose their reply. */
   readonly faults?: number;
@@ -82,7 +80,6 @@ export class Scene implements SpoolReader {
       dump: dumpOf([]),
       stream: streamOf(),
       partitions: 1,
-      featureVersion: FEATURE_VERSION,
       seed: 1,
       faults: 0,
     };
@@ -190,7 +187,7 @@ export class Scene implements SpoolReader {
   }
 
   #context(): Context {
-    const status = { partitions: this.appliedOffsets.length, level: this.#setting.featureVersion };
+    const status = { partitions: this.appliedOffsets.length };
     const command = (args: Args, { signal }: Context['call']): Promise<Reply> => this.#command(args, signal);
     return {
       call: { timeoutMs: 1_000 },

@@ -4,7 +4,6 @@ import type { Context } from '../../../src/transfer/context.ts';
 import { RefusedError } from '../../../src/client/errors.ts';
 import { type CheckedSource, checkMove } from '../../../src/transfer/check/check.ts';
 import type { Args } from '../../../src/client/args.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { Failure, OK, type Reply, Simple } from '../../../src/common/reply.ts';
 
 const GIB = 2 ** 30;
@@ -66,17 +65,18 @@ async function allLinesOf(sides: Sides): Promise<readonly string[]> {
     state: 'alive',
     usage: { disk: { freeBytes: (at + 1) * GIB } },
   }));
-  const status = { level: FEATURE_VERSION, partitions: 1, replicas: 2, keys: 0, slaves, ...sides.status };
+  const status = { partitions: 1, replicas: 2, keys: 0, slaves, ...sides.status };
   const command = (args: Args, { database = 0 }: { database?: number } = {}): Promise<Reply> => {
     if (args[0] === 'DBSIZE')
       return database < held.length
         ? Promise.resolve(held[database])
         : Promise.reject(new RefusedError('ERR', 'DB index is out of range'));
+    if (args.join(' ') === 'PIAZZA KEYSPACE')
+      return Promise.resolve(held.flatMap((keys, number) => (keys > 0 ? [number] : [])));
     if (args.join(' ') === 'PIAZZA MOVE') return Promise.resolve(move ?? []);
     if (args[0] === 'FT._CATALOG') return Promise.resolve([]);
     expect(args.slice(0, 2)).to.deep.equal(['CONFIG', 'GET']);
-    if (args[2] === 'redis-version')
-      return Promise.resolve(sides.redisVersion === undefined ? [] : [OK, Buffer.from(sides.redisVersion)]);
+    if (args[2] === 'redis-version') return Promise.resolve([OK, Buffer.from(sides.redisVersion ?? '7.0')]);
     return Promise.resolve([OK, Buffer.from(`${args[2] === 'databases' ? 16 : maxmemory}`)]);
   };
   const cluster = { status: () => Promise.resolve(status), command };
@@ -138,14 +138,11 @@ describe('the check of a move', () => {
     expect(lines.join()).to.match(/^note: a ring takes longer for RENAME \(1 call\) if .*--together/);
   });
 
-  it('names what an older ring may refuse, unless the source is a cluster itself', async () => {
-    const [info, status] = [
-      used('rename', 'evalsha', 'exec', 'del', 'mget', 'incr'),
-      { partitions: 256, level: 13 },
-    ];
+  it('names only commands on several keys, and none if the source is a cluster itself', async () => {
+    const [info, status] = [used('rename', 'evalsha', 'exec', 'del', 'mget', 'incr'), { partitions: 256 }];
     const [line, ...rest] = await linesOf({ info, status });
     expect(line).to.match(
-      /^warning: a ring refuses EXEC \(3 calls\), EVALSHA \(2 calls\), RENAME \(1 call\) if .*\{tag\}$/,
+      /^note: a ring takes longer for EXEC \(3 calls\), EVALSHA \(2 calls\), RENAME \(1 call\) if .*\{tag\}$/,
     );
     expect(
       [

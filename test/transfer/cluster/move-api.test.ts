@@ -4,7 +4,6 @@ import { expect } from 'chai';
 import { RefusedError, TimeoutError } from '../../../src/client/errors.ts';
 import { MoveApi } from '../../../src/transfer/cluster/move-api.ts';
 import type { Args } from '../../../src/client/args.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { type Move, moveAfter, type MoveChange, moveChangeIn } from '../../../src/common/move.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 
@@ -21,7 +20,7 @@ class FakeCluster {
 
   target(): Promise<MoveApi> {
     const cluster = {
-      status: () => Promise.resolve({ level: FEATURE_VERSION, partitions: 1 }),
+      status: () => Promise.resolve({ partitions: 1 }),
       command: (args: Args, { database = 0 }) => Promise.resolve().then(() => this.#take(args, database)),
     };
     const sleep = (ms: number): Promise<void> => Promise.resolve(void (this.nowMs += ms));

@@ -30,6 +30,5 @@ describe('dictionaries and synonyms in a move', () => {
 
   it('stop it if the cluster cannot hold a dictionary', () => {
     expect(obstacleIn(dictionaryItems('d', ['x'.repeat(1_001)]))).to.include('at most 1000 bytes');
-    expect(obstacleIn(dictionaryItems('d', ['x']), true)).to.include('finished upgrade');
   });
 });

@@ -6,8 +6,6 @@ import { Scene, type Setting, streamOf } from '../apply/scene.ts';
 
 const skip = [indexPattern('old-*')];
 
-const EARLIER_RING = { partitions: 4, featureVersion: 14 };
-
 const startsIn = ({ lines }: Scene): string[] => lines.map((line) => line.split(' ').slice(1, 3).join(' '));
 
 describe('search indexes in a move by psync', () => {
@@ -61,12 +59,6 @@ describe('search indexes in a move by psync', () => {
     expect(scene.lines).to.deep.equal([]);
   });
 
-  it('need no removal in a ring that has no search yet', async () => {
-    const scene = new Scene({ stream: streamOf('FT._DROPINDEXIFX old-i', 'SET a 1'), ...EARLIER_RING });
-    await scene.run({ skip });
-    expect(startsIn(scene)).to.deep.equal(['SET a']);
-  });
-
   it('come only from the first master of a Redis Cluster', async () => {
     const scene = new Scene({ dump: REDISEARCH_DUMP, stream: streamOf('_FT._DROPINDEXIFX jobs') });
     await scene.run({ source: 1, sources: 2 });
@@ -75,11 +67,6 @@ describe('search indexes in a move by psync', () => {
 
   for (const [why, setting] of Object.entries<Setting>({
     '"old-brief" (TEMPORARY is not supported)': { dump: REDISEARCH_DUMP },
-    '"jobs" (search in a ring needs a finished upgrade)': { dump: REDISEARCH_DUMP, ...EARLIER_RING },
-    '"i": search in a ring needs a finished upgrade': {
-      stream: streamOf('FT.CREATE i SCHEMA t TAG'),
-      ...EARLIER_RING,
-    },
     '"i": GEOSHAPE is not supported': { stream: streamOf('FT._ALTERIFNX i SCHEMA ADD g GEOSHAPE') },
   }))
     it(`stop it with ${why}`, async () => {

@@ -148,9 +148,7 @@ describe('what RediSearch cannot list', () => {
   const jobs = { ...none, 'FT._LIST': list('jobs'), 'FT.INFO jobs': infoAfter(JOBS) };
   const words = { ...none, 'INFO commandstats': Buffer.from('cmdstat_FT.DICTADD:calls=1\r\n') };
   const found = async (replies: Record<string, Reply>, skip: string[] = [], isByScan = true) =>
-    (await indexFindings(serverWith(replies), { skip, isByScan, lacksSearch: false }))
-      .map(findingText)
-      .join('\n');
+    (await indexFindings(serverWith(replies), { skip, isByScan })).map(findingText).join('\n');
 
   it('is an obstacle to a move by scan', async () => {
     expect(await found(jobs)).to.match(

@@ -11,7 +11,7 @@ import { encodeHead, FIRST_HEAD, HEAD_KEY } from '../../../src/redis/datatypes/s
 import { streamType } from '../../../src/redis/datatypes/stream/type.ts';
 import { encodeCollection } from '../../../src/redis/datatypes/collection.ts';
 import { bytesOf, dumpOf, lengthOf } from '../../redis/rdb/dump-bytes.ts';
-import { mapCluster, status, stringWorld, told, type Told } from '../../cli/string-world.ts';
+import { mapCluster, stringWorld, told, type Told } from '../../cli/string-world.ts';
 
 const COUNT = 140_000;
 const names = Array.from({ length: COUNT }, (_, index) => `${index}`);
@@ -38,10 +38,9 @@ const commands: Readonly<Record<string, (held: Held, name: string, rest: readonl
 };
 
 /** After `last` commands it takes no more. */
-function clusterOf(held: Held, { level = 3, last = Infinity, ttl = 1_000 } = {}) {
+function clusterOf(held: Held, { last = Infinity, ttl = 1_000 } = {}) {
   const asked: string[] = [];
   const cluster = mapCluster({
-    status: () => Promise.resolve({ ...status, level }),
     command: (args) => {
       const [arg = '', name = '', ...rest] = args.map(String);
       if (arg === 'DBSIZE' || arg === 'PIAZZA') return Promise.resolve(arg === 'DBSIZE' ? 0 : []);
@@ -152,14 +151,6 @@ describe('a collection that is too large for one write', () => {
       const { err } = await restored(clusterOf(held), '--merge', merge);
       expect([err, held.get('jobs')]).to.deep.equal([[report], wanted]);
     }
-  });
-
-  it('is refused while there may be servers that would misread it', async () => {
-    const cluster = clusterOf(new Map(), { level: 2 });
-    expect((await restored(cluster)).err).to.deep.equal([
-      'f has 1 collection that is too large until piazza-client upgrade --finish: "jobs"; --partly leaves all that out; nothing was restored',
-    ]);
-    expect(cluster.asked).to.deep.equal([]);
   });
 
   it('is left out as a whole if one of its last elements is too large', async () => {

@@ -5,13 +5,12 @@ import { statusOf } from '../../../src/cli/run-errors.ts';
 import { AbortedError, type PiazzaError } from '../../../src/client/errors.ts';
 import { endMove } from '../../../src/transfer/move/commit.ts';
 import type { Args } from '../../../src/client/args.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 
 /** The exit status and the message, if the cluster falls silent at the command with so many arguments. */
 function failureAt(length: number): Promise<string> {
   const command = (args: Args) =>
     args.length === length ? Promise.reject(new AbortedError(true)) : Promise.resolve(['m1', 'in']);
-  const cluster = { status: () => Promise.resolve({ partitions: 1, level: FEATURE_VERSION }), command };
+  const cluster = { status: () => Promise.resolve({ partitions: 1 }), command };
   const context = { cluster, call: {}, world: { monotonicMs: () => 0 } } as unknown as Context; // It uses no more.
   return endMove(context, 'm1', 1_000).then(
     String,

@@ -16,11 +16,6 @@ describe('a backup that is complete', () => {
       'the backup is complete, but the cluster may not have recorded that: try again soon',
     ]);
   });
-
-  it('says nothing if the leader or the gateway is of an earlier version', async () => {
-    expect(await complaintsAfter("unknown subcommand 'SNAPSHOT'")).to.deep.equal([]);
-    expect(await complaintsAfter('no such partition')).to.deep.equal([]);
-  });
 });
 
 describe('a page of a snapshot', () => {
