@@ -10,7 +10,7 @@
  */
 import { databaseOf, type Key, keyBytes, type SlaveId } from '../common/ids.ts';
 import { type KeyChange, LOST_EVENTS } from '../common/key-change.ts';
-import { Failure, isList, type Reply, Simple } from '../common/reply.ts';
+import { isList, type Reply, Simple } from '../common/reply.ts';
 import { Deque } from '../common/util/deque.ts';
 import { KeyMap } from '../common/util/key-map.ts';
 import type { View } from '../common/view.ts';
@@ -61,8 +61,6 @@ export class ChangeFeed implements ChangeRelay {
   #keys = new KeyMap<true>();
   #bytes = 0;
   #bytesMax = STALE_BYTES_MAX;
-  /** Set if a slave of an earlier release has refused a subscription. Blocked clients then need all changes. */
-  #needsAll = false;
 
   constructor(links: Links, events: ChangeEvents, name: string) {
     this.name = name;
@@ -91,7 +89,7 @@ export class ChangeFeed implements ChangeRelay {
   }
 
   stopListening(): void {
-    if (!this.#needsAll) this.#changeSubscription.end();
+    this.#changeSubscription.end();
   }
 
   catchUp(only: SlaveId | undefined, then: () => void): boolean {
@@ -109,7 +107,6 @@ export class ChangeFeed implements ChangeRelay {
   }
 
   unsubscribe(): void {
-    this.#needsAll = false;
     this.#bytesMax = STALE_BYTES_MAX;
     if (this.#keys.size > 0) this.#forget();
   }
@@ -140,19 +137,10 @@ export class ChangeFeed implements ChangeRelay {
       if (changes !== undefined) this.#events.changed(changes, slave);
       return changes !== undefined;
     }
-    if (reply instanceof Failure) return this.#onRefused(slave);
     if (!(reply instanceof Simple)) return false;
     if (reply.text === 'PONG') this.#catchUp.answered(slave);
     if (reply.text === 'ON') this.#changeSubscription.agreed(slave);
     if (reply.text === 'BLOCKED') this.#events.wake(this.#unconfirmed.get(slave)?.shift() ?? []);
-    return true;
-  }
-
-  #onRefused(slave: SlaveId): boolean {
-    if (this.#unconfirmed.get(slave)?.shift() === undefined) return false;
-    if (this.#keys.size === 0) return true;
-    this.#needsAll = true;
-    this.listen(() => this.#events.wake([...this.#keys.keys()]));
     return true;
   }
 

@@ -62,18 +62,15 @@ const isLost = (raw: Buffer): boolean => causeIn(raw) === 'answer-lost';
 /** Whether the slave may know the outcome of a write later, if it is asked again. */
 export const isOpenQuestion = (raw: Buffer): boolean => isError(raw) && isUncertain(raw) && !isLost(raw);
 
-/**
- * Adds the cause's name to an UNCERTAIN error for a client. Slaves of earlier versions never include the name, and
- * current slaves omit it in one case (`LOST` in `fault.ts`).
- */
+/** Adds the cause's name to an UNCERTAIN error for a client. Slaves omit it in one case (`LOST` in `fault.ts`). */
 export const namingCause = (raw: Buffer): Buffer =>
   isUncertain(raw) ? Buffer.from(`-${withCause(textIn(raw))}\r\n`, 'latin1') : raw;
 
 const LOST = unknown('answer-lost');
 
 /**
- * Gives the UNCERTAIN error for a lost reply (`answer-lost`) the exact text that earlier versions sent. Clients that
- * number their own writes for safe retries (`PIAZZA ONCE`) may match on that text.
+ * Gives the UNCERTAIN error for a lost reply (`answer-lost`) its documented text, without the cause's name. Clients
+ * that number their own writes for safe retries (`PIAZZA ONCE`) may match on that text.
  */
 export const forNumbering = (raw: Buffer): Buffer => (isLost(raw) ? LOST : raw);
 

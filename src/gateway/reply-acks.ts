@@ -7,7 +7,7 @@
  * Replies arrive in sequence-number order, unless a write must be resent, so acknowledgements are cumulative. An
  * acknowledgement must not cover a write that may be resent, because the slave would drop that write's reply.
  *
- * The reply to HEARD is ignored: a slave that is too old to know the command has no reply cache either.
+ * The reply to HEARD is ignored.
  */
 import { after, type Instant } from '../common/time.ts';
 import { earlier, type Forward, type Lane, type State } from './state.ts';

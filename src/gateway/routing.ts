@@ -5,8 +5,7 @@
  *    DEL a b c        ► one part for each slot, newly encoded; `merge.ts` combines the replies
  *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, for which `transactions/` takes over
  *
- * Commands are split by slot rather than by partition, because a slave of the previous version accepts only one slot
- * per command. Finding each partition's owner is left to the gateway's state machine.
+ * Finding each partition's owner is left to the gateway's state machine.
  */
 import { EMPTY } from '../common/util/empty.ts';
 import { carrying, type Extras } from '../redis/commands/piazza/in-database.ts';
@@ -15,7 +14,6 @@ import { keysOf } from '../redis/commands/check.ts';
 import { partitionIn } from '../redis/resp/parse/partition-args.ts';
 import { type CommandSpec, isOnOnlyPartition } from '../redis/commands/registry.ts';
 import { refusalWithoutKeys } from '../redis/commands/run.ts';
-import { fault } from '../common/fault.ts';
 import {
   type Key,
   key,
@@ -33,7 +31,6 @@ import type { OwnerStep } from '../redis/frontend/transactions/transaction.ts';
 import { areTogether, partitionOf, partitionOfKey, type Sharding, slotOfKey } from '../common/slot.ts';
 import type { Request } from '../redis/resp/request.ts';
 import { encodeCommand } from '../redis/resp/writer.ts';
-import { headOf } from './resp-head.ts';
 import { decodeCursor } from './scatter-gather/scan.ts';
 import { type RoutedPart, slotsOfArgs, split } from './scatter-gather/split.ts';
 import type { Form } from './state.ts';
@@ -124,28 +121,6 @@ export function routedIn(database: number, routed: Routed, extras: Extras = {}):
   return { ...routed, parts };
 }
 
-/** The size limits of a command at slaves below feature version 4. */
-const EARLIER_ARGS_MAX = 65_536;
-const EARLIER_BYTES_MAX = 64 << 20;
-
-const tooLargeYet = fault(
-  'LIMIT',
-  'a command has at most 65536 arguments and 64 MiB until the upgrade is finished',
-);
-
-const isTooLargeYet = ({ bytes }: { readonly bytes: Buffer }): boolean =>
-  bytes.length > EARLIER_ARGS_MAX &&
-  (bytes.length > EARLIER_BYTES_MAX || (headOf(bytes, 0, '*')?.length ?? 0) > EARLIER_ARGS_MAX);
-
-/**
- * Refuses commands that are too large for slaves below feature version 4. Otherwise an upgraded slave might run such a
- * command, and after a failover an older slave would reject the retry, wrongly implying that it had no effect.
- */
-export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
-  (routed.kind === 'split' ? routed.parts.some(isTooLargeYet) : isTooLargeYet(routed))
-    ? tooLargeYet
-    : undefined;
-
 /** What a key's partition depends on, apart from its name. */
 export interface RoutingScope {
   readonly sharding: Sharding;
@@ -197,7 +172,7 @@ function routeBySlots(
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);
   if (slots.every((other) => other === slot))
     return single(request, spec, command, partitionOf(slot, partitions));
-  if (spec.splits === undefined || isWhole === true)
+  if (spec.splits === undefined || isWhole === true || partitions === 1)
     return slots.every((other) => areTogether(other, slot, partitions))
       ? single(request, spec, command, partitionOf(slot, partitions))
       : crossSlot;
@@ -227,20 +202,15 @@ const single = (request: number, spec: CommandSpec, command: Request, place: Par
   bytes: command.raw,
 });
 
-interface Encoding {
-  readonly encode: (args: readonly (Buffer | string)[]) => Buffer;
-  readonly isPacked: boolean;
-}
-
 /** Routes a step of a transaction (`transact-args.ts`). */
 export function routeStep(
   request: number,
   step: OwnerStep,
   partitions: number,
-  { encode, isPacked }: Encoding,
+  encode: (args: readonly (Buffer | string)[]) => Buffer,
 ): Routed {
   const args =
-    step.kind === 'watch' ? ['PIAZZA', 'WATCH', `${step.watch}`, ...step.keys] : transactArgs(step, isPacked);
+    step.kind === 'watch' ? ['PIAZZA', 'WATCH', `${step.watch}`, ...step.keys] : transactArgs(step, true);
   const partition = partitionOf(step.slot, partitions);
   const isWatch = step.kind === 'watch';
   return {

@@ -23,7 +23,6 @@ import {
   isScript,
   noScript,
   shaIn,
-  withText,
 } from '../redis/frontend/scripting/script-args.ts';
 import type { User } from '../redis/keyspace/rights.ts';
 import { OWN_CLIENT, SERVER } from '../redis/acl/user.ts';
@@ -31,27 +30,18 @@ import { OWN_CLIENT, SERVER } from '../redis/acl/user.ts';
 const EVALSHA = Buffer.from('EVALSHA');
 const EVALSHA_RO = Buffer.from('EVALSHA_RO');
 
-/** The gateway's script cache, and how scripts must be sent. */
-export interface Known {
-  readonly scriptCache: ScriptCache;
-  /** Whether commands may reach slaves of the previous version, which need the script's text in each command. */
-  readonly needsTexts: boolean;
-}
-
 /**
- * Rewrites `EVAL text …` as `EVALSHA sha …`, and returns the script with it; NOSCRIPT if the text is not known. With
- * `needsTexts`, it rewrites EVALSHA as EVAL instead. Function calls stay as they are, since every slave knows all
- * functions.
+ * Rewrites `EVAL text …` as `EVALSHA sha …`, and returns the script with it; NOSCRIPT if the text is not known.
+ * Function calls stay as they are, since every slave knows all functions.
  */
 export function byName(
   args: readonly Buffer[],
-  { scriptCache, needsTexts }: Known,
+  scriptCache: ScriptCache,
 ): { readonly args: readonly Buffer[]; readonly scripts: readonly NamedText[] } | Failure {
   if (functionIn(args) !== undefined) return { args, scripts: [] };
   const sha = shaIn(args);
   const script = sha === undefined ? scriptCache.note(args[1] ?? EMPTY) : scriptCache.textNamed(sha);
   if (script === undefined) return noScript;
-  if (needsTexts) return { args: withText(args, Buffer.from(script.text, 'latin1')), scripts: [] };
   const name = isReadOnly(args) ? EVALSHA_RO : EVALSHA;
   return { args: [name, Buffer.from(script.sha), ...args.slice(2)], scripts: [script] };
 }
@@ -59,11 +49,11 @@ export function byName(
 /** Like `byName`, for the scripts of a transaction. Unknown scripts are left for the owner to report. */
 export function allByName(
   queued: readonly Part[],
-  known: Known,
+  scriptCache: ScriptCache,
 ): { readonly commands: readonly Part[]; readonly scripts: readonly NamedText[] } {
   const scripts: NamedText[] = [];
   const commands = queued.map((command) => {
-    const named = isScript(command.spec) ? byName(command.args, known) : noScript;
+    const named = isScript(command.spec) ? byName(command.args, scriptCache) : noScript;
     if (named instanceof Failure) return command;
     addAll(scripts, named.scripts);
     return { spec: command.spec, args: named.args, database: command.database ?? 0 };
@@ -75,8 +65,6 @@ interface Place {
   readonly keys: readonly Key[];
   /** Tells the slave the key that a trial run has found, since its own trial run might find another (L6). */
   readonly prefix: readonly (Buffer | string)[];
-  /** Set if a trial run has found the keys, and slaves may not understand the prefix. */
-  readonly isUntold?: true;
 }
 
 export interface Caller {
@@ -108,7 +96,7 @@ export function placeOf(
   const begun = scripts.begin(args, writeSet, settings);
   if (begun.kind === 'done') return { reply: begun.reply, messages: writeSet.messages };
   const [first] = begun.keys;
-  if (maySpan !== true || first === undefined) return { keys: begun.keys, prefix: [], isUntold: true };
+  if (maySpan !== true || first === undefined) return { keys: begun.keys, prefix: [] };
   return { keys: [first], prefix: ['PIAZZA', 'AT', `${databaseOf(first)}`, keyBytes(first)] };
 }
 

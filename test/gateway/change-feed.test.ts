@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { type Key, keyIn, slaveId } from '../../src/common/ids.ts';
-import { Failure, type Reply } from '../../src/common/reply.ts';
+import type { Reply } from '../../src/common/reply.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
 import { decodeReply } from '../../src/redis/resp/scanner.ts';
 import { ChangeListeners } from '../../src/slave/serving/notifications/change-listeners.ts';
@@ -15,7 +15,6 @@ class Scene {
   readonly woken: Key[] = [];
   readonly reported: Key[] = [];
   readonly listeners = new ChangeListeners();
-  isEarlier = false;
   readonly #sent: Buffer[][] = [];
   readonly #link = { push: (bytes: Buffer) => this.#answer(decodeReply(bytes)) };
   readonly feed = new ChangeFeed(
@@ -37,7 +36,6 @@ class Scene {
     for (let args = this.#sent.shift(); args !== undefined; args = this.#sent.shift()) {
       const [, name, ...rest] = args;
       if (`${name}` === 'CHANGES') this.#answer(this.listeners.listen(this.#link, rest));
-      else if (this.isEarlier) this.#answer(new Failure('ERR unknown subcommand'));
       else this.#answer(this.listeners.subscribe(this.#link, rest));
     }
   }
@@ -99,17 +97,5 @@ describe('the feed of changed keys', () => {
     scene.blocked.push(B);
     for (let count = 0; count < 5_000; count += 1) scene.feed.subscribe([`reply:${count}` as Key]);
     expect(scene.change(A, B)).to.deep.equal([B]);
-  });
-
-  it('has all changes of a slave of an earlier release, as long as clients are blocked', () => {
-    const scene = new Scene();
-    scene.isEarlier = true;
-    scene.feed.subscribe([A]);
-    scene.deliver();
-    scene.feed.stopListening();
-    expect([scene.change(A, B), scene.woken]).to.deep.equal([[A, B], [A]]);
-    scene.feed.unsubscribe();
-    scene.feed.stopListening();
-    expect(scene.change(A)).to.deep.equal([]);
   });
 });

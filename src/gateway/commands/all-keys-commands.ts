@@ -2,7 +2,7 @@
 import { Failure } from '../../common/reply.ts';
 import { flushedBy } from '../../redis/commands/generic/flush-command.ts';
 import { isFlush } from '../../redis/commands/generic/flush.ts';
-import { type CommandSpec, isLabelQuery } from '../../redis/commands/registry.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import type {
   Client,
@@ -50,11 +50,10 @@ export class AllKeysCommands<C extends Client> {
     const database = flushedBy(spec, connection.database, role.dispatcher.databases);
     const scatterGather =
       role.dispatcher.scatterGatherOf(client, spec, args, {
-        // Until an upgrade is finished there are no series, and older slaves do not know the request for them.
-        partitions: isLabelQuery(spec) && forwarder.lacks('time-series') ? 0 : partitions,
-        hasStringsOnly: forwarder.lacks('collections'),
-        asksOwners: forwarder.supports('owned-cursors'),
-      }) ?? flushOf(args, { partitions, database, isAllowed, supports: (one) => forwarder.supports(one) });
+        partitions,
+        hasStringsOnly: false,
+        asksOwners: true,
+      }) ?? flushOf(args, { partitions, database, isAllowed });
     if (scatterGather instanceof Failure) return connection.reply(scatterGather);
     this.run(connection, scatterGather, isFlush(spec));
   }
@@ -75,8 +74,8 @@ export class AllKeysCommands<C extends Client> {
    * several partitions a flush consists of many separate deletions, so the gateway invalidates the caches itself.
    */
   #flushing(ticket: Ticket): Ticket {
-    const { role, forwarder, replies, options } = this.#deps;
-    const isReported = options.partitions === 1 && forwarder.supports('marks');
+    const { role, replies, options } = this.#deps;
+    const isReported = options.partitions === 1;
     const ended = (): void => (isReported ? undefined : role.dispatcher.tracking.forgetAll());
     return role.notificationOrder.reported(
       { mark: undefined, reports: 1 },

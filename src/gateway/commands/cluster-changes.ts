@@ -13,10 +13,6 @@ import { notHere, usersRequestIn } from '../../redis/acl/change.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { suspendUntilReply } from '../../redis/resp/suspension/suspended-command.ts';
 
-export const noFunctionsYet = new Failure(
-  'ERR a transaction can change functions only when the upgrade is finished',
-);
-
 interface Asked {
   readonly connection: DispatcherConnection;
   readonly args: readonly Buffer[];

@@ -1,6 +1,5 @@
 /** Drives the coordinator of cross-partition transactions (`../transactions/coordinator.ts`) for a gateway's clients. */
 import { fault } from '../../common/fault.ts';
-import { supports } from '../../common/feature-version.ts';
 import type { Partition } from '../../common/ids.ts';
 import { hasRoom, MEASURED_BYTES, memoryFailure } from '../../common/memory/drawing.ts';
 import type { TransactionCounts } from '../../common/message/transaction-usage.ts';
@@ -15,12 +14,10 @@ import { isFounded, type View } from '../../common/view.ts';
 import { decoded } from '../../common/wire/layout.ts';
 import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import { ORPHANS } from '../../redis/keyspace/locks/steps.ts';
-import { crossSlot } from '../../redis/resp/errors.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { encodeUsersError, usersErrorIn } from '../../redis/resp/users-errors.ts';
 import { encodeCommand, encodeReply } from '../../redis/resp/writer.ts';
 import { isError, TOO_MANY } from '../refusal.ts';
-import type { Routed } from '../routing.ts';
 import { STEPS_CLIENT } from '../step-links.ts';
 import {
   type Config,
@@ -101,28 +98,14 @@ export class CrossPartition {
     return { transactions: { ...this.counts }, largeCopy: this.#largeCopies.largestAt(clock.now()) };
   }
 
-  /**
-   * Runs a job, and answers the ticket with this number. If the first view is still to come and then lacks the feature,
-   * `instead` gives the command as earlier versions route it.
-   */
-  run(
-    request: number,
-    job: Job,
-    instead: (request: number) => Routed | Failure = () => crossSlot,
-    since = this.#deps.clock.now(),
-  ): void {
+  /** Runs a job, and answers the ticket with this number. The job waits for the first view of a founded cluster. */
+  run(request: number, job: Job, since = this.#deps.clock.now()): void {
     const { host, clock, requestTimeoutMs } = this.#deps;
     const view = host.view();
-    if (view === undefined || !isFounded(view)) {
-      if (this.#runner.state.isStopping || clock.now() >= after(since, requestTimeoutMs))
-        this.#answer(request, job, fault('CLUSTERDOWN'));
-      else clock.after(VIEW_POLL_MS, () => this.run(request, job, instead, since));
-    } else if (supports(view, 'cross-partition-transactions')) this.#begin(request, job, view);
-    else {
-      const routed = instead(request);
-      if (routed instanceof Failure) this.#answer(request, job, routed);
-      else host.ask(job.client, [routed]);
-    }
+    if (view !== undefined && isFounded(view)) this.#begin(request, job, view);
+    else if (this.#runner.state.isStopping || clock.now() >= after(since, requestTimeoutMs))
+      this.#answer(request, job, fault('CLUSTERDOWN'));
+    else clock.after(VIEW_POLL_MS, () => this.run(request, job, since));
   }
 
   #begin(request: number, job: Job, { settings: sharding }: View): void {

@@ -1,6 +1,5 @@
 /**
- * Detects clients that get CROSSSLOT errors, as they do until the upgrade to cross-partition transactions is finished.
- * Many swallow the error, so the operator must be told.
+ * Detects clients that get CROSSSLOT errors. Many swallow the error, so the operator must be told.
  *
  * Each minute, a few such clients are reported to the leading coordination server, each at most once. A lost report
  * does no harm, since the client can be reported again in the next minute.

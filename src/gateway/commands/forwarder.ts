@@ -4,18 +4,14 @@
  */
 import { traits } from '../../common/replication.ts';
 import { crossSlot } from '../../redis/resp/errors.ts';
-import { slotOfKeys } from '../../redis/commands/check.ts';
-import { refusalWithoutKeys } from '../../redis/commands/run.ts';
-import type { Key } from '../../common/ids.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { fault } from '../../common/fault.ts';
-import { type Feature, versionHas, featureVersionOf, supports } from '../../common/feature-version.ts';
 import type { SequenceBuffer } from '../../common/util/sequence-buffer.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import type { Request } from '../../redis/resp/request.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
-import { isReadOnly, isScript } from '../../redis/frontend/scripting/script-args.ts';
+import { isScript } from '../../redis/frontend/scripting/script-args.ts';
 import {
   type Client,
   type DispatcherConnection as Connection,
@@ -28,7 +24,7 @@ import type { View } from '../../common/view.ts';
 import { NO_SCRIPTS } from '../state.ts';
 import { type Job, mayStray } from '../transactions/job.ts';
 import type { PassingOn } from '../wrapped-commands.ts';
-import { type Asker, askerWith } from '../direct/direct.ts';
+import type { Asker } from '../direct/direct.ts';
 import type { CrossPartition } from './cross-partition.ts';
 import { type NotificationOrder } from './notification-order.ts';
 import { type HeldWrites } from './held-writes.ts';
@@ -36,7 +32,6 @@ import {
   atOwner,
   isWrite,
   naming,
-  refusalOfEarlier,
   routeCommand,
   type Routed,
   routedIn,
@@ -44,7 +39,7 @@ import {
   type RoutingScope,
 } from '../routing.ts';
 import { type LongReplies } from '../long-replies.ts';
-import { allByName, byName, inNameOf, type Known, placeOf } from '../scripts.ts';
+import { allByName, byName, inNameOf, placeOf } from '../scripts.ts';
 import { type TicketWrapper, forTransaction, onlyReply, withNulls } from './tickets.ts';
 import { type Route } from '../direct/route.ts';
 import type { Sharding } from '../../common/slot.ts';
@@ -52,8 +47,7 @@ import type { Sharding } from '../../common/slot.ts';
 export type Args = readonly (Buffer | string)[];
 
 interface ForwarderDeps {
-  readonly options: DispatcherOptions &
-    Sharding & { readonly isStandalone?: boolean; readonly readFrom?: 'owner' | 'any' | undefined };
+  readonly options: DispatcherOptions & Sharding & { readonly readFrom?: 'owner' | 'any' | undefined };
   readonly dispatcher: Pick<Dispatcher<Client>, 'scripts' | 'accounts' | 'databases' | 'reserveMessages'>;
   readonly notificationOrder: NotificationOrder;
   readonly machine: HeldWrites;
@@ -90,22 +84,6 @@ export class Forwarder {
     this.#deps = deps;
   }
 
-  /** Whether the whole cluster supports the feature. False until the first cluster view has arrived. */
-  supports(feature: Feature): boolean {
-    const view = this.#deps.view();
-    return view !== undefined && supports(view, feature);
-  }
-
-  /** Whether the cluster is known not to support the feature. False until the first cluster view has arrived. */
-  lacks(feature: Feature): boolean {
-    const view = this.#deps.view();
-    return view !== undefined && !supports(view, feature);
-  }
-
-  get #scripts(): Known {
-    return { scriptCache: this.#deps.dispatcher.scripts, needsTexts: this.lacks('named-scripts') };
-  }
-
   /**
    * Queues a command, which goes to the state machine at the end of its batch. `wrap` transforms the command's reply.
    */
@@ -116,8 +94,6 @@ export class Forwarder {
     const answered = wrap === undefined ? ticket : wrap(ticket);
     if (this.isStopping) return answered.answer(stopping);
     const command = this.routedFor(connection, routed);
-    const refusal = this.supports('large-writes') ? undefined : refusalOfEarlier(command);
-    if (refusal !== undefined) return answered.answer(refusal);
     const reports = command.kind === 'split' ? command.parts.length : 1;
     this.#deps.tickets.add(
       this.#deps.notificationOrder.reported(
@@ -137,16 +113,12 @@ export class Forwarder {
   }
 
   routedFor({ database, isNoTouch, mark }: Asker, routed: Routed): Routed {
-    return routedIn(database, routed, { isNoTouch: isNoTouch && this.supports('no-touch'), mark });
+    return routedIn(database, routed, { isNoTouch, mark });
   }
 
-  /**
-   * Encodes a command whose reply differs in RESP3. Slaves answer in RESP2 unless asked for RESP3, which earlier
-   * versions do not support.
-   */
+  /** Encodes a command whose reply differs in RESP3. Slaves answer in RESP2 unless asked for RESP3. */
   shaped({ protocol }: Pick<Connection, 'protocol'>, args: Args): Buffer {
-    const isAsked = protocol === 3 && versionHas(featureVersionOf(this.#deps.view()), 'resp3-replies');
-    return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...args] : args);
+    return encodeCommand(protocol === 3 ? ['PIAZZA', 'THREE', ...args] : args);
   }
 
   /**
@@ -163,11 +135,7 @@ export class Forwarder {
   command(connection: Asker, route: Route | undefined, spec: CommandSpec, request: Request): void {
     const step = route?.transactionFor({ spec, args: request.args, database: connection.database });
     if (step === undefined) return this.#onKeys(connection, spec, request);
-    this.#asTransaction(connection, step, spec);
-  }
-
-  /** Sends a transaction of one command, whose client gets only that command's reply. */
-  #asTransaction(connection: Asker, step: OwnerStep, spec: CommandSpec): void {
+    // The transaction has one command, and its client gets only that command's reply.
     this.#onStep(connection, step, (ticket) =>
       onlyReply(connection.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
     );
@@ -182,9 +150,9 @@ export class Forwarder {
     return { sharding: this.sharding, database, isWhole };
   }
 
-  /** Whether commands may use keys of several partitions. True until the first cluster view says otherwise. */
+  /** Whether commands may use keys of several partitions. */
   get maySpan(): boolean {
-    return this.#deps.options.partitions > 1 && !this.lacks('cross-partition-transactions');
+    return this.#deps.options.partitions > 1;
   }
 
   /** Followers that lag show no single instant anyway, so MGET and the like stay split for them. */
@@ -221,7 +189,7 @@ export class Forwarder {
   }
 
   /** Runs a cross-partition transaction. Each of its steps is reported, so its reply waits for all reports (M11). */
-  #span(job: Job, ticket: Ticket, instead?: (request: number) => Routed | Failure): void {
+  #span(job: Job, ticket: Ticket): void {
     if (this.isStopping) return ticket.answer(stopping);
     const { crossPartition, notificationOrder, tickets } = this.#deps;
     const reported =
@@ -232,7 +200,6 @@ export class Forwarder {
     crossPartition.run(
       tickets.add(notificationOrder.reported({ mark: undefined, reports: 1 }, true, reported)),
       job,
-      instead,
     );
   }
 
@@ -293,13 +260,16 @@ export class Forwarder {
   #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
     if (isScript(spec)) return this.script(connection, [], { spec, args: request.args }, AS_IT_IS);
     const command = this.encodedFor(connection, spec, request);
-    const scope = this.scopeOf(connection, spec.splits !== undefined && this.#isWhole(spec));
+    const scope = this.scopeOf(connection, this.#isWhole(spec));
     const routed = routeCommand(this.#deps.tickets.next, spec, command, scope);
     const job =
       routed === crossSlot || mayStray(spec)
         ? this.#jobFor(connection, { spec, args: request.args }, routed, AS_IT_IS)
         : undefined;
-    if (job !== undefined && routed === crossSlot) return this.#spanOrSplit(connection, job, spec, command);
+    if (job !== undefined && routed === crossSlot) {
+      const ticket = connection.defer();
+      return this.#span(job, hasNulls(spec, connection) ? withNulls(ticket) : ticket);
+    }
     const isLong = spec.lists && !(routed instanceof Failure);
     const wrap = isLong ? this.#gathered(connection, routed) : undefined;
     this.forward(
@@ -309,20 +279,9 @@ export class Forwarder {
     );
   }
 
-  /** A standalone Redis runs MGET and DEL atomically, and a ring MGET, so they are not split by slot. */
-  #isWhole({ kind }: CommandSpec): boolean {
-    if (this.#deps.options.isStandalone === true) return this.supports('cross-slot-commands');
-    return kind === 'read' && this.keepsReadsWhole;
-  }
-
-  /** The command is split after all if the first view shows an unfinished upgrade. */
-  #spanOrSplit(connection: Asker, job: Job, spec: CommandSpec, command: Request): void {
-    const ticket = connection.defer();
-    const asker = askerWith(connection, ticket);
-    this.#span(job, hasNulls(spec, connection) ? withNulls(ticket) : ticket, (request) => {
-      const routed = routeCommand(request, spec, command, this.scopeOf(asker));
-      return routed instanceof Failure ? routed : this.routedFor(asker, routed);
-    });
+  /** Whether a command that could be split, such as MGET, must take effect at one instant. */
+  #isWhole({ splits, kind }: CommandSpec): boolean {
+    return splits !== undefined && kind === 'read' && this.keepsReadsWhole;
   }
 
   /** Wraps a ticket so that a reply that comes in parts is reassembled. */
@@ -342,7 +301,7 @@ export class Forwarder {
   }
 
   #onStep(connection: Asker, step: OwnerStep, wrap: TicketWrapper | undefined): void {
-    const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#scripts);
+    const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#deps.dispatcher.scripts);
     const { commands: done, scripts } = named;
     const job = step.kind === 'execute' ? this.#jobForExec(connection, step, named) : undefined;
     if (job !== undefined && 'spanned' in step)
@@ -354,10 +313,9 @@ export class Forwarder {
         ? (args: Args): Buffer => this.shaped(connection, [...as, ...args])
         : encodeCommand;
     const told = step.kind === 'execute' ? { ...step, commands: done } : step;
-    const encoding = { encode, isPacked: this.supports('packed-transactions') };
     const routed = naming(
       scripts,
-      routeStep(this.#deps.tickets.next, told, this.#deps.options.partitions, encoding),
+      routeStep(this.#deps.tickets.next, told, this.#deps.options.partitions, encode),
       job,
     );
     this.forward(connection, routed, wrap);
@@ -381,7 +339,7 @@ export class Forwarder {
   /** Runs or forwards a script call. `head` holds the arguments that precede the command, such as PIAZZA ONCE. */
   script(connection: Asker, head: readonly Buffer[], command: Queued, passing: PassingOn): void {
     const { scripts, clock, partitions } = this.#deps.options;
-    const named = byName(command.args, this.#scripts);
+    const named = byName(command.args, this.#deps.dispatcher.scripts);
     if (named instanceof Failure) return connection.reply(named);
     const { args } = named;
     const { database, user } = connection;
@@ -399,10 +357,6 @@ export class Forwarder {
       connection.reply(place.reply);
       return publish();
     }
-    if (place.isUntold === true && partitions > 1 && !isReadOnly(args))
-      return head.length > 0
-        ? connection.reply(passing.split)
-        : this.#pinned(connection, command, place.keys);
     const raw = this.shaped(connection, [
       ...inNameOf(user, this.#deps.dispatcher.accounts.names),
       ...place.prefix,
@@ -416,13 +370,5 @@ export class Forwarder {
       this.scopeOf(connection),
     );
     this.whole(connection, { spec: command.spec, args }, routed, { scripts: named.scripts, ...passing });
-  }
-
-  /** Sends a script as a transaction, which names its slot in a way that slaves of every version follow (L6). */
-  #pinned(connection: Asker, { spec, args }: Queued, keys: readonly Key[]): void {
-    const slot = slotOfKeys(keys, this.sharding) ?? refusalWithoutKeys(spec, args);
-    if (slot instanceof Failure) return connection.reply(slot);
-    const commands = [{ spec, args, database: connection.database }];
-    this.#asTransaction(connection, { kind: 'execute', slot, commands, watches: [] }, spec);
   }
 }

@@ -12,7 +12,6 @@ import type {
 import { requestOf } from '../../redis/resp/request.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { awaitsReplies } from '../../redis/resp/suspension/suspended-command.ts';
-import { RING_TOO_EARLY } from '../../redis/search/errors.ts';
 import { isForGateway } from '../../redis/search/steps.ts';
 import { RingSearch } from '../search/ring-search.ts';
 import { type Forwarder, stopping } from './forwarder.ts';
@@ -36,10 +35,6 @@ export class SearchCommands<C extends Client> {
     this.#deps = deps;
   }
 
-  get isAvailable(): boolean {
-    return !this.#deps.forwarder.lacks('ring-search');
-  }
-
   /** Suspends the command, and returns true, if it could overtake its client's earlier commands (protocol, Q24). */
   holds({ connection }: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     return this.#deps.options.partitions > 1 && isForGateway(spec, args) && awaitsReplies(connection);
@@ -51,7 +46,6 @@ export class SearchCommands<C extends Client> {
     const { connection } = client;
     if (options.partitions === 1) return false;
     if (forwarder.isStopping) connection.reply(stopping);
-    else if (!this.isAvailable) connection.reply(RING_TOO_EARLY.failure);
     else if (!isForGateway(spec, args)) return false;
     else
       this.#search.begin({

@@ -64,8 +64,8 @@ export const onlyReply = (ticket: Ticket, isScript = false): Ticket => ({
 });
 
 /**
- * Wraps the ticket of an idempotent write (`PIAZZA ONCE`), so that the error for a lost reply has the exact text that
- * earlier versions sent. Clients may match on that text.
+ * Wraps the ticket of an idempotent write (`PIAZZA ONCE`), so that the error for a lost reply has its documented text,
+ * on which clients may match.
  */
 export const numbered = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),

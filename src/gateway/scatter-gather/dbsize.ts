@@ -13,7 +13,6 @@
  * A gateway in the leading coordination server learns of a new owner before any slave does. Other gateways may learn of
  * it later, so their sum may be wrong if partitions change owner at the moment of the request.
  */
-import { supports } from '../../common/feature-version.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { uncertainCauses } from '../../common/fault.ts';
 import type { Instant } from '../../common/time.ts';
@@ -43,8 +42,7 @@ export function enterDbsize(state: State, { database = 0, ...asker }: Asker, now
   const links = ownerLinks(state);
   if (lost !== undefined) answer(state, whole, lostPartition(lost));
   else if (links !== undefined) askOwners(state, whole, database, links);
-  else if (canCountEach(state)) countEach(state, whole, database, now);
-  else answer(state, whole, failure('CLUSTERDOWN', 'the owner of a partition cannot be reached'));
+  else countEach(state, whole, database, now);
 }
 
 function askOwners(state: State, whole: Forward, database: number, links: readonly Link[]): void {
@@ -92,18 +90,13 @@ export function onCount(state: State, part: Forward, raw: Buffer, now: Instant):
   const { whole, form, failed } = merge;
   const error = failed ?? (isError(raw) ? raw : undefined);
   const isReply = error === undefined ? form.moves === state.moves : refusalOf(error, false) === undefined;
-  if (merge.pending > 1 || isReply || !canCountEach(state)) return answer(state, part, raw);
+  if (merge.pending > 1 || isReply) return answer(state, part, raw);
   // `state.live` is not decremented: the whole command takes the place of its last subrequest among the unanswered
   // commands.
   part.answered = true;
   part.bytes = EMPTY;
   countEach(state, whole, form.database, now);
 }
-
-/**
- * Whether all slaves can count keys per partition. If some are too old for that, an owner's refusal goes to the client.
- */
-const canCountEach = ({ view }: State): boolean => view === undefined || supports(view, 'partition-counts');
 
 /** Fails the DBSIZE subrequests that were in flight on a closed link. */
 export function loseCounts(state: State, { inflight }: Link, now: Instant): void {

@@ -1,7 +1,7 @@
 /** Encodes the subrequests ("questions") of scatter-gather commands for slaves, and builds FLUSHALL and FLUSHDB. */
 import { carrying } from '../../redis/commands/piazza/in-database.ts';
 import { flushRefusal } from '../../redis/commands/generic/flush.ts';
-import { flush, type Supports } from '../../redis/commands/generic/flush-command.ts';
+import { flush } from '../../redis/commands/generic/flush-command.ts';
 import type {
   CursorQuestion,
   KeysQuestion,
@@ -18,12 +18,11 @@ interface Flushing {
   /** The database to flush, or undefined for all databases. */
   readonly database: number | undefined;
   readonly isAllowed: boolean;
-  readonly supports: Supports;
 }
 
 /** The scatter-gather command for FLUSHALL or FLUSHDB on the whole ring. */
 export const flushOf = (args: readonly Buffer[], flushing: Flushing): ScatterGather | Failure =>
-  flushRefusal(args, flushing.isAllowed) ?? flush(flushing.partitions, flushing.database, flushing.supports);
+  flushRefusal(args, flushing.isAllowed) ?? flush(flushing.partitions, flushing.database, () => true);
 
 const aboutRing = { write: false, isForOwner: true };
 

@@ -124,6 +124,12 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal(['-CLUSTERDOWN gone', '+PONG']);
   });
 
+  it('ask for RESP3 before the first view has arrived', () => {
+    client.say('HELLO 3', 'HGETALL a', 'ZSCORE z m');
+    const asks = fed.flat().map((sent) => sent.kind === 'single' && sent.bytes.includes('THREE'));
+    expect(asks).to.deep.equal([true, true]);
+  });
+
   it('are for the owner if their client blocks, though they only read', () => {
     client.say('XREAD STREAMS s 0', 'XREAD BLOCK 0 STREAMS s $');
     answer(1, '*0\r\n');
@@ -147,7 +153,7 @@ describe('commands at the gateway', () => {
         .map((one) => ('bytes' in one ? one.bytes.toString().replace(/[*$]\d+\r\n|\r\n$/g, '') : one.kind));
 
     beforeEach(() => {
-      gateway.view = { ...viewOf(['s1', 's2']), level: 2 };
+      gateway.view = viewOf(['s1', 's2']);
     });
 
     it('go to slaves with its number', () => {
@@ -168,7 +174,7 @@ describe('commands at the gateway', () => {
     it('wait until it is known whether a transaction has selected one', () => {
       client.say('WATCH a', 'MULTI', 'SET a 1', 'SELECT 3', 'SET a 3', 'EXEC', 'GET a');
       const ask = (): string | undefined => sent().at(-1)?.replaceAll('\r\n', ' ');
-      expect(ask()).to.match(/^PIAZZA TRANSACT .* 3 SET a 1 2 SELECT 3 3 SET a 3$/);
+      expect(ask()).to.match(/^PIAZZA TRANSACT .* PACKED /);
       answer(0, '+OK\r\n');
       answer(1, '*2\r\n+OK\r\n+OK\r\n');
       expect(client.heard().at(-1)).to.equal('*3 +OK +OK +OK');
@@ -180,33 +186,13 @@ describe('commands at the gateway', () => {
       expect(ask(), 'it was not done').to.equal('PIAZZA IN 3 GET b');
     });
 
-    it('have no value above 16 MiB below feature version 6, and no message has', () => {
-      gateway.view = { ...viewOf(['s1', 's2']), level: 5 };
-      const large = 'x'.repeat((16 << 20) + 1);
-      const replies = client.say(`PUBLISH news ${large}`, 'MULTI', `SET a ${large}`, 'EXEC');
-      expect(replies.map((reply) => reply.split(' ')[0])).to.deep.equal([
-        '-LIMIT',
-        '+OK',
-        '-LIMIT',
-        '-EXECABORT',
-      ]);
-      expect(sent()).to.deep.equal([]);
-    });
-
-    it('go packed from feature version 4 on, and only then with more than 65,536 arguments', () => {
+    it('go packed in a transaction', () => {
       const members = ' m'.repeat(70_000);
-      expect(client.say(`SADD a${members}`)[0]).to.match(/^-LIMIT .* until the upgrade is finished/);
-      expect(client.say('MULTI', `SADD a${members}`, 'EXEC')[2]).to.match(/^-LIMIT .* until the upgrade/);
-      expect(sent()).to.deep.equal([]);
-      gateway.view = { ...viewOf(['s1', 's2']), level: 4 };
       client.say(`SADD a${members}`, 'MULTI', 'SELECT 3', `SADD a${members}`, 'EXEC');
       expect(sent().map((text) => text.split('\r\n').length)).to.deep.equal([70_002, 6]);
     });
 
-    it('are refused while servers of the version before may be there', () => {
-      gateway.view = { ...viewOf(['s1', 's2']), level: 1 };
-      for (const command of ['SELECT 1', 'PIAZZA IN 1 GET a'])
-        expect(client.say(command)[0]).to.match(/^-ERR there is only database 0 until all servers/);
+    it('are refused in PIAZZA IN unless they are on keys', () => {
       expect(
         client.say('SELECT 0', 'PIAZZA IN 1', 'PIAZZA IN 0 PIAZZA IN 0 GET a', 'PIAZZA IN 0 QUIT'),
       ).to.deep.equal([
@@ -282,15 +268,6 @@ describe('commands at the gateway', () => {
     expect([...gateway.errors]).to.deep.equal([['UNCERTAIN answer-lost', 2]]);
   });
 
-  it('with scripts carry the text while slaves of the version before may get them', () => {
-    gateway.view = { ...viewOf(['s1', 's2']), level: 2 };
-    const name = client.say('SCRIPT LOAD return')[0]?.slice('$40 '.length) ?? '';
-    client.say(`EVALSHA ${name} 1 a`, 'MULTI', `EVALSHA ${name} 1 a`, 'EXEC');
-    for (const sent of fed.flat())
-      expect(sent.kind === 'single' && sent.bytes.toString()).to.include('EVAL\r\n$6\r\nreturn');
-    expect(fed.flat()).to.have.length(2);
-  });
-
   it('that may come upon any key say for whom they are, unless that user may do everything', () => {
     gateway.dispatcher.accounts.replace(
       usersFrom(['user default on nopass ~* &* +@all', 'user ann on nopass ~a* +@all']),
@@ -323,14 +300,16 @@ describe('commands at the gateway', () => {
     client.say('MULTI', `EVALSHA ${name} 1 a`, `EVALSHA ${'0'.repeat(40)} 1 a`, 'EXEC');
     for (const sent of fed.flat()) {
       expect(sent.kind === 'single' && sent.scripts?.map(({ sha }) => sha)).to.deep.equal([name]);
-      expect(sent.kind === 'single' && sent.bytes.toString()).to.include(`EVALSHA\r\n$40\r\n${name}`);
+      expect(sent.kind === 'single' && sent.bytes.toString())
+        .to.include('EVALSHA')
+        .and.to.include(name);
       expect(sent.kind === 'single' && sent.bytes.length).to.be.below(250);
     }
     expect(fed.flat()).to.have.length(4);
   });
 
-  // Libraries of the version before know a lost reply by its text alone. Without that they would go on asking.
-  it('that their client has numbered hear of a lost reply as before, and all others with its word', () => {
+  // Such a client may know a lost reply by its documented text alone, and would otherwise go on asking.
+  it('that their client has numbered hear of a lost reply without the cause, and all others with its word', () => {
     const { text } = uncertain('answer-lost');
     client.say('PIAZZA ONCE 0123456789abcdef 1 5 SET a 1', 'SET a 2');
     for (const request of [0, 1]) answer(request, `-${text}\r\n`);
@@ -355,7 +334,9 @@ describe('commands at the gateway', () => {
     ).to.deep.equal([1, PARTITIONS]);
     answer(0, '+OK\r\n');
     for (const request of [1, 2]) answer(request, '*3\r\n$-1\r\n:0\r\n*0\r\n');
-    expect(client.heard()).to.deep.equal(['+OK', '+OK']);
+    expect(client.heard(), 'the search indexes are still there').to.deep.equal(['+OK']);
+    answer(3, '+OK\r\n');
+    expect(client.heard()).to.deep.equal(['+OK']);
     expect(fed.at(-1), 'the read').to.have.length(1);
   });
 

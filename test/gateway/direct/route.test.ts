@@ -2,7 +2,6 @@
 import { expect } from 'chai';
 
 import { fault, uncertain } from '../../../src/common/fault.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { OK } from '../../../src/common/reply.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
 import type { GatewayHost } from '../../../src/gateway/commands/gateway-host.ts';
@@ -55,7 +54,7 @@ describe('the way of commands', () => {
     [isOwner, direct, forwarded, turnEnds] = [true, [], [], []];
     const options = { partitions: 1, allowFlush: true, isStandalone: true, local };
     gateway = new GatewayCommands(host, { ...dispatcherOptionsOf(new HandClock()), ...options });
-    gateway.view = { ...viewOf(['a']), level: FEATURE_VERSION };
+    gateway.view = viewOf(['a']);
     client = new DispatcherClient(gateway.dispatcher);
   });
 

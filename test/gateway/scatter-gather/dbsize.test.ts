@@ -97,15 +97,4 @@ describe('DBSIZE', () => {
     world.replies('s2', '+OK', counts(1), '+OK', counts(1));
     expect(world.answers.get(10)).to.equal('42');
   });
-
-  it('answers with the refusal while slaves of the version before cannot count a partition', () => {
-    world.view({ ...viewOf(OWNERS), level: 2 });
-    world.commands(1, dbsize(10));
-    world.replies('s1', ':40');
-    world.replies('s2', REFUSAL);
-    world.close('s2');
-    world.commands(1, dbsize(11));
-    expect(world.answers.get(10)).to.equal(REFUSAL);
-    expect(world.answers.get(11)).to.match(/^-CLUSTERDOWN .*cannot be reached/);
-  });
 });

@@ -7,8 +7,6 @@ import type { IncomingMessage } from 'node:http';
 import type { Address } from '../../../common/address.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { addAll } from '../../../common/util/add-to.ts';
-import { EMPTY } from '../../../common/util/empty.ts';
-import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { ClientConnection } from '../../../redis/resp/io/client-connection.ts';
 import { SIGN } from '../../../redis/resp/sign.ts';
 import { encodeCommand } from '../../../redis/resp/writer.ts';
@@ -31,8 +29,8 @@ export interface Exchange {
 }
 
 /**
- * Resolves with each command's raw reply, or with a string that says why the exchange failed. If SELECT fails, no
- * command is sent, and every command gets SELECT's error as its reply.
+ * Resolves with each command's raw reply, or with a string that says why the exchange failed. If `PIAZZA VISITOR` or
+ * SELECT fails, no command is sent, and every command gets that error as its reply.
  */
 export function exchange(
   request: IncomingMessage,
@@ -57,7 +55,7 @@ export function exchange(
       if (connection.receivedBytes > REPLY_BYTES_MAX) return end(TOO_LONG);
       if (replies.length >= opening.length + commands.length) return end(replies.slice(opening.length));
       if (isSent || replies.length < opening.length) return;
-      const refusal = refusalIn(replies, commands);
+      const refusal = replies.find((reply) => reply[0] === SIGN.error);
       if (refusal === undefined) send();
       else end(commands.map(() => refusal));
     };
@@ -77,22 +75,4 @@ export function exchange(
     });
     const late = setTimeout(() => connection.close(`no answer within ${REPLY_MS_MAX} ms`), REPLY_MS_MAX);
   });
-}
-
-const TOO_OLD = Buffer.from(
-  '-ERR this server is of an earlier version: send PIAZZA commands to it with redis-cli\r\n',
-);
-
-/**
- * Checks the replies to `PIAZZA VISITOR` and SELECT, and returns the error that all commands should get, if any. An
- * older server rejects `PIAZZA VISITOR`, so the connection keeps its server privileges, and `PIAZZA` commands must be
- * refused.
- */
-function refusalIn(
-  [visitor, selected]: readonly Buffer[],
-  commands: Exchange['commands'],
-): Buffer | undefined {
-  if (selected?.[0] === SIGN.error) return selected;
-  const isOurs = ([name = EMPTY]: readonly Buffer[]): boolean => isKeyword(name, 'piazza');
-  return visitor?.[0] === SIGN.error && commands.some(isOurs) ? TOO_OLD : undefined;
 }

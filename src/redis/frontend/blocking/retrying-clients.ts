@@ -1,8 +1,7 @@
 /**
- * Blocks the clients that no owner can keep waiting: those on keys of several partitions (protocol, Y13), and all
- * during an upgrade from older owners (W16). The client's server retries the command whenever a key changes. A "round"
- * is one batch of such retries. A client "asks" by running its command without blocking, and "probes" by checking for
- * data without popping it.
+ * Blocks the clients that no owner can keep waiting, because their keys are in several partitions (protocol, W16 and
+ * Y13). The client's gateway retries the command whenever a key changes. A "round" is one batch of such retries. A
+ * client "asks" by running its command without blocking, and "probes" by checking for data without popping it.
  *
  *     BLPOP ─► nobody is blocked at its keys ─► it asks the owner ─► an element: answered
  *        └───► others are ─► it probes ─► something is there: it asks after them   │
