@@ -2,7 +2,7 @@
  * Routing: finds the partitions that a command concerns.
  *
  *    GET k            ► one partition; the bytes are forwarded unchanged
- *    DEL a b c        ► one part for each slot, newly encoded; `merge.ts` combines the replies
+ *    DEL a b c        ► one part for each partition, newly encoded; `merge.ts` combines the replies
  *    MSET a 1 b 2     ► CROSSSLOT if a and b are in different partitions, for which `transactions/` takes over
  *
  * Finding each partition's owner is left to the gateway's state machine.
@@ -170,12 +170,9 @@ function routeBySlots(
     return atOwner(single(request, spec, command, partitionOf(slotAt(0), 1)));
   const [slot] = slots;
   if (slot === undefined) return refusalWithoutKeys(spec, command.args);
-  if (slots.every((other) => other === slot))
+  if (slots.every((other) => areTogether(other, slot, partitions)))
     return single(request, spec, command, partitionOf(slot, partitions));
-  if (spec.splits === undefined || isWhole === true || partitions === 1)
-    return slots.every((other) => areTogether(other, slot, partitions))
-      ? single(request, spec, command, partitionOf(slot, partitions))
-      : crossSlot;
+  if (spec.splits === undefined || isWhole === true) return crossSlot;
   const parts = split(command.args, slots, partitions);
   const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
   return { kind: 'split', request, write: spec.kind === 'write', form, parts };

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { partition, slaveId } from '../../src/common/ids.ts';
 import { commandOf } from '../../src/gateway/scatter-gather/subrequests.ts';
-import { get, k0, set, viewOf, wanted, World } from '../support/fakes/gateway-world.ts';
+import { get, k0, k1, set, viewOf, wanted, World } from '../support/fakes/gateway-world.ts';
 
 const LATCHED = '-TRYAGAIN behind a refusal';
 
@@ -162,15 +162,15 @@ describe('reads from any', () => {
 
   it('split over members come together again', () => {
     const world = worldOfThree();
-    const command = wanted('MGET', k0, 'b', 'c');
+    const command = wanted('MGET', k0, k1);
     world.commands(4, command);
     const asked = ['s2', 's3'].flatMap((slave) => world.askedOf(slave).map(() => slave));
     const sent = world.sentTo('s1').filter((text) => text.startsWith('MGET'));
-    expect(asked.length + sent.length).to.equal(3);
+    expect(asked.length + sent.length).to.equal(2);
     expect(asked.length).to.be.at.least(1);
     for (const slave of asked) world.readReplies(slave, '*1\r\n$1\r\nx');
     world.replies('s1', ...sent.flatMap(() => ['+OK', '*1\r\n$1\r\nx']));
-    expect(world.answers.get(10)).to.equal('["x","x","x"]');
+    expect(world.answers.get(10)).to.equal('["x","x"]');
   });
 
   it('hang up on a follower that says what nobody asked', () => {

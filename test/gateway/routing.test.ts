@@ -20,11 +20,17 @@ describe('routing of a command', () => {
     expect(wanted('MSET', '{t}a', '1', '{t}b', '2')).to.include({ kind: 'single', write: true });
   });
 
-  it('splits by slot, and remembers which key was where', () => {
+  it('splits by partition, and remembers which key was where', () => {
     const found = wanted('MGET', k0, k1, k0, 'nowhere-near');
     if (found.kind !== 'split') throw new Error(found.kind);
     expect(found.parts.map(({ places }) => places)).to.deep.include.members([[0, 2], [1]]);
     expect(found.parts[0]?.bytes.toString()).to.equal(`*3\r\n$4\r\nMGET\r\n$2\r\n${k0}\r\n$2\r\n${k0}\r\n`);
+  });
+
+  it('makes one part for each partition, however many slots it has', () => {
+    const found = wanted('DEL', ...Array.from({ length: 100 }, (_, index) => `key:${index}`));
+    if (found.kind !== 'split') throw new Error(found.kind);
+    expect(found.parts).to.have.length(settings.partitions);
   });
 
   it('refuses to split what must happen as a whole', () => {

@@ -29,7 +29,7 @@ function remarkOf({ name, kind, splits, remark, subcommands = [] }: CommandSpec)
   const words = subcommands.map((spec) => `\`${spec.name.slice(name.length + 1).toUpperCase()}\``);
   return [
     ...(words.length > 0 ? [words.join(', ')] : []),
-    ...(splits && kind === 'write' ? ['in a ring, [atomic per slot](#keys-in-several-partitions)'] : []),
+    ...(splits && kind === 'write' ? ['in a ring, [atomic per partition](#keys-in-several-partitions)'] : []),
     ...[remark, ...subcommands.map((spec) => spec.remark)].filter((text) => text !== undefined),
   ].join('; ');
 }

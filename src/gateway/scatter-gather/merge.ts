@@ -1,12 +1,11 @@
 /**
  * Merging: combines the replies of a command's parts into one.
  *
- * A command with keys in several slots is sent as one part for each slot, since a slave accepts only one slot in a
- * command. The parts take effect one by one. (Redis Cluster does the same with clients that split commands.) But the
- * reply must be exact:
+ * A command with keys in several partitions is sent as one part for each. The parts take effect one by one. (Redis
+ * Cluster does the same with clients that split commands.) But the reply must be exact:
  *
- *    MGET a b c  ──► [a c] to one slot, [b] to another ──► the values, each at its place
- *    DEL  a b c  ──► the same                          ──► the sum
+ *    MGET a b c  ──► [a c] to one partition, [b] to another ──► the values, each at its place
+ *    DEL  a b c  ──► the same                               ──► the sum
  *
  *    all parts succeeded                          → the combined reply
  *    a part failed, and no other did anything     → that part's error, which is definite

@@ -1,5 +1,5 @@
 /**
- * Splits a multi-key command into one command per slot; `merge.ts` combines the replies.
+ * Splits a multi-key command into one command per partition; `merge.ts` combines the replies.
  *
  * There may be millions of keys, and splitting blocks the event loop. So the keys are visited in memory order, and no
  * object is kept per key.
@@ -16,7 +16,7 @@ export interface RoutedPart {
   readonly places: readonly number[];
 }
 
-interface SlotPart {
+interface Draft {
   readonly places: number[];
   /** The encoded size of the part's keys. */
   length: number;
@@ -34,25 +34,26 @@ export const slotsOfArgs = (
 ): readonly Slot[] =>
   args.slice(1, args.length + last + 1).map((arg) => slotOfKey(key(arg), sharding, database));
 
-/** Builds one command per slot. Arguments after the keys, such as the path of `JSON.MGET`, are repeated in each. */
+/** Builds one command per partition. Each repeats the arguments after the keys, such as the path of `JSON.MGET`. */
 export function split(
   args: readonly Buffer[],
   slots: readonly Slot[],
   partitions: number,
 ): readonly RoutedPart[] {
   const tail = args.slice(1 + slots.length);
-  const bySlot = new Map<Slot, SlotPart>();
+  const byPartition = new Map<Partition, Draft>();
   const parts = slots.map((slot, place) => {
-    let part = bySlot.get(slot);
-    if (part === undefined) bySlot.set(slot, (part = { places: [], length: 0, from: 0, at: 0 }));
+    const partition = partitionOf(slot, partitions);
+    let part = byPartition.get(partition);
+    if (part === undefined) byPartition.set(partition, (part = { places: [], length: 0, from: 0, at: 0 }));
     part.places.push(place);
     part.length += bulkBytes(args[place + 1]?.length ?? 0);
     return part;
   });
-  const bytes = begun(args[0] ?? EMPTY, [...bySlot.values()], tail);
+  const bytes = begun(args[0] ?? EMPTY, [...byPartition.values()], tail);
   parts.forEach((part, place) => (part.at = putArg(bytes, part.at, args[place + 1] ?? EMPTY)));
-  return Array.from(bySlot, ([slot, { places, from, at }]) => ({
-    partition: partitionOf(slot, partitions),
+  return Array.from(byPartition, ([partition, { places, from, at }]) => ({
+    partition,
     bytes: bytes.subarray(
       from,
       tail.reduce((end, arg) => putArg(bytes, end, arg), at),
@@ -62,7 +63,7 @@ export function split(
 }
 
 /** Allocates one buffer for all parts, and writes each part's header and command name. */
-function begun(name: Buffer, parts: readonly SlotPart[], tail: readonly Buffer[]): Buffer {
+function begun(name: Buffer, parts: readonly Draft[], tail: readonly Buffer[]): Buffer {
   const argsBeside = 1 + tail.length;
   const bytesBeside = [name, ...tail].reduce((sum, { length }) => sum + bulkBytes(length), 0);
   let end = 0;
