@@ -1,7 +1,7 @@
 /** The storage engine of one start of a simulated slave, on the disk of its directory. Its commits are timed as in production. */
 import { LOG_LETTER } from '../../src/slave/log/store-layout.ts';
 import type { State, StoreName } from '../../src/slave/state.ts';
-import { CommitWatch, costOf } from '../../src/slave/tables/commit-watch.ts';
+import { CommitWatch, costOf } from '../../src/slave/persistence/commit-watch.ts';
 import { TABLE_JOBS } from '../../src/slave/tables/table-jobs.ts';
 import { isStalled, stallBytesOf } from '../../src/slave/persistence/write-stall.ts';
 import { checkClearing } from './clearing-invariants.ts';

@@ -33,7 +33,7 @@ import type { Member } from '../../common/view.ts';
 import { hasRoom, nextInTurn, noteAnswered, noteSent, transferMsOf, wait } from './pace.ts';
 import { snapshotPart, type SnapshotPart } from '../tables/snapshot-part.ts';
 import { isSalvaged, unlessBroken } from '../replication/table-damage.ts';
-import { WriteThrottle } from './throttle.ts';
+import { WriteThrottle } from '../replication/throttle.ts';
 import { advanceCheck, beginCheck, isSourceSound } from './source-check.ts';
 
 /**

@@ -11,7 +11,7 @@ import { unsettledBytesOf } from '../replication/history.ts';
 import { type Host, isMember, type Replica } from '../replication/replica.ts';
 import { replicasOf, type State } from '../state.ts';
 import { takesManyKeys } from '../tables/checkpoint.ts';
-import { BEHIND_BYTES } from '../tables/commit-watch.ts';
+import { BEHIND_BYTES } from './commit-watch.ts';
 
 /** In a large store, each key of a checkpoint may cost a page. */
 const PAGE_BYTES = 4_096;

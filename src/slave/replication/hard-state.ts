@@ -16,7 +16,7 @@
 import { seal, unseal } from '../../common/store/sealed.ts';
 import { type Epoch, epoch, type SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { PreparedEffects } from '../log/prepared.ts';
+import { PreparedEffects } from './prepared.ts';
 import { cutAfter, CHANGED_HANDS, TRYAGAIN } from './history.ts';
 import { after, NEVER } from '../../common/time.ts';
 import type { Configuration, Member } from '../../common/view.ts';

@@ -9,7 +9,7 @@
  * that includes it. Only `hard-state.ts` changes a replica's role. A *fence*, which ends the current epoch, keeps the
  * role but stops all its activity (`atRest`).
  */
-import type { WriteThrottle } from '../migration/throttle.ts';
+import type { WriteThrottle } from './throttle.ts';
 import type { ColdRanges } from '../tables/cold-ranges.ts';
 import type { Epoch, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';

@@ -10,7 +10,7 @@ import type { State } from '../state.ts';
 import { checkComplete, databaseMapOf, lookup } from '../tables/tables.ts';
 import { searchStateOf, sourceOf } from './index-source.ts';
 import { RingIndexes } from './ring/ring-indexes.ts';
-import { noteRecord, type TableIndexes } from './table-indexes.ts';
+import { noteRecord, type TableIndexes } from '../tables/table-indexes.ts';
 import { SLICE_MS } from '../../common/scheduler.ts';
 
 /** Until its first view, a slave knows only which partitions it has. */

@@ -58,7 +58,7 @@ import type { StoredDedupEntries } from './long-dedup-entries.ts';
 import type { TableScrub } from './table-scrub.ts';
 import type { Prefetch, TableStore } from '../../storage/table-store.ts';
 import type { IndexManager } from '../../redis/search/index/index-manager.ts';
-import { noteWritten, type TableIndexes } from '../search/table-indexes.ts';
+import { noteWritten, type TableIndexes } from './table-indexes.ts';
 import { LockTable } from '../log/lock-table.ts';
 
 /** The records of a wiped or flushed table that may still be in the store. */

@@ -239,9 +239,9 @@ export const sickness: readonly Bug[] = [
     name: 'writers-never-slowed',
     rule: 'G8',
     leavesOut: 'Writers keep a learner behind for ever.',
-    test: 'test/slave/migration/throttle.test.ts',
+    test: 'test/slave/replication/throttle.test.ts',
     edits: [
-      { file: 'src/slave/migration/throttle.ts', find: 'this.#heldSince ??= now;', replace: 'return;' },
+      { file: 'src/slave/replication/throttle.ts', find: 'this.#heldSince ??= now;', replace: 'return;' },
     ],
   },
   {

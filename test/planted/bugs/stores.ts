@@ -183,7 +183,7 @@ export const stores: readonly Bug[] = [
     test: 'test/slave/serving/commands/flush.test.ts',
     edits: [
       {
-        file: 'src/slave/log/prepared.ts',
+        file: 'src/slave/replication/prepared.ts',
         find: 'return this.hasFlush ? FLUSHED : undefined;',
         replace: 'return undefined;',
       },

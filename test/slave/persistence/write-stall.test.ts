@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { instant } from '../../../src/common/time.ts';
-import { CommitWatch } from '../../../src/slave/tables/commit-watch.ts';
+import { CommitWatch } from '../../../src/slave/persistence/commit-watch.ts';
 import { isStalled, stallBytesOf } from '../../../src/slave/persistence/write-stall.ts';
 import { cluster, configuration, K1, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 

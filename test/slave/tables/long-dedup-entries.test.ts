@@ -7,7 +7,7 @@ import type { Change } from '../../../src/common/store/ordered-store.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { type Once, onceOfClient } from '../../../src/slave/log/dedup-table.ts';
-import { bytesOf } from '../../../src/slave/tables/commit-watch.ts';
+import { bytesOf } from '../../../src/slave/persistence/commit-watch.ts';
 import { longDedupEntriesSpan } from '../../../src/slave/tables/long-dedup-entries.ts';
 import { deletionsOf } from '../../../src/slave/tables/clearing.ts';
 import { emptyTable, type Table } from '../../../src/slave/tables/tables.ts';

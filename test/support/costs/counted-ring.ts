@@ -18,7 +18,7 @@ import { InputBatch } from '../../../src/slave/inputs/input-batch.ts';
 import { decodePeer, encodePeer } from '../../../src/slave/peers/codec.ts';
 import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
 import { step, wakeAt } from '../../../src/slave/slave.ts';
-import { costOf } from '../../../src/slave/tables/commit-watch.ts';
+import { costOf } from '../../../src/slave/persistence/commit-watch.ts';
 import { DispatcherClient } from '../fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../fakes/dispatcher-options.ts';
 import { HandClock } from '../fakes/hand-clock.ts';

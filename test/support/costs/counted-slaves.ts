@@ -9,7 +9,7 @@ import { RespWriter } from '../../../src/redis/resp/writer.ts';
 import { decodePeer, encodePeer } from '../../../src/slave/peers/codec.ts';
 import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
 import { step } from '../../../src/slave/slave.ts';
-import { costOf } from '../../../src/slave/tables/commit-watch.ts';
+import { costOf } from '../../../src/slave/persistence/commit-watch.ts';
 import { DispatcherClient } from '../fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../fakes/dispatcher-options.ts';
 import { HandClock } from '../fakes/hand-clock.ts';

@@ -11,7 +11,7 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import type { Keeper } from '../../redis/keyspace/kept-collections.ts';
 import type { Effect } from '../../redis/keyspace/write-set.ts';
 import type { StoredValue } from '../tables/record.ts';
-import { LockTable } from './lock-table.ts';
+import { LockTable } from '../log/lock-table.ts';
 
 const RECENT_MAX = 8;
 

@@ -2,7 +2,12 @@
 import { expect } from 'chai';
 
 import { instant } from '../../../src/common/time.ts';
-import { BYTES_PER_MS_MIN, bytesOf, CommitWatch, costOf } from '../../../src/slave/tables/commit-watch.ts';
+import {
+  BYTES_PER_MS_MIN,
+  bytesOf,
+  CommitWatch,
+  costOf,
+} from '../../../src/slave/persistence/commit-watch.ts';
 
 const WINDOW_MS = 600;
 const MIB = 1 << 20;

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
 import { indexReportsOf } from '../../../src/slave/search/reports.ts';
-import { documents, SearchingSlave } from './searching-slave.ts';
+import { documents, SearchingSlave } from '../search/searching-slave.ts';
 
 const REFUSAL = /-ERR this version cannot parse .* \(Unknown function name 'old'\): drop the index/;
 const create = (name: string, prefix = 'd:'): string =>

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { instant } from '../../../src/common/time.ts';
-import { WriteThrottle } from '../../../src/slave/migration/throttle.ts';
+import { WriteThrottle } from '../../../src/slave/replication/throttle.ts';
 
 const MEGABYTE = 1 << 20;
 

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { key } from '../../../src/common/ids.ts';
-import { PreparedEffects } from '../../../src/slave/log/prepared.ts';
+import { PreparedEffects } from '../../../src/slave/replication/prepared.ts';
 import { put, remove } from '../../support/entries.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'].map((name) => key(Buffer.from(name)));
