@@ -5,7 +5,7 @@
 import { expect } from 'chai';
 
 import { epoch } from '../../src/common/ids.ts';
-import { isWithholding } from '../../src/slave/migration/flow-control.ts';
+import { isWithholding } from '../../src/slave/replication/flow-control.ts';
 import { growOf, isRetired } from '../../src/slave/replication/replica.ts';
 import { valueAt } from '../slave/migration/growing.ts';
 import { MemoryBacklog } from '../support/fakes/backlog-files.ts';

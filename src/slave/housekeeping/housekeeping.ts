@@ -13,7 +13,7 @@ import { indexSummaryOf } from '../../common/message/index-summary.ts';
 import { after, FOREVER, type Instant, later, sooner } from '../../common/time.ts';
 import { reportDigests } from '../integrity/digests.ts';
 import { evictSome, isEvictionDue } from '../eviction/eviction.ts';
-import { isWithholding, sendWithheldAcks } from '../migration/flow-control.ts';
+import { isWithholding, sendWithheldAcks } from '../replication/flow-control.ts';
 import { sendWaiting, tickGrow } from '../migration/sender.ts';
 import { isCheckBehind } from '../migration/source-check.ts';
 import {

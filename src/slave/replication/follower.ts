@@ -23,7 +23,7 @@ import {
 import { adopt } from './hard-state.ts';
 import type { Entry } from '../log/entry.ts';
 import { tailOf } from '../peers/envelope.ts';
-import { withholdsAck } from '../migration/flow-control.ts';
+import { withholdsAck } from './flow-control.ts';
 import { isOutOfRoom } from './table-damage.ts';
 import { advance, cutAfter, merge } from './history.ts';
 import { give } from './leases.ts';

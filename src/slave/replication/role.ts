@@ -192,7 +192,7 @@ export interface Learning {
   saved: number;
   /**
    * Set while the learner withholds an acknowledgement to slow the owner down: the owner's send time, which that
-   * acknowledgement will echo (`migration/flow-control.ts`).
+   * acknowledgement will echo (`replication/flow-control.ts`).
    */
   withheldEcho?: number | undefined;
 }

@@ -8,8 +8,8 @@
  * declare itself busy to the whole cluster (B2), since it serves its other partitions normally.
  */
 import { scaledToMemory } from '../../common/memory/limits.ts';
-import { CHECKPOINT_BYTES } from '../replication/checkpointer.ts';
-import { type Host, learningOf, type Replica } from '../replication/replica.ts';
+import { CHECKPOINT_BYTES } from './checkpointer.ts';
+import { type Host, learningOf, type Replica } from './replica.ts';
 import { hasFullMemtable } from '../persistence/write-stall.ts';
 
 /** Whether the learner's memtables are too large. A damaged slave makes no checkpoints, and has its own limit (K2). */
