@@ -21,6 +21,8 @@ import {
   canCheckpointsRelieve,
   CHECKPOINT_BYTES,
   checkpointSome,
+  hasFullMemtable,
+  hasTooManyKeys,
 } from '../replication/checkpointer.ts';
 import { hasOutdated } from '../log/record-log.ts';
 import { discard } from '../replication/hard-state.ts';
@@ -48,7 +50,7 @@ import { scrubSome } from '../integrity/scrub.ts';
 import { indexReportsOf } from '../search/reports.ts';
 import { probesDueAt, tendHealth } from '../health/probing.ts';
 import { takesManyKeys } from '../tables/checkpoint.ts';
-import { hasFullMemtable, hasTooManyKeys, waitingKeysOf } from '../persistence/write-stall.ts';
+import { waitingKeysOf } from '../persistence/write-stall.ts';
 import { tendIndexCache } from '../search/caching.ts';
 import { indexSome } from '../search/indexing.ts';
 

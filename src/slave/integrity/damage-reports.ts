@@ -8,9 +8,15 @@
  */
 import type { Partition } from '../../common/ids.ts';
 import type { DamageReport } from '../../common/message/control.ts';
-import { hasLiveOthers } from '../serving/requests/damage-replies.ts';
-import { isMember } from '../replication/replica.ts';
+import { isMember, type Replica } from '../replication/replica.ts';
 import { replicasOf, type State } from '../state.ts';
+
+/** Whether the partition has another member that is alive, as far as this slave has heard. */
+export const hasLiveOthers = ({ view, host }: State, { configuration }: Replica): boolean =>
+  configuration.members.some(({ slave, store }) => {
+    const record = view?.slaves.get(slave);
+    return slave !== host.self.slave && record?.store === store && record.stage !== 'dead';
+  });
 
 /** Returns undefined if the slave knows of no damage. */
 export function damageReportOf(state: State): DamageReport | undefined {

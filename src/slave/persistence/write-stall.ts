@@ -6,7 +6,7 @@
  * Invariant: a WAL commit never waits for a checkpoint that is itself waiting for the WAL.
  */
 import { scaledToMemory } from '../../common/memory/limits.ts';
-import { canCheckpointsRelieve } from '../replication/checkpointer.ts';
+import { canCheckpointsRelieve, hasTooManyKeys } from '../replication/checkpointer.ts';
 import { unsettledBytesOf } from '../replication/history.ts';
 import { type Host, isMember, type Replica } from '../replication/replica.ts';
 import { replicasOf, type State } from '../state.ts';
@@ -32,13 +32,6 @@ export function waitingKeysOf(replicas: readonly Replica[], host: Host): number 
     .filter((replica) => replica.table.checkpointing !== undefined && isMember(replica))
     .reduce((sum, { table }) => sum + table.memtables.active.size, 0);
 }
-
-export const hasTooManyKeys = (host: Host, keys = host.waitingKeys): boolean =>
-  keys >= scaledToMemory(host.limits.waitingKeys);
-
-/** Whether the replica's next checkpoint would be too large if its memtable grew further. */
-export const hasFullMemtable = ({ table }: Replica, host: Host): boolean =>
-  hasTooManyKeys(host, table.memtables.active.size) && !takesManyKeys(host.tables, host.limits);
 
 const areCheckpointsBehind = (state: State): boolean =>
   (state.host.heldBytes > scaledToMemory(BEHIND_BYTES) || hasTooManyKeys(state.host)) &&

@@ -6,6 +6,7 @@
  * tables (K2).
  */
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
+import { scaledToMemory } from '../../common/memory/limits.ts';
 import type { Stamp } from '../../common/time.ts';
 import {
   type BegunCheckpoint,
@@ -15,7 +16,7 @@ import {
   isMember,
   type Replica,
 } from './replica.ts';
-import { Checkpoint } from '../tables/checkpoint.ts';
+import { Checkpoint, takesManyKeys } from '../tables/checkpoint.ts';
 import { digestOfTable, isDirty, type Table } from '../tables/tables.ts';
 import { noteDamage } from './table-damage.ts';
 import { clearLeftovers } from './leftovers.ts';
@@ -25,6 +26,13 @@ import { clearLeftovers } from './leftovers.ts';
  * separately, since overwrites grow it without growing the memtables.
  */
 export const CHECKPOINT_BYTES = 32 << 20;
+
+export const hasTooManyKeys = (host: Host, keys = host.waitingKeys): boolean =>
+  keys >= scaledToMemory(host.limits.waitingKeys);
+
+/** Whether the replica's next checkpoint would be too large if its memtable grew further. */
+export const hasFullMemtable = ({ table }: Replica, host: Host): boolean =>
+  hasTooManyKeys(host, table.memtables.active.size) && !takesManyKeys(host.tables, host.limits);
 
 /** Begins to write everything that the table holds in memory. To be called only if `mayCheckpoint`. */
 function startCheckpoint(replica: Replica, host: Host, then: Continuation = () => undefined): void {

@@ -4,13 +4,12 @@
  * gigabytes and minutes, commits would stall, and the disk would seem hung.
  *
  * So the learner withholds its acknowledgement until the next checkpoint has begun, which stops the owner from sending.
- * Meanwhile it repeats an old acknowledgement, so that the owner does not time out (`sender.ts`). The slave does not
- * declare itself busy to the whole cluster (B2), since it serves its other partitions normally.
+ * Meanwhile it repeats an old acknowledgement, so that the owner does not time out (`migration/sender.ts`). The slave
+ * does not declare itself busy to the whole cluster (B2), since it serves its other partitions normally.
  */
 import { scaledToMemory } from '../../common/memory/limits.ts';
-import { CHECKPOINT_BYTES } from './checkpointer.ts';
+import { CHECKPOINT_BYTES, hasFullMemtable } from './checkpointer.ts';
 import { type Host, learningOf, type Replica } from './replica.ts';
-import { hasFullMemtable } from '../persistence/write-stall.ts';
 
 /** Whether the learner's memtables are too large. A damaged slave makes no checkpoints, and has its own limit (K2). */
 function isAheadOfTables(replica: Replica, host: Host): boolean {

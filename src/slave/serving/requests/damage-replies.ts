@@ -9,15 +9,9 @@ import type { Failure } from '../../../common/reply.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { replicasOf, type State } from '../../state.ts';
+import { hasLiveOthers } from '../../integrity/damage-reports.ts';
 
 const untilFailover = fault('TRYAGAIN', 'this slave has damaged data, and a sound replica is to take over');
-
-/** Whether the partition has another member that is alive, as far as this slave has heard. */
-export const hasLiveOthers = ({ view, host }: State, { configuration }: Replica): boolean =>
-  configuration.members.some(({ slave, store }) => {
-    const record = view?.slaves.get(slave);
-    return slave !== host.self.slave && record?.store === store && record.stage !== 'dead';
-  });
 
 /** Whether another slave will soon answer for the partition, or does already. */
 export const isReplaceable = (state: State, replica: Replica): boolean =>
