@@ -145,7 +145,7 @@ async function passwordOf(
 ): Promise<Pick<Settings, 'password' | 'spacedPassword'>> {
   if (password !== undefined || passwordFile === undefined) return { password, spacedPassword: undefined };
   const text = await world.readText(passwordFile, 'latin1');
-  const [first = ''] = secretLinesIn(Buffer.from(text, 'latin1')).lines;
+  const [first = ''] = secretLinesIn(Buffer.from(text, 'latin1'));
   // Only a warning: a server without a password accepts an empty one.
   if (first === '') world.complain(`piazza-client: ${passwordFile} has no password in it`);
   const [written = ''] = text.split(/\r?\n/, 1);

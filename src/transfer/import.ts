@@ -7,7 +7,7 @@
 import { PiazzaError, RefusedError } from '../client/errors.ts';
 import type { Key } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
-import { isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
+import { DamagedText, isUtf8, NOT_UTF8 } from '../common/io/plain-text.ts';
 import type { Context, Report, ByteSource } from './context.ts';
 import { ExportTally } from './files/export-marks.ts';
 import { linesOf, LineTooLong } from './files/lines.ts';
@@ -220,6 +220,7 @@ class Importer {
 
 function readingComplaint(error: unknown): string {
   if (error instanceof LineTooLong) return error.message;
+  if (error instanceof DamagedText) return `cannot be read: ${error.message}`;
   if (error instanceof PiazzaError || !(error instanceof Error) || !('code' in error)) throw error;
   return `cannot be read: ${error.message}`;
 }

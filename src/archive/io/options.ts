@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { OPTIONS, valued } from '../../cli/options.ts';
 import { UsageError } from '../../client/errors.ts';
 import { memoryValueOf } from '../../common/maxmemory.ts';
-import { plainBytes } from '../../common/io/plain-text.ts';
+import { decodeText } from '../../common/io/plain-text.ts';
 import { secretLinesOf } from '../../common/io/secret-lines.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { World } from '../../transfer/context.ts';
@@ -102,7 +102,7 @@ function serverOf(args: BucketArgs, env: Env): S3Server {
 function authoritiesIn(file: string): Buffer {
   let text: Buffer;
   try {
-    text = plainBytes(readFileSync(file));
+    text = Buffer.from(decodeText(readFileSync(file)));
   } catch (error) {
     throw new UsageError(`the CA bundle cannot be read: ${messageOf(error)}`);
   }
@@ -121,7 +121,7 @@ function keyIn(file: string): ArchiveKey {
   if (!existsSync(file)) throw new UsageError(`--key-file: there is no file ${file}`);
   let lines: readonly string[];
   try {
-    ({ lines } = secretLinesOf(file));
+    lines = secretLinesOf(file);
   } catch (error) {
     throw new UsageError(`--key-file: ${messageOf(error)}`);
   }

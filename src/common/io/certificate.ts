@@ -5,6 +5,7 @@ import { readFileSync, watchFile } from 'node:fs';
 import { expiryNotice } from '../text/expiry-notice.ts';
 import { codeOf, messageOf } from '../util/thrown.ts';
 import type { Log } from './log.ts';
+import { decodeText } from './plain-text.ts';
 
 const LOOK_EVERY_MS = 1_000;
 const DAY_MS = 86_400_000;
@@ -65,8 +66,8 @@ export const expiryOf = ({ cert }: Certificate): number => Date.parse(new X509Ce
 /** Reads the files and passes them to `use`. Returns the certificate's expiry date, in OpenSSL's format. */
 function read({ cert, key, ca }: CertificateFiles, use: (certificate: Certificate) => void): string {
   try {
-    const shown = readFileSync(cert);
-    use({ cert: shown, key: readFileSync(key), ca: ca === undefined ? undefined : readFileSync(ca) });
+    const shown = pemIn(cert);
+    use({ cert: shown, key: pemIn(key), ca: ca === undefined ? undefined : pemIn(ca) });
     return new X509Certificate(shown).validTo;
   } catch (error) {
     const isOther = codeOf(error) === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH';
@@ -74,3 +75,5 @@ function read({ cert, key, ca }: CertificateFiles, use: (certificate: Certificat
     throw new Error(`the certificate in ${cert} cannot be used: ${why}`, { cause: error });
   }
 }
+
+const pemIn = (file: string): Buffer => Buffer.from(decodeText(readFileSync(file)));

@@ -5,10 +5,6 @@
  *     first line of the file ─► connections that this server opens
  *     every line             ─► connections that others open
  *
- * A byte order mark (BOM) is not part of a secret, but version 0.1.0 treats it as such. For compatibility, a server
- * whose file has a BOM includes the BOM in the secret for outgoing connections, and every server accepts each secret
- * with and without a BOM.
- *
  * Connections use TLS 1.2 with a pre-shared key, so no certificates are needed. The file is read again when it changes.
  * So the secret can be replaced while the cluster runs: add the new one as a second line everywhere, then put it first
  * everywhere, then remove the old one. Connections that are open stay open.
@@ -19,7 +15,7 @@ import type { ConnectionOptions, TLSSocket, TlsOptions } from 'node:tls';
 
 import { messageOf } from '../util/thrown.ts';
 import type { Log } from './log.ts';
-import { secretLinesOf, withMark } from './secret-lines.ts';
+import { secretLinesOf } from './secret-lines.ts';
 
 const SECRET_CHARACTERS_MIN = 32;
 const SECRETS_MAX = 8;
@@ -105,7 +101,7 @@ export const secretIn = (file: string | undefined, log: Log): ClusterSecret | un
   file === undefined ? undefined : new ClusterSecret(file, log);
 
 function keysIn(file: string): Keys {
-  const { lines, marked } = secretLinesOf(file);
+  const lines = secretLinesOf(file);
   const [first] = lines;
   const isLong = lines.every(({ length }) => length >= SECRET_CHARACTERS_MIN);
   if (first === undefined || !isLong || lines.length > SECRETS_MAX)
@@ -113,7 +109,7 @@ function keysIn(file: string): Keys {
       `${file} must have a secret of ${SECRET_CHARACTERS_MIN} characters or more in each of its lines (${SECRETS_MAX} at most): ` +
         `"openssl rand -base64 32" makes one`,
     );
-  return { own: keyOf(marked ?? first), accepted: [...lines, ...lines.map(withMark)].map(keyOf) };
+  return { own: keyOf(first), accepted: lines.map(keyOf) };
 }
 
 const keyOf = (secret: string): SharedKey => ({

@@ -1,107 +1,74 @@
 /**
- * Decodes all text files that users supply. Whatever encoding an editor or a shell has used, the result is UTF-8
- * without a byte order mark:
+ * Reads the files that users supply. Windows saves text as UTF-8 or UTF-16 with a byte order mark. The WHATWG Encoding
+ * Standard says how to decode that, and `@exodus/bytes` implements it.
  *
- *     EF BB BF  "a"      as Notepad and Excel save it     → "a"
- *     FF FE "a" 00       as PowerShell 5 redirects it     → "a"
- *     "a"                everything else                  → as it is
- *
- * Bytes that are invalid in these encodings are never replaced silently. They stay invalid in the result, so that a
- * caller that needs text can reject them (`isUtf8`).
+ * Some files may hold any bytes: secrets, users, piped commands, and the comments of a `redis.conf`. They are decoded
+ * only if their byte order mark declares them to be text, and no byte of theirs is ever replaced.
  */
 import { isUtf8 } from 'node:buffer';
-import { StringDecoder } from 'node:string_decoder';
+
+import { getBOMEncoding, legacyHookDecode, TextDecoder } from '@exodus/bytes/encoding-lite.js';
 
 import { EMPTY } from '../util/empty.ts';
 
 export { isUtf8 };
 
-/** The byte order mark in UTF-8. */
-export const MARK = Buffer.from([0xef, 0xbb, 0xbf]);
-
 /** The error text for a file with invalid bytes. The caller puts the file's name in front. */
 export const NOT_UTF8 = 'has bytes that are not UTF-8: save the file as UTF-8';
 
-type Form = 'bytes' | 'utf16le' | 'utf16be';
+const MARK_BYTES_MAX = 3;
 
-/** The number of leading bytes needed to detect the encoding. */
-const START_BYTES = 3;
+/** The text of a file. Each invalid byte becomes U+FFFD. */
+export const decodeText = (bytes: Buffer): string => legacyHookDecode(bytes);
 
-/** A byte that never occurs in UTF-8. */
-const NO_TEXT = Buffer.from([0xff]);
+export const hasInvalidBytes = (decoded: string): boolean => decoded.includes('\ufffd');
 
-/** Matches a lone UTF-16 surrogate. */
-const HALF = /(\p{Surrogate})/u;
-
-/** Converts the whole content of a small file to UTF-8 without a byte order mark. */
-export function plainBytes(bytes: Buffer): Buffer {
-  const text = new PlainText();
-  return Buffer.concat([text.push(bytes), text.end()]);
+export class DamagedText extends Error {
+  override readonly name = 'DamagedText';
 }
 
-/** Converts UTF-8 `text` to the encoding in which the file `original` was saved. */
-export function savedLike(original: Buffer, text: Buffer): Buffer {
-  const form = formOf(original);
-  if (form === 'bytes')
-    return original.subarray(0, MARK.length).equals(MARK) ? Buffer.concat([MARK, text]) : text;
-  const units = Buffer.from(`\ufeff${text.toString()}`, 'utf16le');
-  return form === 'utf16be' ? units.swap16() : units;
-}
+/** The content of a file that may hold any bytes, with its text in UTF-8. @throws {DamagedText} */
+export const plainBytes = (bytes: Buffer, file = 'the file'): Buffer =>
+  converterOf(bytes, file)(bytes, false);
 
-function formOf([first, second]: Buffer): Form {
-  if (first === 0xff && second === 0xfe) return 'utf16le';
-  return first === 0xfe && second === 0xff ? 'utf16be' : 'bytes';
+/** Like `plainBytes`, but needs memory for only one chunk at a time. */
+export async function* plainChunks(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let start = EMPTY;
+  let convert: Converter | undefined;
+  for await (const chunk of chunks) {
+    if (convert === undefined) {
+      start = Buffer.concat([start, chunk]);
+      if (start.length < MARK_BYTES_MAX) continue;
+      convert = converterOf(start, 'the input');
+      yield convert(start, true);
+    } else yield convert(chunk, true);
+  }
+  yield convert === undefined ? plainBytes(start) : convert(EMPTY, false);
 }
 
 /**
  * The lines of a small file, with one character per byte. Lines may end with LF, CRLF or CR. In binary data, such as a
- * random secret, only LF ends a line.
+ * random secret, only LF ends a line. @throws {DamagedText}
  */
-export function linesIn(bytes: Buffer): readonly string[] {
-  const text = plainBytes(bytes);
+export function linesIn(bytes: Buffer, file?: string): readonly string[] {
+  const text = plainBytes(bytes, file);
   return text.toString('latin1').split(isUtf8(text) ? /\r\n?|\n/ : '\n');
 }
 
-/** A streaming decoder, which needs memory for only one piece at a time. */
-export class PlainText {
-  #form: Form | undefined;
-  /** Bytes that cannot be decoded yet: the start of the file, or half a UTF-16 unit. */
-  #rest = EMPTY;
-  readonly #decoder = new StringDecoder('utf16le');
+type Converter = (chunk: Buffer, hasMore: boolean) => Buffer;
 
-  push(piece: Buffer): Buffer {
-    const bytes = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece]);
-    this.#rest = EMPTY;
-    if (this.#form !== undefined) return this.#read(bytes);
-    if (bytes.length >= START_BYTES) return this.#begin(bytes);
-    this.#rest = bytes;
-    return EMPTY;
-  }
-
-  end(): Buffer {
-    const begun = this.#form === undefined ? this.#begin(this.#rest) : EMPTY;
-    const half = this.#form === 'bytes' || this.#rest.length === 0 ? EMPTY : NO_TEXT;
-    return Buffer.concat([begun, utf8Of(this.#decoder.end()), half]);
-  }
-
-  #begin(bytes: Buffer): Buffer {
-    this.#rest = EMPTY;
-    this.#form = formOf(bytes);
-    if (this.#form !== 'bytes') return this.#read(bytes.subarray(2));
-    return bytes.subarray(0, MARK.length).equals(MARK) ? bytes.subarray(MARK.length) : bytes;
-  }
-
-  #read(bytes: Buffer): Buffer {
-    if (this.#form === 'bytes') return bytes;
-    const whole = bytes.length - (bytes.length % 2);
-    this.#rest = bytes.subarray(whole);
-    const units = bytes.subarray(0, whole);
-    return utf8Of(this.#decoder.write(this.#form === 'utf16be' ? Buffer.from(units).swap16() : units));
-  }
-}
-
-/** Encodes a lone surrogate as an invalid byte. `Buffer.from` would silently replace it with U+FFFD. */
-function utf8Of(text: string): Buffer {
-  if (!HALF.test(text)) return Buffer.from(text);
-  return Buffer.concat(text.split(HALF).map((part) => (HALF.test(part) ? NO_TEXT : Buffer.from(part))));
+function converterOf(start: Buffer, file: string): Converter {
+  const encoding = getBOMEncoding(start);
+  if (encoding === null) return (chunk) => chunk;
+  const decoder = new TextDecoder(encoding, { fatal: true });
+  return (chunk, hasMore) => {
+    try {
+      return Buffer.from(decoder.decode(chunk, { stream: hasMore }));
+    } catch (cause) {
+      const name = encoding.toUpperCase();
+      throw new DamagedText(`${file} begins as ${name}, but has other bytes later: save it as UTF-8`, {
+        cause,
+      });
+    }
+  };
 }

@@ -17,7 +17,7 @@ import {
 } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import { isUtf8, NOT_UTF8, plainBytes } from '../../common/io/plain-text.ts';
+import { decodeText, hasInvalidBytes, NOT_UTF8, plainBytes } from '../../common/io/plain-text.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { UsageError } from '../../client/errors.ts';
 import type { Sink, ByteSource } from '../context.ts';
@@ -30,13 +30,18 @@ const APPENDED = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | co
 const CHUNK_BYTES = 256 * 1024;
 
 /** The size limit of a settings file. A larger file was probably named by mistake. */
-const TEXT_BYTES_MAX = 1024 * 1024;
+const TEXT_LENGTH_MAX = 1024 * 1024;
 
 export async function readText(path: string, encoding: 'utf8' | 'latin1' = 'utf8'): Promise<string> {
-  const text = plainBytes(await orUsage(path, readFile(path)));
-  if (text.length > TEXT_BYTES_MAX) throw new UsageError(`${path}: too large for a settings file`);
-  if (encoding === 'utf8' && !isUtf8(text)) throw new UsageError(`${path}: ${NOT_UTF8}`);
-  return text.toString(encoding);
+  const text = await orUsage(
+    path,
+    readFile(path).then((bytes) =>
+      encoding === 'utf8' ? decodeText(bytes) : plainBytes(bytes).toString(encoding),
+    ),
+  );
+  if (text.length > TEXT_LENGTH_MAX) throw new UsageError(`${path}: too large for a settings file`);
+  if (hasInvalidBytes(text)) throw new UsageError(`${path}: ${NOT_UTF8}`);
+  return text;
 }
 
 /** `bytes` is undefined for a device or a pipe. */

@@ -2,7 +2,7 @@
  * Splits a stream of bytes into lines of UTF-8, and limits their length. Lines may end as on any system: LF, CR LF or CR.
  * The bytes of a line are not checked.
  */
-import { PlainText } from '../../common/io/plain-text.ts';
+import { plainChunks } from '../../common/io/plain-text.ts';
 
 /**
  * The longest line. An export has one key per line, so this leaves room for the key, a collection of 32 MiB with each
@@ -22,7 +22,7 @@ export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Bu
   let pieces: Buffer[] = [];
   let bytes = 0;
   let isAfterCr = false;
-  for await (const chunk of plain(chunks)) {
+  for await (const chunk of plainChunks(chunks)) {
     if (chunk.length === 0) continue;
     let from = isAfterCr && chunk[0] === LF ? 1 : 0;
     for (const end of lineEndsIn(chunk, from)) {
@@ -51,10 +51,4 @@ function* lineEndsIn(chunk: Buffer, start: number): Generator<number> {
     if (lf !== -1 && lf < next) lf = chunk.indexOf(LF, next);
     if (cr !== -1 && cr < next) cr = chunk.indexOf(CR, next);
   }
-}
-
-async function* plain(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  const text = new PlainText();
-  for await (const chunk of chunks) yield text.push(chunk);
-  yield text.end();
 }

@@ -15,17 +15,12 @@ describe('the lines of a secret file', () => {
   };
   for (const [name, bytes] of Object.entries(files)) {
     it(`are the same ${name}`, () => {
-      expect(secretLinesIn(bytes).lines).to.deep.equal([bytesOf('schlüssel')]);
+      expect(secretLinesIn(bytes)).to.deep.equal([bytesOf('schlüssel')]);
     });
   }
 
-  it('are also known with the mark, for programs that pass on the bytes of the file', () => {
-    expect(secretLinesIn(Buffer.from('\ufeffone\ntwo')).marked).to.equal(bytesOf('\ufeffone'));
-    expect(secretLinesIn(Buffer.from('one\ntwo')).marked).to.equal(undefined);
-  });
-
   it('may be any bytes', () => {
     const secret = 'voil\xe0\r\xa0';
-    expect(secretLinesIn(Buffer.from(`${secret}\n`, 'latin1')).lines).to.deep.equal([secret]);
+    expect(secretLinesIn(Buffer.from(`${secret}\n`, 'latin1'))).to.deep.equal([secret]);
   });
 });

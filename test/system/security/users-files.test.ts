@@ -99,15 +99,9 @@ describe('the files with passwords and users', () => {
     }
     for (const bytes of saved('\n voilà \n')) {
       writeFileSync(passwordFile, bytes, PRIVATE);
-      expect(linesBy({ passwordFile })[0]).to.contain(hashOf('voilà'));
+      expect(linesBy({ passwordFile })).to.deep.equal([`user default on ${hashOf('voilà')} ~* &* +@all`]);
     }
     expect(linesBy({ password: 'voilà' })[0]).to.contain(hashOf('voilà'));
-  });
-
-  it('let in whoever passes on the bytes of the file, its mark included', () => {
-    writeFileSync(passwordFile, '\ufeffone\n', PRIVATE);
-    const [line] = linesBy({ passwordFile });
-    expect(line).to.contain(`${hashOf('one')} ${hashOf('\ufeffone')}`);
   });
 
   it('keep the server from starting if they make no sense', () => {

@@ -170,7 +170,7 @@ describe('CONFIG REWRITE at one machine', function () {
     expect(await ask(server, REWRITE)).to.equal('ERR The server is running without a config file');
   });
 
-  it('keeps a file of Windows in its form, behind its link and with its mode', async () => {
+  it('keeps the text, the line ends, the link and the mode of a file of Windows', async () => {
     const real = join(server.dir, 'real.conf');
     writeFileSync(real, Buffer.from('\ufeff# größe\r\nmaxmemory 1gb\r\nsave 1000 1', 'utf16le'), {
       mode: 0o640,
@@ -180,7 +180,7 @@ describe('CONFIG REWRITE at one machine', function () {
     const limits = 'normal 9000 0 0 slave 4 5 6 pubsub 7 8 9';
     const changes = set('maxmemory', '2gb', 'save', '', 'client-output-buffer-limit', limits);
     expect(await ask(server, changes, REWRITE)).to.equal('OK');
-    expect(readFileSync(real, 'utf16le')).to.match(/^\ufeff# größe\r\nmaxmemory 2147483648\r\nsave ""\r\n/);
+    expect(readFileSync(real, 'utf8')).to.match(/^# größe\r\nmaxmemory 2147483648\r\nsave ""\r\n/);
     expect([lstatSync(fileOf(server)).isSymbolicLink(), statSync(real).mode & 0o777]).to.deep.equal([
       true,
       0o640,

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-import { plainBytes } from '../../../common/io/plain-text.ts';
+import { decodeText } from '../../../common/io/plain-text.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { ArchiveError } from '../../error.ts';
 
@@ -44,7 +44,7 @@ export function profileOf(env: Env): Profile {
 
 function textOf(named: string | undefined, usual: string): string {
   try {
-    return plainBytes(readFileSync(named ?? join(homedir(), '.aws', usual))).toString();
+    return decodeText(readFileSync(named ?? join(homedir(), '.aws', usual)));
   } catch (error) {
     const code = codeOf(error) ?? '';
     if (named === undefined ? ABSENT.includes(code) : code === 'ENOENT') return '';

@@ -121,7 +121,7 @@ function filesOf(
 }
 
 function passwordIn(text: string | undefined): Buffer | undefined {
-  const [first] = secretLinesIn(Buffer.from(text ?? '', 'latin1')).lines;
+  const [first] = secretLinesIn(Buffer.from(text ?? '', 'latin1'));
   return first === undefined ? undefined : Buffer.from(first, 'latin1');
 }
 

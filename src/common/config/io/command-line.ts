@@ -11,7 +11,7 @@ import yargs, { type Options } from 'yargs';
 
 import { addAll } from '../../util/add-to.ts';
 import { createLog, writeAll } from '../../io/log.ts';
-import { isUtf8, NOT_UTF8, plainBytes } from '../../io/plain-text.ts';
+import { decodeText, hasInvalidBytes, NOT_UTF8 } from '../../io/plain-text.ts';
 import { invalidArgs } from '../../io/invalid-utf8.ts';
 import { configFileIn, type Resolution, resolve, type Sources } from '../resolve.ts';
 import { CONFIG_OPTION, type Configs, type Program, type ProgramName, programs } from '../schema.ts';
@@ -201,9 +201,9 @@ const withoutTypes = (help: string): string =>
 /** Reads a settings file. A string result is an error message. */
 function readFile(name: string): (Sources['file'] & object) | string {
   try {
-    const text = plainBytes(readFileSync(name));
-    if (text.length > CONFIG_FILE_BYTES_MAX) return `${name}: too large for a settings file`;
-    return isUtf8(text) ? { name, text: text.toString('utf8') } : `${name}: ${NOT_UTF8}`;
+    const text = decodeText(readFileSync(name));
+    if (Buffer.byteLength(text) > CONFIG_FILE_BYTES_MAX) return `${name}: too large for a settings file`;
+    return hasInvalidBytes(text) ? `${name}: ${NOT_UTF8}` : { name, text };
   } catch (error) {
     return `--${CONFIG_OPTION} ${name}: ${messageOf(error)}`;
   }

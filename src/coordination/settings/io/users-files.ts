@@ -106,7 +106,7 @@ const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('la
  */
 function changeOf(usersFile: string, files: Files, before = openUsers): DeclaredLines {
   const { hasRequirepass = false, hasAllChannels } = files;
-  const text = linesIn(readFileSync(usersFile)).join('\n');
+  const text = linesIn(readFileSync(usersFile), usersFile).join('\n');
   const read = (dropsIdleRules: boolean): Users => {
     const found = usersIn(text, bytesOf(usersFile), { hash: passwords.hash, hasAllChannels, dropsIdleRules });
     if (found instanceof RuleProblem) throw new Error(decoded(found.text));
@@ -134,9 +134,9 @@ const passwordsAre = (given: readonly string[]): DeclaredUsers => ({
 });
 
 function passwordOf(file: string): DeclaredUsers {
-  const { lines, marked } = secretLinesOf(file);
+  const lines = secretLinesOf(file);
   if (lines.length === 0) throw new Error(`${file} has no password in it`);
-  return passwordsAre(marked === undefined ? lines : [...lines, marked]);
+  return passwordsAre(lines);
 }
 
 /** A no-op change, used as a barrier: its reply confirms that every server has the current users. */
@@ -283,7 +283,7 @@ export class UsersFiles {
    * and would not match.
    */
   #checkText(file: string | undefined): void {
-    if (file === undefined || !existsSync(file) || isUtf8(plainBytes(readFileSync(file)))) return;
+    if (file === undefined || !existsSync(file) || isUtf8(plainBytes(readFileSync(file), file))) return;
     this.#deps.log.warn(`${file} ${NOT_UTF8}, or only clients that use the file's encoding can log in`);
   }
 

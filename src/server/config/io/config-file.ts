@@ -10,7 +10,7 @@ import { join } from 'node:path';
 
 import { wallNow } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
-import { plainBytes, savedLike } from '../../../common/io/plain-text.ts';
+import { plainBytes } from '../../../common/io/plain-text.ts';
 import { contentOf, keepText, replaceFile } from '../../../common/io/replacement.ts';
 import { type Maxmemory, maxmemoryOf, type RewriteStep } from '../../../common/maxmemory.ts';
 import type { UsersStep } from '../../../common/users-notes.ts';
@@ -134,8 +134,8 @@ export class RedisConf implements ConfigFile {
     const users = userValuesOf(this.#setup, accounts, settings.passwords.inForceFor(accounts));
     const values = [...wanted, ...this.#inForce(OF_CLUSTER), ...users];
     const changed = values.filter(([name, value]) => said?.get(name) !== value);
-    const text = rewritten(plainBytes(bytes).toString('latin1'), changed);
-    const fresh = changed.length === 0 ? bytes : savedLike(bytes, Buffer.from(text, 'latin1'));
+    const text = rewritten(plainBytes(bytes, path).toString('latin1'), changed);
+    const fresh = changed.length === 0 ? bytes : Buffer.from(text, 'latin1');
     if (fresh.length > FILE_BYTES_MAX)
       throw new Error('the config file would be too large: move the users to an aclfile');
     const after = this.#file.setupWith(fresh);

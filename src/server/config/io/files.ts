@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync, s
 import { join, resolve } from 'node:path';
 
 import { addAll } from '../../../common/util/add-to.ts';
-import { linesIn } from '../../../common/io/plain-text.ts';
+import { DamagedText, linesIn } from '../../../common/io/plain-text.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { matchesExactly } from '../../../common/glob/glob.ts';
 import { type Complaint, complaintAbout, type Directive, directivesIn } from '../directives.ts';
@@ -65,7 +65,12 @@ export class ConfigFiles {
   }
 
   addText(name: string, bytes: Buffer): void {
-    this.add(directivesIn(name, linesIn(bytes)));
+    try {
+      this.add(directivesIn(name, linesIn(bytes, name)));
+    } catch (error) {
+      if (!(error instanceof DamagedText)) throw error;
+      this.directives.push(error.message);
+    }
   }
 
   add(directives: readonly (Directive | Complaint)[]): void {
