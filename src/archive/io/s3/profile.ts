@@ -5,6 +5,8 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
+import { externalDataInterceptor, loadSharedConfigFiles } from '@smithy/core/config';
+
 import { decodeText } from '../../../common/io/plain-text.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { ArchiveError } from '../../error.ts';
@@ -12,7 +14,7 @@ import { ArchiveError } from '../../error.ts';
 export type Env = Readonly<Record<string, string | undefined>>;
 
 /** Settings by lower-case name. Those nested under `s3` are flattened into the same map. */
-export type Profile = ReadonlyMap<string, string>;
+export type Profile = ReadonlyMap<string, string | undefined>;
 
 /** Errors that are treated as a missing file. A service account often has no home directory, or cannot read it. */
 const ABSENT = ['ENOENT', 'ENOTDIR', 'EACCES'];
@@ -27,19 +29,29 @@ export const isOn = (name: string, env: Env, profile: Profile): boolean =>
   (variableIn(env, `AWS_${name.toUpperCase()}`) ?? profile.get(name))?.toLowerCase() === 'true';
 
 /** The current profile's settings, overridden by its `services` section. Both files are reread on every call. */
-export function profileOf(env: Env): Profile {
+export async function profileOf(env: Env): Promise<Profile> {
   const name = variableIn(env, 'AWS_PROFILE') ?? 'default';
-  const config = textOf(variableIn(env, 'AWS_CONFIG_FILE'), 'config');
-  const profile = new Map([
-    ...settingsIn(config, name),
-    ...settingsIn(textOf(variableIn(env, 'AWS_SHARED_CREDENTIALS_FILE'), 'credentials'), name),
-  ]);
+  const { configFile, credentialsFile } = await loadSharedConfigFiles({
+    configFilepath: offerToLoader(variableIn(env, 'AWS_CONFIG_FILE'), 'config'),
+    filepath: offerToLoader(variableIn(env, 'AWS_SHARED_CREDENTIALS_FILE'), 'credentials'),
+  });
+  const profile = settingsIn({ ...configFile[name], ...credentialsFile[name] });
   const services = isOn('ignore_configured_endpoint_urls', env, profile)
     ? undefined
     : profile.get('services');
   return services === undefined
     ? profile
-    : new Map([...profile, ...settingsIn(config, `services ${services}`)]);
+    : new Map([...profile, ...settingsIn(configFile[`services.${services}`])]);
+}
+
+/**
+ * Hands a file's text to the SDK's loader, and returns the name under which the loader finds it. By itself, the loader
+ * takes a file that is unreadable or in UTF-16 for an empty one, and the archive would go to the wrong server.
+ */
+function offerToLoader(named: string | undefined, usual: string): string {
+  const name = `piazza:${usual}`;
+  externalDataInterceptor.interceptFile(name, textOf(named, usual).replaceAll('\r', '\n'));
+  return name;
 }
 
 function textOf(named: string | undefined, usual: string): string {
@@ -52,30 +64,5 @@ function textOf(named: string | undefined, usual: string): string {
   }
 }
 
-const HEADING = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/;
-const SETTING = /^(\s*)(\w+)\s*=(?:\s*((?![#;](?:\s|$))\S.*?))?(?:\s+[#;].*|\s*)$/;
-
-function* linesOf(text: string, wanted: string): Iterable<string> {
-  let section = '';
-  for (const line of text.split(/\r\n?|\n/)) {
-    section = HEADING.exec(line)?.[1]?.replace(/^services\s+/, 'services ') ?? section;
-    if (section === wanted) yield line;
-  }
-}
-
-const NO_SERVICE = { name: 's3', indent: -1 };
-
-/** A name without a value begins the indented settings of one service. Only those of `s3` are taken. */
-function settingsIn(text: string, section: string): Profile {
-  const values = new Map<string, string>();
-  let service = NO_SERVICE;
-  for (const line of linesOf(text, section)) {
-    const [, blanks = '', name, value] = SETTING.exec(line) ?? [];
-    if (name === undefined) continue;
-    if (blanks.length <= service.indent) service = NO_SERVICE;
-    if (value !== undefined && service.name === 's3') values.set(name.toLowerCase(), value);
-    if (value === undefined && service === NO_SERVICE)
-      service = { name: name.toLowerCase(), indent: blanks.length };
-  }
-  return values;
-}
+const settingsIn = (section: Readonly<Record<string, string | undefined>> = {}): Profile =>
+  new Map(Object.entries(section).map(([name, value]) => [name.toLowerCase().replace(/^s3\./, ''), value]));
