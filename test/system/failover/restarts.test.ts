@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import type { ClusterEvent } from '../../../src/common/message/admin.ts';
+import { Conversation } from '../../support/clients/conversation.ts';
 import { CountingClients } from '../../support/clients/counting-clients.ts';
 import {
   type PiazzaServer,
@@ -86,6 +87,25 @@ describe('three machines of piazza-server that are stopped', function () {
     await until('served', async () => (await ask(a, 'GET', 'last')) === 'word', {
       now: () => a.program.tail,
     });
+  });
+
+  it('by a kill answer in RESP3 the commands that a machine has taken before its first view', async () => {
+    await ask(a, 'HSET', 'h', 'f', 'v');
+    await ask(a, 'ZADD', 'z', '1.5', 'm');
+    await Promise.all([a, b, c].map((server) => server.kill()));
+    await a.start();
+    const talk = new Conversation(a);
+    await talk.say('HELLO 3');
+    const started = Promise.all([b.start(), c.start()]);
+    // Commands time out if the others take long to start, so they are sent until they are served.
+    let replies: readonly string[] = [];
+    await until('served', async () => {
+      replies = await talk.say('HGETALL h', 'ZSCORE z m');
+      return replies.every((reply) => !reply.startsWith('-'));
+    });
+    await started;
+    talk.close();
+    expect(replies).to.deep.equal(['%1 $1 f $1 v', ',1.5']);
   });
 });
 
