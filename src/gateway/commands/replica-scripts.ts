@@ -1,7 +1,7 @@
 /**
  * Runs scripts at the read port, which poses as a Redis replica. A Redis replica runs any script until it tries to
- * write, so client libraries send it plain `EVAL` for reads. To match that, a script is run in its `_RO` form, which
- * all slave versions support, and the error at its first write is replaced by a replica's READONLY error.
+ * write, so client libraries send it plain `EVAL` for reads. To match that, a script is run in its `_RO` form, and
+ * the error at its first write is replaced by a replica's READONLY error.
  */
 import { beginsWith } from '../../common/fault.ts';
 import { EMPTY } from '../../common/util/empty.ts';

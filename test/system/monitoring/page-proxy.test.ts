@@ -24,15 +24,14 @@ describe('the proxy for the pages of the leader', () => {
     ['/stream', stream],
   ]);
   const leader = new ProxiedPages(routeAmong(pages));
-  let ask: Upstream['ask'];
+  let ask: Upstream;
   let standby: Bound;
 
   const get = (path: string, init: RequestInit = {}): Promise<Response> =>
-    fetch(`http://127.0.0.1:${standby.port}${path}`, { redirect: 'manual', ...init });
+    fetch(`http://127.0.0.1:${standby.port}${path}`, init);
 
   before(async () => {
-    const address = { host: '10.0.0.1', port: 6459 };
-    const proxy = (): HttpRoute => proxyTo({ address, isSecure: false, ask: (args) => ask(args) });
+    const proxy = (): HttpRoute => proxyTo((args) => ask(args));
     standby = await serveHttp({ host: '127.0.0.1', port: 0, names: [], pages: new Map(), proxy });
   });
 
@@ -89,8 +88,8 @@ describe('the proxy for the pages of the leader', () => {
     expect([response.status, await response.text()]).to.deep.equal([503, 'it is gone\n']);
   });
 
-  it('redirects to a leader of the release before', async () => {
+  it('answers 503 while the leader has no pages', async () => {
     ask = () => Promise.resolve(undefined);
-    expect((await get('/large?a')).headers.get('location')).to.equal('http://10.0.0.1:6459/large?a');
+    expect((await get('/large')).status).to.equal(503);
   });
 });

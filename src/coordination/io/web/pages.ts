@@ -160,15 +160,11 @@ function serversOf(sources: Sources, advertise: string | undefined): readonly Di
 
 const GONE = new Failure('ERR another coordination server leads now: try again');
 
-function proxyOf({ leader, ask, encryption }: Sources): HttpRoute | undefined {
+function proxyOf({ leader, ask }: Sources): HttpRoute | undefined {
   const first = leader();
   if (first === undefined) return undefined;
-  return proxyTo({
-    address: { host: first.host, port: first.httpPort },
-    isSecure: encryption?.certify !== undefined,
-    // If the leader has changed, the link to the old one is closed, and a request on it would never be answered.
-    ask: (args) => (leader()?.server === first.server ? ask(first, args) : Promise.resolve(GONE)),
-  });
+  // If the leader has changed, the link to the old one is closed, and a request on it would never be answered.
+  return proxyTo((args) => (leader()?.server === first.server ? ask(first, args) : Promise.resolve(GONE)));
 }
 
 /**

@@ -11,32 +11,26 @@
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 
-import { type Address, formatAddress, hostIn, isLoopback } from '../../../common/address.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { PAGE, type PageHead, type PageRequest } from './proxied-pages.ts';
 import { type HttpRoute, sendText } from './server.ts';
 
-export interface Upstream {
-  /** Resolves with undefined if the leader's version does not know the request. */
-  readonly ask: (args: readonly Buffer[]) => Promise<Reply | undefined>;
-  /** The leader's HTTP address. Clients are redirected there if the leader's version does not support proxying. */
-  readonly address: Address;
-  readonly isSecure: boolean;
-}
+/** Sends a request to the leader. Resolves with undefined if the leader is still starting, and has no pages yet. */
+export type Upstream = (args: readonly Buffer[]) => Promise<Reply | undefined>;
 
 export const proxyTo =
   (leader: Upstream): HttpRoute =>
   async (request, response) => {
     const { method = 'GET', url = '/', headers } = request;
     const opened = await ask(leader, 'open', JSON.stringify({ method, url, headers } satisfies PageRequest));
-    if (opened === undefined) return redirectTo(leader)(request, response);
+    if (opened === undefined) return sendText(response, 503, 'the leader is still starting: try again');
     if (opened instanceof Failure) return sendText(response, 503, opened.text.replace(/^ERR /, ''));
     const head = JSON.parse((opened as Buffer).toString()) as PageHead; // Sent by `ProxiedPages`.
     await relay(leader, head, response);
   };
 
 const ask = (leader: Upstream, ...args: readonly string[]): Promise<Reply | undefined> =>
-  leader.ask([PAGE, ...args].map((arg) => Buffer.from(arg)));
+  leader([PAGE, ...args].map((arg) => Buffer.from(arg)));
 
 async function relay(leader: Upstream, { id, status, headers }: PageHead, response: ServerResponse) {
   const close = (): void => void ask(leader, 'close', id);
@@ -54,15 +48,3 @@ async function* partsOf(leader: Upstream, id: string): AsyncGenerator<Buffer> {
     yield part;
   }
 }
-
-const redirectTo =
-  ({ address: { host, port }, isSecure }: Upstream): HttpRoute =>
-  ({ url = '/', headers }, response) => {
-    // A leader at a loopback address is on this machine, so use the name by which the visitor has reached us.
-    const at = isLoopback(host) ? hostIn(headers.host ?? '') || (headers.host ?? host) : host;
-    response.setHeader(
-      'location',
-      `${isSecure ? 'https' : 'http'}://${formatAddress({ host: at, port })}${url}`,
-    );
-    sendText(response, 307, 'another coordination server leads, and has this page');
-  };
