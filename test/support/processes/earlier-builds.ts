@@ -11,13 +11,9 @@ import { codeOf } from '../../../src/common/util/thrown.ts';
 
 export interface Release {
   readonly commit: string;
-  readonly featureVersion: number;
-  readonly hasArchiver: boolean;
 }
 
-export const RELEASE_0_1: Release = { commit: 'dcd115b2', featureVersion: 5, hasArchiver: false };
-export const RELEASE_0_2: Release = { commit: '84a97c79', featureVersion: 7, hasArchiver: true };
-export const RELEASE_0_4: Release = { commit: '8b58d00c', featureVersion: 12, hasArchiver: true };
+export const RELEASE_0_5: Release = { commit: 'aa2570f8' };
 
 const CACHE = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'piazza-tests', 'releases');
 
@@ -37,7 +33,7 @@ export function describeWithRelease(
 }
 
 /** Resolves with the folder of the release's programs. They run on this checkout's packages. */
-export async function buildOf({ commit }: Pick<Release, 'commit'>): Promise<string> {
+export async function buildOf({ commit }: Release): Promise<string> {
   const packages = resolve('node_modules');
   const dir = join(CACHE, `${commit}-${createHash('sha256').update(packages).digest('hex').slice(0, 12)}`);
   if (existsSync(dir)) return join(dir, 'dist');

@@ -6,6 +6,9 @@ import { pause, until } from '../processes/program.ts';
 
 const THINK_MS = 25;
 
+/** The other content of a cluster is in other databases. */
+const PLACE = { database: 9 };
+
 interface Growth {
   /** The command that adds an element, without its key, and likewise the one that reads all. */
   readonly add: (element: string, number: number) => readonly string[];
@@ -54,7 +57,7 @@ export class GrowingKeys {
     expect(this.#failures).to.deep.equal([]);
     for (const [key, length] of Object.entries(this.#counts)) {
       const [name, ...args] = GROWTHS[key].read;
-      const found = String(await client.command([name, key, ...args])).match(/<\d+>/g);
+      const found = String(await client.command([name, key, ...args], PLACE)).match(/<\d+>/g);
       expect(found?.sort(), key).to.deep.equal(Array.from({ length }, (_, number) => elementOf(number)));
     }
   }
@@ -63,7 +66,7 @@ export class GrowingKeys {
     while (!this.#isOver) {
       const number = this.#counts[key];
       const [name, ...args] = GROWTHS[key].add(elementOf(number), number);
-      await client.command([name, key, ...args]);
+      await client.command([name, key, ...args], PLACE);
       this.#counts[key] += 1;
       await pause(THINK_MS);
     }

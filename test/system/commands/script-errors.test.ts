@@ -4,13 +4,6 @@ import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../../src/client/index.ts';
 import { fault, shortage } from '../../../src/common/fault.ts';
-import {
-  buildOf,
-  describeWithRelease,
-  PRESENT_BUILD,
-  RELEASE_0_4,
-  useBuild,
-} from '../../support/processes/earlier-builds.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 
@@ -86,7 +79,7 @@ describe("a script's own errors", function () {
     });
 });
 
-describeWithRelease(RELEASE_0_4, "a script's own errors in a ring", function () {
+describe("a script's own errors in a ring", function () {
   this.timeout(120_000);
   let cluster: ClusterProcesses;
 
@@ -97,38 +90,12 @@ describeWithRelease(RELEASE_0_4, "a script's own errors in a ring", function () 
     });
   });
 
-  after(async () => {
-    useBuild(PRESENT_BUILD);
-    await cluster.end();
-  });
+  after(() => cluster.end());
 
   it('are not taken for those of the ring', async () => {
     const metrics = async (): Promise<string> =>
       (await fetch(`http://${HOST}:${cluster.ports.httpPort}/metrics`)).text();
     await expectNotOurs(`${HOST}:${cluster.ports.port}`, metrics);
     expect(await metrics()).to.match(/^piazza_errors_total\{code="OTHER".* [1-9]/m);
-  });
-
-  it('pass between an earlier gateway and a present slave, and the other way round', async () => {
-    const earlier = await buildOf(RELEASE_0_4);
-    await cluster.end();
-    useBuild(earlier);
-    cluster = await ClusterProcesses.start({
-      slaves: 1,
-      coordination: ['--partitions', '4', '--replicas', '1'],
-    });
-    for (const [gateway, slave] of [
-      [earlier, PRESENT_BUILD],
-      [PRESENT_BUILD, earlier],
-    ] as const) {
-      await Promise.all([cluster.coordination.kill(), cluster.slave('s1').kill()]);
-      useBuild(gateway);
-      await cluster.startCoordination();
-      useBuild(slave);
-      await cluster.startSlave('s1');
-      await cluster.reach('healthy', ({ state }) => state === 'healthy');
-      const redis = new Redis(`${HOST}:${cluster.ports.port}`);
-      await expectPassedOn(redis).finally(() => redis.disconnect());
-    }
   });
 });

@@ -1,25 +1,18 @@
 /** What the configuration says about users holds after starts, restarts and failovers of real machines. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
 
 import {
-  buildOf,
-  describeWithRelease,
-  PRESENT_BUILD,
-  RELEASE_0_4,
-  useBuild,
-} from '../../support/processes/earlier-builds.ts';
-import {
-  type PiazzaServer,
+  PiazzaServer,
   piazzaServers,
   removeAll,
   untilHealthy,
 } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
-import { runTool } from '../../support/processes/tools.ts';
+import { runTool, toolOutput } from '../../support/processes/tools.ts';
 
 const PRIVATE = { mode: 0o600 };
 
@@ -234,46 +227,39 @@ describe('the users of the configuration', function () {
     expect(await validAt(servers, 'A', 'B', 'C')).to.deep.equal(['B', 'B', 'B']);
   });
 
-  describeWithRelease(RELEASE_0_4, 'that were changed at run time in 0.4', () => {
-    afterEach(() => useBuild(PRESENT_BUILD));
-
-    it('outlive a rolling upgrade, and keep their lifetimes', async function () {
-      this.timeout(240_000);
-      useBuild(await buildOf(RELEASE_0_4));
-      servers = machinesWith('requirepass A\n');
-      const [first, second, third] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
-      await Promise.all(servers.map((server) => server.start()));
-      await untilHealthy(servers);
-      const saved = ['CONFIG SET requirepass B', 'CONFIG REWRITE', 'ACL SETUSER app on >old ~app:* +get'];
-      expect(await ask(first, 'AUTH A', ...saved, 'CONFIG SET requirepass C')).to.equal('OK OK OK OK OK');
-      const upgrade = async (server: PiazzaServer): Promise<void> => {
-        await server.stop();
-        useBuild(PRESENT_BUILD);
-        await server.start();
-        await until('it is safe', async () => (await server.get('/safez')).status === 200);
-      };
-      await upgrade(first);
-      expect(await ask(first, 'AUTH C', 'ACL SETUSER app resetpass >new')).to.equal('OK OK');
-      await upgrade(second);
-      expect(await validAt(servers, 'A', 'B', 'C')).to.deep.equal(['C', 'C', 'C']);
-      // The last restart would end the password C, had it not been saved.
-      expect(await ask(second, 'AUTH C', 'CONFIG REWRITE', 'CONFIG SET requirepass D')).to.equal('OK OK OK');
-      await upgrade(third);
-      await until(
-        'the upgrade is finished',
-        async () => (await ask(third, 'AUTH D', 'PIAZZA UPGRADE FINISH')) === 'OK OK',
-      );
-      expect(await validAt(servers, 'A', 'B', 'C', 'D')).to.deep.equal(['D', 'D', 'D']);
-
-      await restartAll();
-      await until('the saved password is back', async () => (await validAt(servers, 'C')).join() === 'C,C,C');
-      expect(await validAt(servers, 'A', 'B', 'C', 'D')).to.deep.equal(['C', 'C', 'C']);
-      for (const server of servers)
-        expect(await ask(server, 'AUTH app old', 'AUTH app new', 'GET other')).to.match(
-          /^WRONGPASS OK NOPERM/,
+  /**
+   * At three machines of version 0.4.0, the files' password A was changed to B and saved, and then to C without a save.
+   * The user `app` was made by a command, and its password was replaced. `users-0.5.0-unfinished` went on with a rolling
+   * upgrade that was never finished, in which C was saved, and changed to D without a save.
+   */
+  for (const [fixture, saved] of [
+    ['users-0.4.0', 'B'],
+    ['users-0.5.0-unfinished', 'C'],
+  ] as const)
+    it(`that were changed at run time outlive an upgrade, and keep their lifetimes: ${fixture}`, async () => {
+      await toolOutput('tar', ['-xzf', `test/fixtures/${fixture}.tar.gz`, '-C', dir]);
+      const hosts = readdirSync(dir).filter((name) => name.startsWith('127.'));
+      servers = hosts.map((host) => new PiazzaServer(host));
+      for (const server of servers) {
+        cpSync(join(dir, server.host), server.dir, { recursive: true });
+        server.file = join(server.dir, 'redis.conf');
+        server.args = ['--servers', hosts.join(), '--secret-file', join(dir, 'secret')];
+      }
+      const expectSaved = async (): Promise<void> => {
+        await restartAll();
+        await until('the saved password is back', async () =>
+          (await validAt(servers, saved)).every((valid) => valid === saved),
         );
+        expect(await validAt(servers, 'A', 'B', 'C', 'D')).to.deep.equal([saved, saved, saved]);
+        for (const server of servers)
+          expect(await ask(server, 'AUTH app old', 'AUTH app new', 'GET other')).to.match(
+            /^WRONGPASS OK NOPERM/,
+          );
+      };
+      await expectSaved();
+      expect(await ask(servers[0], `AUTH ${saved}`, 'CONFIG SET requirepass D')).to.equal('OK OK');
+      await expectSaved();
     });
-  });
 
   it('are those of all files after ACL LOAD at one machine', async () => {
     const ADMIN = 'user default on >pw ~* &* +@all\n';

@@ -12,6 +12,13 @@
  *
  * A fixture's `replies.json` has commands that read all content, change it and read it again, with the replies of a
  * server of 0.5.0 that was never stopped.
+ *
+ * Two clusters were created by version 0.4.0 (commit 8b58d00c), which wrote the keys `stored:…`. Version 0.5.0 then
+ * wrote `logged:…`, and was killed before the upgrade was finished. Their `replies.json` reads all content, and then
+ * uses what the unfinished upgrade refused.
+ *
+ *     format-16-0.5.0-machines         one Redis on three machines
+ *     format-16-0.5.0-ring-machines    a ring on three machines
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,32 +30,10 @@ import { archiveOutput } from '../../support/archive/programs.ts';
 import { runClient } from '../../support/moving/trial.ts';
 import { Program, type ProgramName, STATUS_POLL_MS, until } from '../../support/processes/program.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { expectReplies } from './released-replies.ts';
 import { releasedScene } from './released-scene.ts';
 
-interface Exchange {
-  readonly command: readonly [string, ...string[]];
-  /** An error is `{ error }`, with its first word. */
-  readonly reply: unknown;
-}
-
 const RING = ['--partitions', '256'];
-
-/** The replies to these commands have no order. */
-const UNORDERED = ['KEYS', 'SMEMBERS', 'FT._LIST', 'FT.DICTDUMP', 'TS.QUERYINDEX'];
-
-async function expectReplies(redis: Redis, file: string): Promise<void> {
-  const exchanges: readonly Exchange[] = JSON.parse(readFileSync(file, 'utf8'));
-  expect(exchanges).to.have.length.above(300);
-  for (const { command, reply } of exchanges) {
-    const [name, ...args] = command;
-    const got = await redis
-      .call(name, ...args)
-      .catch(({ message }: Error) => ({ error: message.split(' ')[0] }));
-    const title = command.join(' ').slice(0, 100);
-    if (UNORDERED.includes(name) && Array.isArray(reply)) expect(got, title).to.have.members(reply);
-    else expect(got, title).to.deep.equal(reply);
-  }
-}
 
 describe('what version 0.5.0 has stored', function () {
   this.timeout(90_000);
@@ -107,6 +92,15 @@ describe('what version 0.5.0 has stored', function () {
     it(`is whole: ${name}`, async () => {
       await unpack(`format-19-0.5.0-${name}`);
       await expectWhole(await open(args));
+    });
+
+  for (const [name, args] of [
+    ['machines', []],
+    ['ring-machines', ['--partitions', '8']],
+  ] as const)
+    it(`is whole, though the upgrade from 0.4.0 was never finished: ${name}`, async () => {
+      await unpack(`format-16-0.5.0-${name}`);
+      await expectWhole(await openMachines(args));
     });
 
   // The transactions are transfers, and LMOVEs on a copy. `locks.json` lists their locks.
