@@ -20,6 +20,7 @@ import type {
   StoreFailure,
 } from '../common/store/ordered-store.ts';
 import { BrokenStore } from '../common/store/sealed.ts';
+import { runTask, type Task, until } from '../common/task.ts';
 import { checkBounds, checkChange, takeRecords } from './checks.ts';
 import { FullDisk } from './full-disk.ts';
 import { hasCheckMark } from './integrity/check-mark.ts';
@@ -31,7 +32,6 @@ import type { Lmdb, OpeningCheck } from './lmdb/lmdb.ts';
 import type { Platform } from './platform.ts';
 import { failureOf } from './store-failures.ts';
 import { startStore } from './store-start.ts';
-import { runTask, type Task, until } from './task.ts';
 import { DirectLog } from './wal/direct-log.ts';
 import { type Durability, GroupCommit } from './wal/group-commit.ts';
 import { nameOf } from './wal/records.ts';

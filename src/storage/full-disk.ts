@@ -6,8 +6,8 @@
  * only at the flush, after dropping the data (fsync(2)).
  */
 import { doublingPauseMs } from '../common/util/doubling-pause.ts';
+import type { Task } from '../common/task.ts';
 import { pause, type Platform } from './platform.ts';
-import type { Task } from './task.ts';
 
 /** `ENOSPC`, and `EDQUOT` on Linux and on macOS and BSD. */
 const FULL_NUMBERS = [28, 122, 69];

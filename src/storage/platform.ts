@@ -2,7 +2,7 @@
  * The storage engine's interfaces to the operating system: an event loop, and the files of one directory. `io/`
  * implements them on Node, and the simulation has fakes. File operations throw the system's errors unchanged.
  */
-import { type Task, until } from './task.ts';
+import { type Task, until } from '../common/task.ts';
 
 /** Whether a scheduled callback keeps the process alive (`foreground`) or not. */
 export type Urgency = 'foreground' | 'background';

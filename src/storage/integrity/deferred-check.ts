@@ -8,10 +8,10 @@
  * Invariant: the key index is handed over between transactions, and reflects all finished transactions.
  */
 import { Deque } from '../../common/util/deque.ts';
+import { runTask, type Task } from '../../common/task.ts';
 import type { CheckedFile, RunningCheck, StartCheck } from '../lmdb/lmdb.ts';
 import { pause } from '../platform.ts';
 import type { DeferredCheck } from '../table-store.ts';
-import { runTask, type Task } from '../task.ts';
 import { inSlices, type Pacing } from './in-slices.ts';
 import { KeyIndex } from './key-index.ts';
 import type { CheckReply } from './table-check.ts';

@@ -6,8 +6,8 @@
  * damage to those. If a damaged segment also holds log records, the store's user is asked to checkpoint and delete
  * them. Damage is reported only if they still exist at the next check.
  */
+import { runTask, type Task } from '../../common/task.ts';
 import type { EventLoop } from '../platform.ts';
-import { runTask, type Task } from '../task.ts';
 import { type SegmentPart, SegmentCheck } from '../wal/segment-check.ts';
 import type { SegmentLog } from '../wal/segment-log.ts';
 

@@ -1,7 +1,7 @@
 /** Iterates over many keys in slices, yielding to the event loop in between. */
+import type { Task } from '../../common/task.ts';
 import type { StorageLimits } from '../limits.ts';
 import { nextTurn, type Platform } from '../platform.ts';
-import type { Task } from '../task.ts';
 import { KeyHeadReader } from './key-heads.ts';
 
 export interface Pacing {

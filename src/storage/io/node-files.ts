@@ -23,9 +23,9 @@ import { dirname, join, resolve } from 'node:path';
 
 import { spaceOf } from '../../common/disk-space.ts';
 import { native } from '../../common/io/native.ts';
+import { type Task, until } from '../../common/task.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { DirectFile, Files, OpenFile } from '../platform.ts';
-import { type Task, until } from '../task.ts';
 import { awaited } from './promises.ts';
 
 export const filesIn = (dir: string): Files => ({

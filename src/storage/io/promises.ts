@@ -1,5 +1,5 @@
 /** Converts between the promises of libraries and servers, and the tasks of the storage engine. */
-import { runTask, type Task, until } from '../task.ts';
+import { runTask, type Task, until } from '../../common/task.ts';
 
 export const promiseOf = <Result>(task: Task<Result>): Promise<Result> =>
   new Promise((resolve, reject) => runTask(task, reject, resolve));

@@ -13,9 +13,9 @@
  * root still refers to.
  */
 import { invariant } from '../../common/invariant.ts';
+import type { Task } from '../../common/task.ts';
 import type { FullDisk } from '../full-disk.ts';
 import type { OpenFile } from '../platform.ts';
-import type { Task } from '../task.ts';
 import { writeAll } from '../whole-writes.ts';
 import { PAGE_SIZE_AT } from './meta.ts';
 

@@ -23,6 +23,7 @@ import {
   StoreFailure,
 } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
+import { runTask, type Task } from '../../common/task.ts';
 import { Deque } from '../../common/util/deque.ts';
 import { beforeAllocating } from '../../common/util/large-buffers.ts';
 import { checkBounds, checkedChanges, takeStored } from '../checks.ts';
@@ -42,7 +43,6 @@ import type {
   TableChange,
   TableStore,
 } from '../table-store.ts';
-import { runTask, type Task } from '../task.ts';
 import type { CheckedFile, CheckedTree, JobRunner, Lmdb, LmdbView, MappedTree } from './lmdb.ts';
 import { firstOf, keysInSteps } from './steps.ts';
 

@@ -3,12 +3,12 @@
  * the simulation has fakes.
  */
 import type { Change, StoreFailure } from '../../common/store/ordered-store.ts';
+import type { Task } from '../../common/task.ts';
 import type { CheckReply, IndexRecipe } from '../integrity/table-check.ts';
 import type { KeyIndex } from '../integrity/key-index.ts';
 import type { Paging } from '../prefetch/prefetcher.ts';
 import type { Images } from '../snapshots/moving-snapshot.ts';
 import type { Job } from '../table-store.ts';
-import type { Task } from '../task.ts';
 import type { ResidentRecords } from '../wal/records.ts';
 import type { Meta } from './meta.ts';
 import type { TreeReader } from './tree-reader.ts';

@@ -10,12 +10,12 @@
  */
 import { Bug } from '../../common/invariant.ts';
 import type { RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
+import { runTask, type Task, until } from '../../common/task.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { KeyHeadReader } from '../integrity/key-heads.ts';
 import type { StorageLimits } from '../limits.ts';
 import { type EventLoop, nextTurn } from '../platform.ts';
 import type { LongSnapshot, StoreSnapshot } from '../table-store.ts';
-import { runTask, type Task, until } from '../task.ts';
 import { ImagedReads, imageOf, Interrupted, type Reads } from './imaged-reads.ts';
 
 /** The before-images of one snapshot (`io/image-file.ts`). */

@@ -1,7 +1,7 @@
 /** Tracks a store's long-lived snapshots (`moving-snapshot.ts`) until their files are closed. */
+import type { Task } from '../../common/task.ts';
 import { pause } from '../platform.ts';
 import type { LongSnapshot } from '../table-store.ts';
-import type { Task } from '../task.ts';
 import { MovingSnapshot, type SnapshotSource } from './moving-snapshot.ts';
 
 type Store = Omit<SnapshotSource, 'isNeeded' | 'onEnd'>;

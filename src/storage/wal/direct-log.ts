@@ -10,11 +10,11 @@
  * Invariant: `#memory` holds the file's bytes from `#start` up to `#end`, as they will be after the next flush.
  */
 import { invariant } from '../../common/invariant.ts';
+import type { Task } from '../../common/task.ts';
 import { totalLength } from '../../common/util/slices.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { DirectLimits } from '../limits.ts';
 import type { DirectFile, Files, OpenFile } from '../platform.ts';
-import type { Task } from '../task.ts';
 import { type LogWriter, writePieces } from './segment-files.ts';
 
 const PASSING: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM'];

@@ -10,10 +10,10 @@
  * memory: at most `unflushedBytesMax`, plus one group of commits.
  */
 import type { Change } from '../../common/store/ordered-store.ts';
+import { runTask, type Task, until } from '../../common/task.ts';
 import type { FullDisk } from '../full-disk.ts';
 import type { StorageLimits } from '../limits.ts';
 import type { EventLoop } from '../platform.ts';
-import { runTask, type Task, until } from '../task.ts';
 import { InlineFlush } from './inline-flush.ts';
 import type { SegmentLog } from './segment-log.ts';
 

@@ -1,8 +1,8 @@
 /** Rereads a WAL segment in the background, a piece at a time, to detect commits that are damaged on disk (I14). */
 import { RecordCheck } from '../../common/store/commit-record.ts';
+import type { Task } from '../../common/task.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import { type EventLoop, type OpenFile, pause } from '../platform.ts';
-import type { Task } from '../task.ts';
 
 /** Checking a piece takes less than a millisecond, and a whole segment about two seconds. */
 const PIECE_BYTES = 131_072;

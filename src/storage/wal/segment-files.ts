@@ -4,8 +4,8 @@
  * Files are recycled by overwriting them from the start, and are never renamed. Overwriting existing blocks does not
  * touch the file system's own journal, so a flush is quick.
  */
+import type { Task } from '../../common/task.ts';
 import type { Files, OpenFile } from '../platform.ts';
-import type { Task } from '../task.ts';
 import { writeAll } from '../whole-writes.ts';
 
 /** Buffers in one writev. The kernel accepts 1,024. */

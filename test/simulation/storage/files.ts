@@ -1,5 +1,6 @@
 /** The system calls on the files of a simulated disk. */
 import { invariant } from '../../../src/common/invariant.ts';
+import type { Task } from '../../../src/common/task.ts';
 import {
   type DirectFile,
   type Files,
@@ -7,7 +8,6 @@ import {
   type OpenFile,
   pause,
 } from '../../../src/storage/platform.ts';
-import type { Task } from '../../../src/storage/task.ts';
 import type { Inode } from './inode.ts';
 import { type Kernel, systemError } from './kernel.ts';
 import type { Volume } from './volume.ts';

@@ -1,8 +1,8 @@
 /** The cache of search indexes on a simulated disk. The stand-in for the graph library compares all vectors of a file. */
 import { invariant } from '../../../src/common/invariant.ts';
+import { type Task, until } from '../../../src/common/task.ts';
 import type { Neighbours } from '../../../src/redis/search/vectors/field-graphs.ts';
 import type { CacheConfig, CacheFiles, GraphLibrary } from '../../../src/slave/search/cache/cache-files.ts';
-import { type Task, until } from '../../../src/storage/task.ts';
 import { systemError } from './kernel.ts';
 import type { Volume } from './volume.ts';
 

@@ -1,10 +1,10 @@
 /** The store's thread in the simulation: the real jobs, some time after they were asked for, on transactions that nest as LMDB's do. */
 import type { Change } from '../../../src/common/store/ordered-store.ts';
+import type { Task } from '../../../src/common/task.ts';
 import { StoreJobs, type ThreadLmdb } from '../../../src/storage/lmdb/jobs.ts';
 import type { JobReply, JobRunner, Trust } from '../../../src/storage/lmdb/lmdb.ts';
 import { pause } from '../../../src/storage/platform.ts';
 import type { Job } from '../../../src/storage/table-store.ts';
-import type { Task } from '../../../src/storage/task.ts';
 import { mappedReads, SimulatedLmdbFile } from './lmdb-reads.ts';
 import type { LmdbParts } from './lmdb.ts';
 import { changeOf } from './records.ts';

@@ -1,6 +1,6 @@
 /** The operating system as one start of a storage engine sees it: an event loop, and system calls that wait, fail or never return. */
+import { type Task, until } from '../../../src/common/task.ts';
 import type { EventLoop, Files, Platform } from '../../../src/storage/platform.ts';
-import { type Task, until } from '../../../src/storage/task.ts';
 import { clockOf, type Process } from '../process.ts';
 import { filesOn } from './files.ts';
 import type { Volume } from './volume.ts';

@@ -1,5 +1,6 @@
 /** LMDB in the simulation, as one start has it open. The roots are flushed by the real code. */
 import type { Change, StoredRecord } from '../../../src/common/store/ordered-store.ts';
+import type { Task } from '../../../src/common/task.ts';
 import type { FullDisk } from '../../../src/storage/full-disk.ts';
 import { headOf, type KeyIndex } from '../../../src/storage/integrity/key-index.ts';
 import {
@@ -23,7 +24,6 @@ import { nextTurn } from '../../../src/storage/platform.ts';
 import type { Paging } from '../../../src/storage/prefetch/prefetcher.ts';
 import type { Images } from '../../../src/storage/snapshots/moving-snapshot.ts';
 import type { JobProgram } from '../../../src/storage/table-store.ts';
-import type { Task } from '../../../src/storage/task.ts';
 import { ResidentRecords } from '../../../src/storage/wal/records.ts';
 import type { StorageCounts } from './counts.ts';
 import { recordsAsRead } from './damaged-record.ts';

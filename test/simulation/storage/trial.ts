@@ -7,9 +7,9 @@
  */
 
 import { invariant } from '../../../src/common/invariant.ts';
+import { runTask } from '../../../src/common/task.ts';
 import { codeOf } from '../../../src/common/util/thrown.ts';
 import type { EngineOptions, StorageEngine } from '../../../src/storage/engine.ts';
-import { runTask } from '../../../src/storage/task.ts';
 import { MachineClock } from '../clock.ts';
 import { Process } from '../process.ts';
 import { World } from '../world.ts';

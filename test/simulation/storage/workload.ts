@@ -4,6 +4,7 @@
  */
 import { invariant } from '../../../src/common/invariant.ts';
 import { type Change, type StoredRecord, StoreFailure } from '../../../src/common/store/ordered-store.ts';
+import { runTask } from '../../../src/common/task.ts';
 import { messageOf } from '../../../src/common/util/thrown.ts';
 import type { EngineOptions, StorageEngine } from '../../../src/storage/engine.ts';
 import type { MemoryStore } from '../../../src/storage/memory/memory-store.ts';
@@ -14,7 +15,6 @@ import type {
   TableChange,
   TableStore,
 } from '../../../src/storage/table-store.ts';
-import { runTask } from '../../../src/storage/task.ts';
 import type { World } from '../world.ts';
 import { type CommitHistory, differingKeys } from './commit-history.ts';
 import { allOf, changeOf, commitNow, type Reader, storeWith } from './records.ts';

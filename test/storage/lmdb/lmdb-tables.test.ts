@@ -2,12 +2,12 @@
 import { expect } from 'chai';
 
 import type { Change } from '../../../src/common/store/ordered-store.ts';
+import type { Task } from '../../../src/common/task.ts';
 import { FACTOR_BYTES, KeyIndex } from '../../../src/storage/integrity/key-index.ts';
 import { nodeLoop } from '../../../src/storage/io/node-platform.ts';
 import { storageLimits } from '../../../src/storage/limits.ts';
 import { LmdbTables, type TableParts } from '../../../src/storage/lmdb/lmdb-tables.ts';
 import { nextTurn } from '../../../src/storage/platform.ts';
-import type { Task } from '../../../src/storage/task.ts';
 
 const put = (name: string): Change => ({ kind: 'put', key: Buffer.from(name), value: Buffer.from('value') });
 

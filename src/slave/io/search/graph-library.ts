@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
 import { messageOf } from '../../../common/util/thrown.ts';
+import { type Task, until } from '../../../common/task.ts';
 import type { OpenGraph } from '../../../redis/search/vectors/field-graphs.ts';
 import { awaited } from '../../../storage/io/promises.ts';
-import { type Task, until } from '../../../storage/task.ts';
 import {
   CacheFailure,
   type GraphBatch,

@@ -1,8 +1,8 @@
 /** What the parts of the index cache share: the indexes that they work for, new file names, and how failures are handled. */
 import type { PauseLimits } from '../../../common/util/doubling-pause.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
+import type { Task } from '../../../common/task.ts';
 import { type IndexManager, OVER_LIMIT } from '../../../redis/search/index/index-manager.ts';
-import type { Task } from '../../../storage/task.ts';
 import type { Limits } from '../../limits.ts';
 import { type CacheConfig, CacheFailure } from './cache-files.ts';
 import type { Origin, Visitor } from './log-origin.ts';

@@ -1,7 +1,7 @@
 /** What the cache of search indexes needs from outside. `slave/io/search` implements it, and the simulation has fakes. */
+import type { Task } from '../../../common/task.ts';
 import type { VectorField } from '../../../redis/search/schema/index-schema.ts';
 import type { OpenGraph } from '../../../redis/search/vectors/field-graphs.ts';
-import type { Task } from '../../../storage/task.ts';
 
 /** The files of the cache's folder. Nothing is flushed, and a failure throws the system's error. */
 export interface CacheFiles {

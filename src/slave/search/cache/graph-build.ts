@@ -1,9 +1,9 @@
 /** Builds and opens the file of one graph. */
 import { checksum } from '../../../common/util/checksum.ts';
+import type { Task } from '../../../common/task.ts';
 import type { FieldGraphs, Graph, GraphFile } from '../../../redis/search/vectors/field-graphs.ts';
 import { DuplicateFinder } from '../../../redis/search/vectors/duplicates.ts';
 import { type IdRange, GridEncoder, gridFor, stillFits } from '../../../redis/search/vectors/grid.ts';
-import type { Task } from '../../../storage/task.ts';
 import type { CacheFiles, GraphBatch, GraphLibrary } from './cache-files.ts';
 import { type GraphPlan, optionsOf } from './graph-plan.ts';
 import { damaged, PIECE_BYTES } from './image-file.ts';

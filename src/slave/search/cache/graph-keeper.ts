@@ -3,11 +3,11 @@
  * Q19). No query waits for that, since it scans what no graph has.
  */
 import { TimeShare } from '../../../common/scheduler.ts';
+import type { Task } from '../../../common/task.ts';
 import { doublingPauseMs } from '../../../common/util/doubling-pause.ts';
 import type { IndexManager } from '../../../redis/search/index/index-manager.ts';
 import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
 import type { FieldGraphs, Graph } from '../../../redis/search/vectors/field-graphs.ts';
-import type { Task } from '../../../storage/task.ts';
 import { attempt, type CacheContext, FAILURE_PAUSE } from './cache-context.ts';
 import { CacheFailure } from './cache-files.ts';
 import { BuildGivenUp, buildGraph, type GraphTools, verify } from './graph-build.ts';

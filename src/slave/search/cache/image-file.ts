@@ -8,13 +8,13 @@
  * since a CRC of any bytes and their own CRC is always the same. Numbers have the machine's byte order.
  */
 import { checksum } from '../../../common/util/checksum.ts';
+import type { Task } from '../../../common/task.ts';
 import {
   ARRAY_TYPES,
   type Image,
   type ImageArray,
   type Numbers,
 } from '../../../redis/search/structures/image.ts';
-import type { Task } from '../../../storage/task.ts';
 import { CacheFailure, type CacheFiles } from './cache-files.ts';
 
 /** Copying and checking this many bytes takes about two milliseconds. */

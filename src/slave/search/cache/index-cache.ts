@@ -6,9 +6,9 @@
  * deletes files, and a second one works on graphs.
  */
 import { TimeShare } from '../../../common/scheduler.ts';
+import { runTask, type Task } from '../../../common/task.ts';
 import { doublingPauseMs } from '../../../common/util/doubling-pause.ts';
 import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
-import { runTask, type Task } from '../../../storage/task.ts';
 import { attempt, type CacheContext, FAILURE_PAUSE, type Subject } from './cache-context.ts';
 import { CacheFailure } from './cache-files.ts';
 import { GraphKeeper } from './graph-keeper.ts';

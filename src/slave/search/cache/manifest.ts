@@ -2,7 +2,7 @@
  * The *manifest* names the files that belong together, and the log entries that they reflect. Each is a new file with a
  * higher number, so a crash while it is written leaves the one before.
  */
-import type { Task } from '../../../storage/task.ts';
+import type { Task } from '../../../common/task.ts';
 import { CacheFailure, type CacheFiles } from './cache-files.ts';
 import { type FileEnd, readImage, startOf, writeImage } from './image-file.ts';
 import type { Origin } from './log-origin.ts';

@@ -5,13 +5,13 @@
  * or is in `#unlisted`.
  */
 import type { Key } from '../../../common/ids.ts';
+import type { Task } from '../../../common/task.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
 import type { IndexManager } from '../../../redis/search/index/index-manager.ts';
 import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
 import type { Segment } from '../../../redis/search/index/segment.ts';
 import { type Image, ImageReader, ImageWriter } from '../../../redis/search/structures/image.ts';
-import type { Task } from '../../../storage/task.ts';
 import type { CacheFiles } from './cache-files.ts';
 import { damaged, type FileEnd, readImage, startOf, writeImage } from './image-file.ts';
 import type { ListedIndex } from './manifest.ts';

@@ -8,9 +8,9 @@
  * The builds begin as if there were no files, so nothing ever waits for the disk.
  */
 import { sha1 } from '../../../common/util/sha1.ts';
+import type { Task } from '../../../common/task.ts';
 import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
 import { IMAGE_FORMAT } from '../../../redis/search/structures/image.ts';
-import type { Task } from '../../../storage/task.ts';
 import { attempt, type CacheContext, type Recovery, type Subject } from './cache-context.ts';
 import { CacheFailure } from './cache-files.ts';
 import type { Origin } from './log-origin.ts';

@@ -12,11 +12,11 @@ import { Bug, invariant } from '../../../common/invariant.ts';
 import { startPrompt } from '../../../common/io/priority.ts';
 import { PROGRESS_CELLS, progressIn } from '../../../common/progress.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
+import type { Task } from '../../../common/task.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { awaited } from '../../io/promises.ts';
 import type { Job } from '../../table-store.ts';
-import type { Task } from '../../task.ts';
 import type { JobReply, JobRunner, Trust } from '../lmdb.ts';
 import { ExitGuard } from './exit-guard.ts';
 

@@ -5,10 +5,10 @@
  * even reads, until the process exits (`MDB_PANIC`). All later transactions then fail with the error of that write.
  */
 import type { StoreFailure } from '../../../common/store/ordered-store.ts';
+import type { Task } from '../../../common/task.ts';
 import type { FullDisk } from '../../full-disk.ts';
 import { awaited, promiseOf } from '../../io/promises.ts';
 import { failureOf } from '../../store-failures.ts';
-import type { Task } from '../../task.ts';
 import type { LmdbRoots } from '../lmdb-roots.ts';
 
 export class TransactionQueue {

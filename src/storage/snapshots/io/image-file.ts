@@ -16,6 +16,7 @@ import { open, type RootDatabase } from 'lmdb';
 
 import { scaledToMemory } from '../../../common/memory/limits.ts';
 import type { RangeLimit, StoredRecord } from '../../../common/store/ordered-store.ts';
+import type { Task } from '../../../common/task.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { takeStored } from '../../checks.ts';
 import { FACTOR_BYTES, KeyIndex } from '../../integrity/key-index.ts';
@@ -23,7 +24,6 @@ import { awaited } from '../../io/promises.ts';
 import { withReason } from '../../lmdb/io/commit-errors.ts';
 import { DATA, FREE_LIST, SMALL_PAGES, startOf } from '../../lmdb/io/lmdb-environment.ts';
 import { checkSpace } from '../../lmdb/io/lmdb-header.ts';
-import type { Task } from '../../task.ts';
 import type { Images } from '../moving-snapshot.ts';
 
 const NAME = 'before-images';

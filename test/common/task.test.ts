@@ -1,7 +1,7 @@
 /** Tasks go on within the callback that they wait for, and no error gets lost. */
 import { expect } from 'chai';
 
-import { runTask, until } from '../../src/storage/task.ts';
+import { runTask, until } from '../../src/common/task.ts';
 
 const fail = (): never => {
   throw new Error('broken');
