@@ -1,5 +1,6 @@
 /**
- * Tasks: work that waits for a disk, a thread or a timer. A task is a generator, and `yield*` stands where `await` would.
+ * Tasks: work that waits for a disk, a thread, a timer or another server. A task is a generator, and `yield*` stands
+ * where `await` would.
  *
  * A promise continues in the microtask queue, which only the runtime controls. A task continues synchronously inside
  * the callback that it waited for, so the simulation can run it one event at a time. Unlike an async function, a task
@@ -7,7 +8,7 @@
  */
 
 /** Begins an operation, and calls `resolve` or `reject` when it has ended. Only the first call counts. */
-type Wait<Result> = (resolve: (result: Result) => void, reject: (error: unknown) => void) => void;
+export type Wait<Result> = (resolve: (result: Result) => void, reject: (error: unknown) => void) => void;
 
 export type Task<Result = void> = Generator<Wait<unknown>, Result, unknown>;
 

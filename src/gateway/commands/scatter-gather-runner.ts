@@ -2,8 +2,9 @@
  * Runs scatter-gather commands (`redis/commands/scatter-gather.ts`) at the gateway. Their subrequests go through the
  * state machine like clients' commands.
  */
-import type { ScatterGather } from '../../redis/commands/scatter-gather.ts';
+import type { Question, ScatterGather } from '../../redis/commands/scatter-gather.ts';
 import type { Reply } from '../../common/reply.ts';
+import { runTask, type Task, until } from '../../common/task.ts';
 import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { commandOf } from '../scatter-gather/subrequests.ts';
@@ -23,34 +24,37 @@ export interface Running {
   readonly ticket: Ticket;
 }
 
-/** Sends the scatter-gather command's next subrequests, or gives the client its reply. */
-export function runScatterGather(
-  host: ScatterGatherHost,
-  running: Running,
-  replies: readonly Reply[] = [],
-): void {
-  const { scatterGather, client, ticket } = running;
-  const { done, value } = scatterGather.next(replies);
-  if (done === true) return ticket.answer(value);
-  if (value.length === 0) return goOn(host, running, []);
-  const heard: Reply[] = [];
-  let left = value.length;
-  const hear = (place: number, reply: Reply): void => {
-    heard[place] = reply;
-    left -= 1;
-    if (left === 0) goOn(host, running, heard);
-  };
-  const commands = value.map((question, place): Routed => {
-    const request = host.expect({
-      answer: (reply) => hear(place, reply),
-      answerRaw: (raw) => hear(place, decodeReply(raw)),
-    });
-    return { kind: 'single', request, ...commandOf(question) };
-  });
-  host.ask(client, commands);
+export function runScatterGather(host: ScatterGatherHost, running: Running): void {
+  runTask(gather(host, running));
 }
 
-/** A scatter-gather command ends when its client has left. */
-function goOn(host: ScatterGatherHost, running: Running, replies: readonly Reply[]): void {
-  if (host.isConnected(running.client)) runScatterGather(host, running, replies);
+/** Sends the command's subrequests round by round, and gives the client its reply. Ends early if the client has left. */
+function* gather(host: ScatterGatherHost, { scatterGather, client, ticket }: Running): Task {
+  let step = scatterGather.next([]);
+  while (step.done !== true) {
+    const replies = step.value.length === 0 ? [] : yield* askAll(host, client, step.value);
+    if (!host.isConnected(client)) return;
+    step = scatterGather.next(replies);
+  }
+  ticket.answer(step.value);
+}
+
+function askAll(host: ScatterGatherHost, client: number, questions: readonly Question[]): Task<Reply[]> {
+  return until((resolve) => {
+    const replies: Reply[] = [];
+    let left = questions.length;
+    const hear = (place: number, reply: Reply): void => {
+      replies[place] = reply;
+      left -= 1;
+      if (left === 0) resolve(replies);
+    };
+    const commands = questions.map((question, place): Routed => {
+      const request = host.expect({
+        answer: (reply) => hear(place, reply),
+        answerRaw: (raw) => hear(place, decodeReply(raw)),
+      });
+      return { kind: 'single', request, ...commandOf(question) };
+    });
+    host.ask(client, commands);
+  });
 }

@@ -1,11 +1,12 @@
 /** Reads the catalog in partition 0, and sends it to all slaves, when one of them asks for that (protocol, Q21). */
 import { OK, type Reply } from '../../common/reply.ts';
 import { encoded } from '../../common/wire/layout.ts';
+import { until } from '../../common/task.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
 import { SEARCH_MESSAGE } from '../../redis/search/ring/messages.ts';
 import { NO_CLIENT } from '../commands/forwarded-waits.ts';
 import { ask, catalogOf, type SearchGateway, type Sender } from './context.ts';
-import { type Procedure, runProcedure } from './procedure.ts';
+import { type SearchTask, runInSlices } from './search-task.ts';
 
 /** A failure is not reported, since slaves ask again, and no search depends on the relay. */
 export class CatalogRelay {
@@ -21,7 +22,7 @@ export class CatalogRelay {
     this.#isDue = this.#isRunning;
     if (this.#isRunning) return;
     this.#isRunning = true;
-    runProcedure(relay(this.#sender), {
+    runInSlices(relay(this.#sender), {
       clock: this.#sender.gateway.clock,
       sliceTimer: () => () => false,
       stopper: () => undefined,
@@ -33,7 +34,7 @@ export class CatalogRelay {
   }
 }
 
-function* relay(sender: Sender): Procedure<Reply> {
+function* relay(sender: Sender): SearchTask<Reply> {
   const catalog = yield* catalogOf(sender);
   const bytes = encodeCommand([
     'PIAZZA',
@@ -43,9 +44,9 @@ function* relay(sender: Sender): Procedure<Reply> {
   const slaves = [...(sender.gateway.view()?.slaves ?? [])].filter(([, { stage }]) => stage !== 'dead');
   let left = slaves.length;
   if (left > 0)
-    yield (resume) => {
+    yield* until((resume) => {
       for (const [slave] of slaves)
         ask(sender, { kind: 'part', slave, bytes }, () => ((left -= 1) === 0 ? resume() : undefined));
-    };
+    });
   return OK;
 }

@@ -3,6 +3,7 @@ import { type Partition, partition as partitionAt } from '../../common/ids.ts';
 import type { MemoryAccount } from '../../common/memory/account.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
+import { until } from '../../common/task.ts';
 import type { Prng } from '../../common/util/prng.ts';
 import type { View } from '../../common/view.ts';
 import { decoded } from '../../common/wire/layout.ts';
@@ -15,7 +16,7 @@ import type { Asker } from '../../redis/search/commands/target.ts';
 import { CATALOG, type Catalog } from '../../redis/search/ring/messages.ts';
 import type { ScatterGatherHost } from '../commands/scatter-gather-runner.ts';
 import type { Routed } from '../routing.ts';
-import { awaited, type Procedure } from './procedure.ts';
+import type { SearchTask } from './search-task.ts';
 
 export interface SearchGateway extends ScatterGatherHost {
   readonly clock: Clock;
@@ -81,9 +82,9 @@ export function checked(reply: Reply): Reply {
 }
 
 /** Reads the definition of one index, or of all, at the owner of partition 0. */
-export function* catalogOf(sender: Sender, name?: Buffer): Procedure<Catalog> {
+export function* catalogOf(sender: Sender, name?: Buffer): SearchTask<Catalog> {
   const request = inLane(partitionAt(0), false, name === undefined ? ['INDEXES'] : ['INDEXES', name]);
-  const reply = checked(yield* awaited<Reply>((then) => ask(sender, request, then)));
+  const reply = checked(yield* until<Reply>((then) => ask(sender, request, then)));
   const catalog = Buffer.isBuffer(reply) ? decoded(CATALOG, Buffer.from(reply)) : undefined;
   if (catalog === undefined) throw new CommandError(invalidReply);
   return catalog;

@@ -9,6 +9,7 @@ import { fault, isLostPartition, refusalIn } from '../../common/fault.ts';
 import { type Partition, partition as partitionAt, type SlaveId } from '../../common/ids.ts';
 import type { MemoryAccount } from '../../common/memory/account.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
+import { until } from '../../common/task.ts';
 import { addTo } from '../../common/util/add-to.ts';
 import { totalLength } from '../../common/util/slices.ts';
 import { ownerOf } from '../../common/view.ts';
@@ -27,7 +28,7 @@ import {
   SUMMARY,
 } from '../../redis/search/ring/messages.ts';
 import { ask, type Search } from './context.ts';
-import { awaited, type Procedure } from './procedure.ts';
+import type { SearchTask } from './search-task.ts';
 
 /** Thrown if a slave knows of a later change of the index. The command then begins anew. */
 export const CHANGED_INDEX = new CommandError(
@@ -65,7 +66,7 @@ const unserved = (partition: number): Failure =>
   fault('CLUSTERDOWN', `no slave can answer for partition ${partition} right now`);
 
 /** The shares come in the order of their partitions. */
-export function* cover(asking: Asking, question: Question): Procedure<readonly Share[]> {
+export function* cover(asking: Asking, question: Question): SearchTask<readonly Share[]> {
   const { search } = asking;
   const { clock, requestTimeoutMs } = search.gateway;
   const partitions = search.gateway.view()?.configurations.length ?? 1;
@@ -96,11 +97,11 @@ const isShare = (result: Share | Setback): result is Share =>
 
 const byFirstPartition = (a: Share, b: Share): number => (a.partitions[0] ?? 0) - (b.partitions[0] ?? 0);
 
-function* pauseAfter(search: Search, results: readonly (Share | Setback)[]): Procedure<void> {
+function* pauseAfter(search: Search, results: readonly (Share | Setback)[]): SearchTask<void> {
   if (results.includes('changed')) throw CHANGED_INDEX;
   const isReady = results.every((result) => isShare(result) || result === 'again');
   const waiting = results.includes('queued') ? 'poll' : 'backoff';
-  const error = yield* awaited<Failure | undefined>((then) => search.pause(isReady ? 'turn' : waiting, then));
+  const error = yield* until<Failure | undefined>((then) => search.pause(isReady ? 'turn' : waiting, then));
   if (error !== undefined) throw new CommandError(error);
 }
 
@@ -109,7 +110,7 @@ function* round(
   asking: Asking,
   question: Question,
   left: Iterable<Partition>,
-): Procedure<readonly (Share | Setback)[]> {
+): SearchTask<readonly (Share | Setback)[]> {
   const { search, catalog, args, memory } = asking;
   const view = search.gateway.view();
   const byOwner = new Map<SlaveId | undefined, Partition[]>();
@@ -190,7 +191,7 @@ class Inbox {
     this.#search = search;
   }
 
-  /** The request goes to the owner of the reading's first partition, when the procedure next waits. */
+  /** The request goes to the owner of the reading's first partition, when the task next waits. */
   send(reading: Reading, message: SearchMessage, args: readonly Buffer[] = []): void {
     const bytes = encodeCommand(['PIAZZA', 'SEARCHPART', encoded(SEARCH_MESSAGE, message), ...args]);
     const hear = (reply: Reply): void => {
@@ -205,12 +206,12 @@ class Inbox {
     );
   }
 
-  *next(): Procedure<Heard> {
-    yield (resume) => {
+  *next(): SearchTask<Heard> {
+    yield* until((resume) => {
       for (const send of this.#unsent.splice(0)) send();
       if (this.#heard.length > 0) resume();
       else this.#onHeard = resume;
-    };
+    });
     return this.#heard.shift() as Heard; // The wait has ended with a reply.
   }
 }

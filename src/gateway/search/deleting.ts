@@ -5,6 +5,7 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import { invalidReply } from '../../redis/commands/scatter-gather.ts';
 import { type Failure, isList, OK, type Reply } from '../../common/reply.ts';
 import { partitionOfKey, UNSHARDED } from '../../common/slot.ts';
+import { until } from '../../common/task.ts';
 import { addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { bytesOfText } from '../../common/util/short-copy.ts';
@@ -15,7 +16,7 @@ import { checkParsed, UNKNOWN_INDEX } from '../../redis/search/commands/target.t
 import { searchError } from '../../redis/search/errors.ts';
 import { eachRowOf, type Gathered } from '../../redis/search/ring/gathered.ts';
 import { ask, checked, inLane, type Search } from './context.ts';
-import { awaited, type Procedure } from './procedure.ts';
+import type { SearchTask } from './search-task.ts';
 import { gather } from './queries.ts';
 import { type Index, indexOf, queriedIndexOf } from './target.ts';
 
@@ -30,13 +31,13 @@ const TOO_BUSY = new CommandError(
   fault('TRYAGAIN', 'some documents are written too often: stop their writers'),
 );
 
-export function* ftDel(search: Search): Procedure<Reply> {
+export function* ftDel(search: Search): SearchTask<Reply> {
   if (search.args.length > 4) return wrongArity(search.name);
   yield* queriedIndexOf(search, UNKNOWN_INDEX);
-  return yield* awaited<Reply>((then) => search.run([DEL, search.args[2] ?? EMPTY], then));
+  return yield* until<Reply>((then) => search.run([DEL, search.args[2] ?? EMPTY], then));
 }
 
-export function* ftDropWithDocuments(search: Search): Procedure<Reply> {
+export function* ftDropWithDocuments(search: Search): SearchTask<Reply> {
   const index = yield* indexOf(search, 'write');
   if (index === undefined && search.name.endsWith('ifx')) return OK;
   if (index === undefined) throw searchError(UNKNOWN_INDEX);
@@ -46,11 +47,11 @@ export function* ftDropWithDocuments(search: Search): Procedure<Reply> {
   const name = index.args[1] ?? EMPTY;
   yield* deleteDocuments({ ...index, args: [DROP, name] });
   const keeping = search.name.includes('index') ? [] : [KEEP];
-  return yield* awaited<Reply>((then) => search.run([search.args[0] ?? DROP, name, ...keeping], then));
+  return yield* until<Reply>((then) => search.run([search.args[0] ?? DROP, name, ...keeping], then));
 }
 
 /** Once a listing has all documents, later rounds are only for those of them that were written meanwhile. */
-function* deleteDocuments(index: Index): Procedure<void> {
+function* deleteDocuments(index: Index): SearchTask<void> {
   const { memory } = index;
   let left: KeyMap<true, string> | undefined;
   let fewestUnsent = Infinity;
@@ -69,7 +70,7 @@ function* deleteDocuments(index: Index): Procedure<void> {
 }
 
 /** The name may have gone to another index meanwhile. */
-function* checkUnchanged({ search, args, definition }: Index): Procedure<void> {
+function* checkUnchanged({ search, args, definition }: Index): SearchTask<void> {
   const now = (yield* indexOf({ ...search, args }, 'write'))?.definition;
   if (now?.serial !== definition.serial || !now.record.equals(definition.record)) throw CHANGED;
 }
@@ -79,7 +80,7 @@ function* deleteBatch(
   index: Index,
   gathered: Gathered,
   wanted: KeyMap<true, string> | undefined,
-): Procedure<readonly string[]> {
+): SearchTask<readonly string[]> {
   const { search } = index;
   const sharding = search.gateway.view()?.settings ?? UNSHARDED;
   const byPartition = new Map<Partition, Buffer[]>();
@@ -88,7 +89,7 @@ function* deleteBatch(
     yield;
   }
   if (byPartition.size === 0) return [];
-  const paused = yield* awaited<Failure | undefined>((then) => search.pause('turn', then));
+  const paused = yield* until<Failure | undefined>((then) => search.pause('turn', then));
   if (paused !== undefined) throw new CommandError(paused);
   yield* checkUnchanged(index);
   search.noteDeletion();
@@ -96,7 +97,7 @@ function* deleteBatch(
     gathered.shares.flatMap((share) => share.partitions.map((one, place) => [one, share.seqs[place]])),
   );
   const replies: Reply[] = [];
-  yield (resume) => {
+  yield* until((resume) => {
     for (const [partition, keys] of byPartition)
       ask(
         search,
@@ -105,7 +106,7 @@ function* deleteBatch(
           if (replies.push(reply) === byPartition.size) resume();
         },
       );
-  };
+  });
   return replies.map(checked).flatMap((reply) => {
     if (!isList(reply)) throw new CommandError(invalidReply);
     return reply.map((key) => (Buffer.isBuffer(key) ? key.toString('latin1') : ''));

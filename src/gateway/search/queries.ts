@@ -23,23 +23,23 @@ import { infoOf } from '../../redis/search/schema/info.ts';
 import type { Work } from '../../redis/search/work.ts';
 import type { Search } from './context.ts';
 import { cover } from './covering.ts';
-import type { Procedure } from './procedure.ts';
+import type { SearchTask } from './search-task.ts';
 import { type Index, queriedIndexOf } from './target.ts';
 
 export function* gather(
   index: Index,
   question: Question = { kind: 'results', corpus: undefined },
-): Procedure<Gathered> {
+): SearchTask<Gathered> {
   const { schema, catalog, memory } = index;
   return { schema, settings: catalog.settings, memory, shares: yield* cover(index, question) };
 }
 
-export function* corporaOf(index: Index, question: Question): Procedure<readonly Corpus[]> {
+export function* corporaOf(index: Index, question: Question): SearchTask<readonly Corpus[]> {
   return (yield* cover(index, question)).flatMap(({ summary }) => summary.corpus ?? []);
 }
 
 /** Counts the query's terms first, if its results depend on that (protocol, Q23). */
-function* gatherResults(index: Index, request: Counted, isScored: boolean): Procedure<Gathered> {
+function* gatherResults(index: Index, request: Counted, isScored: boolean): SearchTask<Gathered> {
   const { schema, catalog, memory } = index;
   if (!needsCorpus(request, schema, isScored)) return yield* gather(index);
   const parts = yield* corporaOf(index, { kind: 'corpus' });
@@ -69,7 +69,7 @@ export function* timed<Result>(
   }
 }
 
-export function* ftSearch(search: Search): Procedure<Reply> {
+export function* ftSearch(search: Search): SearchTask<Reply> {
   const index = yield* queriedIndexOf(search);
   const request = parseSearch(index.args, index.schema, index.catalog.settings);
   const { limit, flags, content } = request;
@@ -79,7 +79,7 @@ export function* ftSearch(search: Search): Procedure<Reply> {
   return yield* timed(index, request, mergeSearch(request, gathered, search.protocol));
 }
 
-export function* ftAggregate(search: Search): Procedure<Reply> {
+export function* ftAggregate(search: Search): SearchTask<Reply> {
   const { state, random } = search;
   const index = yield* queriedIndexOf(search);
   const { schema } = index;
@@ -94,7 +94,7 @@ export function* ftAggregate(search: Search): Procedure<Reply> {
   return yield* state.cursors.firstPage({ schema, rows }, request.cursor, memory, random);
 }
 
-export function* ftHybrid(search: Search): Procedure<Reply> {
+export function* ftHybrid(search: Search): SearchTask<Reply> {
   const { state, random } = search;
   const index = yield* queriedIndexOf(search);
   const request = parseHybrid(index.args, index.schema, index.catalog.settings);
@@ -106,7 +106,7 @@ export function* ftHybrid(search: Search): Procedure<Reply> {
   );
 }
 
-export function* ftTagvals(search: Search): Procedure<Reply> {
+export function* ftTagvals(search: Search): SearchTask<Reply> {
   if (search.args.length !== 3) return wrongArity(search.name);
   const index = yield* queriedIndexOf(search, UNKNOWN_INDEX);
   tagFieldOf(index.args, index.schema);
@@ -121,7 +121,7 @@ export function* ftTagvals(search: Search): Procedure<Reply> {
 
 const MGET = Buffer.from('FT.MGET');
 
-export function* ftGet(search: Search): Procedure<Reply> {
+export function* ftGet(search: Search): SearchTask<Reply> {
   const isSingle = search.name === 'ft.get';
   if (isSingle && search.args.length !== 3) return wrongArity(search.name);
   const index = yield* queriedIndexOf(search, UNKNOWN_INDEX);
@@ -144,7 +144,7 @@ export function* ftGet(search: Search): Procedure<Reply> {
 const DECODED_FACTOR = 16;
 
 /** Sizes are those of the slaves' whole indexes, and so count each replica. */
-export function* ftInfo(search: Search): Procedure<Reply> {
+export function* ftInfo(search: Search): SearchTask<Reply> {
   const index = yield* queriedIndexOf(search, 'Unknown index name');
   const gathered = yield* gather(index);
   const shares = gathered.shares.flatMap(({ summary }) => summary.stats ?? []);

@@ -20,11 +20,11 @@ import { CatalogRelay } from './catalog-relay.ts';
 import type { Search, SearchGateway } from './context.ts';
 import { CHANGED_INDEX } from './covering.ts';
 import { ftDel, ftDropWithDocuments } from './deleting.ts';
-import { type Procedure, runProcedure } from './procedure.ts';
+import { type SearchTask, runInSlices } from './search-task.ts';
 import { ftAggregate, ftGet, ftHybrid, ftInfo, ftSearch, ftTagvals } from './queries.ts';
 import { ftSpellcheck } from './spelling.ts';
 
-type RingCommand = (search: Search) => Procedure<Reply>;
+type RingCommand = (search: Search) => SearchTask<Reply>;
 
 const QUERIES = new Map<string, RingCommand>([
   ['ft.search', ftSearch],
@@ -91,7 +91,7 @@ export class RingSearch {
     const progress: Progress = { suspended, accounts: [], hasDeleted: false };
     const search = this.#searchOf({ ...command, args }, progress);
     this.#running += 1;
-    runProcedure(restarting(QUERIES.get(spec.name) ?? ftDropWithDocuments, search, progress), {
+    runInSlices(restarting(QUERIES.get(spec.name) ?? ftDropWithDocuments, search, progress), {
       clock: this.#deps.clock,
       sliceTimer: () => this.#state.sliceTimer(Math.max(1, SLICE_MS.queries / this.#running)),
       stopper: () => (suspended.isClosed ? hasLeft : suspended.denial),
@@ -162,7 +162,7 @@ interface Progress {
   hasDeleted: boolean;
 }
 
-function* restarting(command: RingCommand, search: Search, progress: Progress): Procedure<Reply> {
+function* restarting(command: RingCommand, search: Search, progress: Progress): SearchTask<Reply> {
   for (let restarts = 0; ; restarts += 1)
     try {
       return yield* command(search);

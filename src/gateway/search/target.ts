@@ -10,14 +10,14 @@ import type { IndexSchema } from '../../redis/search/schema/index-schema.ts';
 import { parseStoredSchema } from '../../redis/search/schema/parser.ts';
 import { catalogOf, type Search } from './context.ts';
 import type { Asking } from './covering.ts';
-import type { Procedure } from './procedure.ts';
+import type { SearchTask } from './search-task.ts';
 
 export interface Index extends Asking {
   readonly schema: IndexSchema;
   readonly definition: Definition;
 }
 
-export function* indexOf(search: Search, access: Access): Procedure<Index | undefined> {
+export function* indexOf(search: Search, access: Access): SearchTask<Index | undefined> {
   const catalog = yield* catalogOf(search, search.args[1] ?? EMPTY);
   const [definition] = catalog.definitions;
   if (definition === undefined) return undefined;
@@ -36,7 +36,7 @@ export function* indexOf(search: Search, access: Access): Procedure<Index | unde
 }
 
 /** `missing` is the error for an unknown index, which differs by command. */
-export function* queriedIndexOf(search: Search, missing?: string): Procedure<Index> {
+export function* queriedIndexOf(search: Search, missing?: string): SearchTask<Index> {
   const index = yield* indexOf(search, 'read');
   if (index === undefined) throw missing === undefined ? noSuchIndex(argAt(search, 1)) : searchError(missing);
   checkParsed(index);
