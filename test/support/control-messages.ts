@@ -81,8 +81,8 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   fc.record({ ...kind('fenced'), epoch: epochs, answers: lists(replies) }),
   fc.record({ ...kind('outdated'), partition: partitions, epoch: epochs }),
   fc.record({ ...kind('users-heard'), version: safe }),
-  fc.record({ ...kind('functions'), number: safe, by: phrases, change: phrases }),
-  fc.record({ ...kind('maxmemory'), number: safe, by: phrases, change: phrases }),
+  fc.record(kind('maxmemory')),
+  fc.record({ ...kind('functions'), number: safe, by: phrases, words: lists(phrases) }),
   fc.record({ ...kind('serving'), items: lists(fc.record({ partition: partitions, epoch: epochs })) }),
   fc.record({ ...kind('grown'), ...adopted }),
   fc.record({ ...kind('grow-dropped'), partition: partitions, epoch: epochs, why: phrases }),
@@ -184,7 +184,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
     suspects: fc.array(fc.record({ slave: slaves, command: fc.nat() }), { maxLength: 5 }),
   }),
   fc.record({ ...kind('quarantine'), slave: slaves, command: fc.nat() }),
-  fc.record({ ...kind('functions-done'), number: safe, refusal: phrases }),
+  fc.record({ ...kind('reply'), number: safe, reply: fc.option(phrases, { nil: undefined }) }),
 );
 
 const places = { port: ports, peerPort: ports, httpPort: ports };
@@ -208,7 +208,6 @@ export const fromServers: fc.Arbitrary<FromServer> = fc.oneof(
   }),
   fc.record({ ...kind('hears'), isLed: fc.boolean(), users: safe }),
   fc.record({ ...kind('published'), words: lists(phrases) }),
-  fc.record({ ...kind('errand'), number: safe, by: phrases, words: lists(phrases) }),
 );
 
 const infoParts = fc.record({ title: phrases, lines: lists(fc.record({ name: phrases, value: phrases })) });
@@ -223,5 +222,4 @@ export const toServers: fc.Arbitrary<ToServer> = fc.oneof(
   }),
   fc.record({ ...kind('leads'), ...places, term: epochs, clusterId: names, view: views }),
   fc.record({ ...kind('lost'), partitions: lists(partitions) }),
-  fc.record({ ...kind('done'), number: safe, reply: fc.option(phrases, { nil: undefined }) }),
 );

@@ -10,7 +10,7 @@
  */
 import { dumpLoad } from '../dump-load.ts';
 import { maxmemory } from '../maxmemory.ts';
-import { USERS_BYTES_MAX } from './control.ts';
+import { REQUEST_ARG_BYTES_MAX, USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
 import { type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
 import { REPLICATIONS } from '../replication.ts';
@@ -80,9 +80,6 @@ export const CONTROL_TEXT_MAX = 1_024;
 
 /** The longest reply to an operator. The status of a thousand slaves is smaller. */
 const REPLY_MAX = 16 * 1024 * 1024;
-
-/** The longest text from a client. */
-const ARG_MAX = 32 * 1024 * 1024;
 
 /** The most sections of INFO, and the most lines in each. */
 const INFO_MAX = 100;
@@ -221,7 +218,7 @@ const declaredUsers = union<DeclaredUsers>({
   set: { name, words: lines },
 });
 /** Command arguments from clients, as latin1 strings (one character per byte). */
-const args = list(text(ARG_MAX), USERS_BYTES_MAX);
+const args = list(text(REQUEST_ARG_BYTES_MAX), USERS_BYTES_MAX);
 const serverPorts = {
   port,
   peerPort: port,
@@ -262,7 +259,6 @@ const fromServer = union<FromServer>({
     ),
   },
   published: { words: args },
-  errand: { number: count, by: phrase, words: args },
 });
 
 const fromSlave = union<FromSlave>({
@@ -337,8 +333,8 @@ const fromSlave = union<FromSlave>({
   'users-heard': { version: count },
   'login-refused': { who: phrase },
   'cross-slot': { command: phrase, client: phrase },
-  functions: { number: count, by: phrase, change: text(ARG_MAX) },
-  maxmemory: { number: count, by: phrase, change: phrase },
+  maxmemory: {},
+  functions: { number: count, by: phrase, words: args },
   'hand-over': {},
   'step-down': {},
   leaving: {},
@@ -362,7 +358,6 @@ const toServer = union<ToServer>({
   },
   leads: { term: epoch, clusterId: name, view, ...serverPorts },
   lost: { partitions: perPartition(partition) },
-  done: { number: count, reply: optional(text(REPLY_MAX)) },
 });
 
 const toSlave = union<ToSlave>({
@@ -413,7 +408,7 @@ const toSlave = union<ToSlave>({
   buried: {},
   busy: { slaves: perSlave(slave), suspects: optional(perSlave(record({ slave, command: count }))) },
   quarantine: { slave, command: count },
-  'functions-done': { number: count, refusal: optional(text(ARG_MAX)) },
+  reply: { number: count, reply: optional(text(REPLY_MAX)) },
 });
 
 /** Encodes one frame. A reason that is too long is shortened, since only people read it. */

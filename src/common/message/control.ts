@@ -27,6 +27,9 @@ import type { HealthReport } from './health.ts';
 import type { IndexSummary } from './index-summary.ts';
 import type { RedisVersion } from '../redis-version.ts';
 
+/** The longest argument of a `request`. Valid function libraries normally fit, even as JSON. */
+export const REQUEST_ARG_BYTES_MAX = 32 * 1024 * 1024;
+
 /** The limit for the ACL lines of all users together, which are sent to each slave in one message. */
 export const USERS_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -267,10 +270,17 @@ export type FromSlave =
   | { readonly kind: 'vetoing'; readonly isOn: boolean }
   /** A client has tried to log in with a wrong password. Sent once a second at most. */
   | { readonly kind: 'login-refused'; readonly who: string }
-  /** A client wants to change the libraries of functions. `change` is JSON. The previous release does not answer. */
-  | { readonly kind: 'functions'; readonly number: number; readonly by: string; readonly change: string }
-  /** A client wants to change `maxmemory`. Like `functions`, this is answered with `functions-done`. */
-  | { readonly kind: 'maxmemory'; readonly number: number; readonly by: string; readonly change: string }
+  /**
+   * A request for the leader, with one character per byte (`gateway/io/leader-requests.ts`). `by` names the client.
+   * Standbys send this message, too.
+   */
+  | {
+      readonly kind: 'functions';
+      readonly number: number;
+      readonly by: string;
+      readonly words: readonly string[];
+    }
+  | { readonly kind: 'maxmemory' }
   | ({ readonly kind: 'cross-slot' } & CrossSlot)
   /** The slave has applied this version of the users and functions. */
   | { readonly kind: 'users-heard'; readonly version: number }
@@ -386,8 +396,8 @@ export type ToSlave =
    * The named slave crashed while running the command with this fingerprint. No other slave may run the command (B4).
    */
   | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
-  /** The reply to `functions`. Without a refusal, the change is in force at every server. */
-  | { readonly kind: 'functions-done'; readonly number: number; readonly refusal?: string | undefined }
+  /** The reply to `request`, in RESP with one character per byte. It is undefined if there is no such request. */
+  | { readonly kind: 'reply'; readonly number: number; readonly reply?: string | undefined }
   /** The slave's digest differs from the majority's at the same log position, so its data is corrupt (K7). */
   | { readonly kind: 'diverged'; readonly partition: Partition }
   /**

@@ -2,10 +2,10 @@
  * The messages between coordination servers. Each server opens a link to the peer port of every other, and sends a
  * hello (`attend`):
  *
- *              a standby ── attend, hears, errand ──► the leader
- *                        ◄── attended, leads, view, lost, users, done, and metadata log requests ──
+ *              a standby ── attend, hears, request ─► the leader
+ *                        ◄── attended, leads, view, lost, users, reply, and metadata log requests ──
  *
- * `hears` is a heartbeat, and `errand` a forwarded client command, which `done` answers. `leads`, `view`, `lost` and
+ * `hears` is a heartbeat. `request` and `reply` are the same as for slaves (`control.ts`). `leads`, `view`, `lost` and
  * `users` carry the cluster's state from the leader to the standbys, which use it to serve their own clients.
  */
 import type { Address } from '../address.ts';
@@ -133,14 +133,7 @@ export type FromServer =
       readonly isSaving?: boolean | undefined;
     }
   /** A message that a client has published, with one character per byte. */
-  | { readonly kind: 'published'; readonly words: readonly string[] }
-  /** A client's command for the leader, with one character per byte. `by` names the client. */
-  | {
-      readonly kind: 'errand';
-      readonly number: number;
-      readonly by: string;
-      readonly words: readonly string[];
-    };
+  | { readonly kind: 'published'; readonly words: readonly string[] };
 
 /** A coordination server's address, passed on to servers that have not connected to it yet. */
 export interface ServerPlace extends Address {
@@ -173,9 +166,4 @@ export type ToServer =
       readonly view: WireView;
     } & ServerPorts)
   /** The partitions without a living full replica. */
-  | { readonly kind: 'lost'; readonly partitions: readonly Partition[] }
-  /**
-   * The reply to `errand`. `reply` is encoded for the client, with one character per byte; undefined if there is no
-   * such command.
-   */
-  | { readonly kind: 'done'; readonly number: number; readonly reply?: string | undefined };
+  | { readonly kind: 'lost'; readonly partitions: readonly Partition[] };

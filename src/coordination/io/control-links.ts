@@ -176,10 +176,10 @@ export class ControlLinks {
     return this.#last.bytes;
   }
 
-  /** Whether a slave has registered on the link, and was accepted. */
-  isRegistered(id: LinkId): boolean {
+  /** Whether a slave has registered on the link and was accepted, or another server has proved who it is. */
+  isAdmitted(id: LinkId): boolean {
     const known = this.#known.get(id);
-    return known?.start !== undefined && known.cancelDeadline === undefined;
+    return known !== undefined && known.cancelDeadline === undefined;
   }
 
   /** The link's remote address; undefined if the link is gone. */

@@ -23,8 +23,9 @@ import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { View } from '../../common/view.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
-import type { FromSlave } from '../../common/message/control.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
+import { requestChange } from '../../gateway/io/leader-requests.ts';
+import { decodeChange, replyOfRefusal, type SettingChange } from '../../gateway/setting-change.ts';
 import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import type { ClientTls } from '../../redis/frontend/connections/io/client-tls.ts';
@@ -32,22 +33,18 @@ import { clientsMax } from '../../redis/frontend/connections/io/open-files.ts';
 import { messageOf as publishedIn } from '../../redis/frontend/pubsub/relayed.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import type { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
-import { type LibrariesChange, repeatable } from '../../redis/frontend/scripting/libraries.ts';
 import { Settings } from '../../redis/settings/settings.ts';
 import type { Accounts } from '../../redis/acl/accounts.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
 import { linesOf, usersFrom } from '../../redis/acl/users.ts';
-import { type AdminRefusal, type SharedCommand, unconfirmedText } from '../membership/order.ts';
+import { type AdminRefusal, unconfirmedText } from '../membership/order.ts';
 import { SILENCE_MS } from '../../common/message/servers.ts';
 import { inTime } from './timeout.ts';
 import { replyTimeoutMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import {
   crossSlotForwardedRequestOf,
-  forwardedRequestOf,
   forwardedReplyOf,
-  orderForwardedRequestIn,
-  refusalIn,
   REREAD,
   rereadForwardedRequestOf,
 } from './forwarded-requests.ts';
@@ -67,8 +64,6 @@ export interface Shown {
   readonly view: View;
   readonly lost: ReadonlySet<Partition>;
 }
-
-export type SlaveOrder = FromSlave & { readonly kind: 'functions' | 'maxmemory' };
 
 interface FrontOptions {
   readonly config: CoordinationConfig;
@@ -111,7 +106,7 @@ export class FrontEnd {
     this.#configuration = configurationOf(config);
     followLoglevel(this.#configuration, log.threshold);
     this.#configuration.changeMaxmemory = (change, by, then) =>
-      void this.#order({ kind: 'maxmemory', change }, by).then(then);
+      void this.#change({ kind: 'maxmemory', change }, by).then(then);
     this.learn(runner.state.users);
     this.sentinels = new Sentinels({
       ...options,
@@ -135,7 +130,7 @@ export class FrontEnd {
     accounts.superseded = () => options.leader.declarer.superseded();
     this.#files = new UsersFiles(config, {
       log,
-      order: (change, by) => this.#order({ kind: 'users', change }, by),
+      order: (change, by) => this.#change({ kind: 'users', change }, by),
       users: () => accounts.users,
       version: () => this.#usersVersion,
       declarer: options.leader.declarer,
@@ -202,11 +197,11 @@ export class FrontEnd {
     return replyTimeoutMsOf(state) - state.view.settings.windowMs;
   }
 
-  /** Answers `PIAZZA …`, or has the leader answer it. */
+  /** Answers a request of this process (`forwarded-requests.ts`), or has the leader answer it. */
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
-    const { leader, observer } = this.#options;
+    const { leader } = this.#options;
     const { elsewhere } = leader;
-    if (elsewhere === undefined) return observer.admin(args, by);
+    if (elsewhere === undefined) return this.#answerHere(args, by);
     return leader.ask(elsewhere, args, by).then((reply) => forwardedReplyOf(args, reply));
   }
 
@@ -241,40 +236,23 @@ export class FrontEnd {
     this.#configuration.learnRedisVersion(redisVersion);
   }
 
-  changeDump(change: DumpLoad): Promise<AdminRefusal> {
-    return this.#order({ kind: 'dump', change }, change.by);
-  }
-
-  changeLibraries(change: LibrariesChange, by: string): Promise<AdminRefusal> {
-    return this.#order({ kind: 'functions', change }, by);
-  }
-
-  /**
-   * Applies a change of function libraries or `maxmemory` that a slave forwards as JSON. Cluster clients send the same
-   * FUNCTION command to every slave, so a repeat must succeed, too.
-   */
-  async changeForSlave({ kind, change, by }: SlaveOrder): Promise<AdminRefusal> {
-    const order = orderForwardedRequestIn([Buffer.from(kind.toUpperCase()), Buffer.from(change)]);
-    if (order?.kind === 'maxmemory') return this.#order(order, by);
-    if (order?.kind !== 'functions') return `the coordination server does not know this change of ${kind}`;
-    return this.changeLibraries(repeatable(this.#options.runner.state.users.libraries, order.change), by);
-  }
-
   /** Delivers a pub/sub message that a client of another server has published. */
   deliver(args: readonly Buffer[]): void {
     const message = publishedIn(args);
     if (message !== undefined) this.gateway.deliver(message);
   }
 
-  /** Runs a request that another coordination server has forwarded. */
-  async run(args: readonly Buffer[], by: string): Promise<Reply | undefined> {
-    const { leader, observer } = this.#options;
+  /** Answers a request that a slave or another coordination server has sent. */
+  async answer(args: readonly Buffer[], by: string): Promise<Reply | undefined> {
     if (args[0]?.toString() === REREAD) return this.#reread(args[1]?.toString());
-    if (!leader.isLeading) return new Failure('ERR this coordination server does not lead any more');
-    const order = orderForwardedRequestIn(args);
-    if (order === undefined) return observer.admin(args, by);
-    const refusal = await this.#order(order, by);
-    return refusal === undefined ? OK : new Failure(`ERR ${refusal}`);
+    if (this.#options.leader.isLeading) return this.#answerHere(args, by);
+    return new Failure('ERR this coordination server does not lead any more');
+  }
+
+  #answerHere(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
+    const change = decodeChange(args);
+    if (change === undefined) return this.#options.observer.admin(args, by);
+    return this.#apply(change, by).then(replyOfRefusal);
   }
 
   async #reread(step: string | undefined): Promise<Reply> {
@@ -287,12 +265,15 @@ export class FrontEnd {
     return OK;
   }
 
-  async #order(order: SharedCommand, by: string): Promise<AdminRefusal> {
+  #change(change: SettingChange, by: string): Promise<AdminRefusal> {
+    return requestChange(change, async (args) => this.admin(args, by));
+  }
+
+  /** Has the coordinator make a change, and waits until it is in force at every server. */
+  async #apply(change: SettingChange, by: string): Promise<AdminRefusal> {
     const { leader, runner } = this.#options;
-    const { elsewhere } = leader;
-    if (elsewhere !== undefined) return refusalIn(await leader.ask(elsewhere, forwardedRequestOf(order), by));
-    const refusal = (await runner.order(order, by)) ?? (await leader.usersUnheard(order.kind));
-    return refusal ?? (order.kind === 'users' ? this.#unconfirmedHere() : undefined);
+    const refusal = (await runner.order(change, by)) ?? (await leader.usersUnheard(change.kind));
+    return refusal ?? (change.kind === 'users' ? this.#unconfirmedHere() : undefined);
   }
 
   /** Waits for the commands of changed users at the leader's own gateway, as slaves and standbys do for theirs (S1). */
@@ -352,7 +333,8 @@ export class FrontEnd {
         sentinel: this.sentinels.atGateway,
         callbacks: {
           changeUsers: (request, by) => this.changeUsers(request, by),
-          changeLibraries: (change, by) => this.changeLibraries(change, by),
+          changeLibraries: (change, by) =>
+            this.#change({ kind: 'functions', change, isRepeatable: false }, by),
           admin: (args, by) => this.admin(args, by),
           info: () => observer.info(),
           slackMs: () => this.#slackMs,

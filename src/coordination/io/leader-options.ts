@@ -6,7 +6,6 @@ import type { Log } from '../../common/io/log.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import type { RunningCommands } from '../../redis/acl/running-commands.ts';
-import type { Reply } from '../../common/reply.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import type { UsersRecord } from '../journal.ts';
 import type { ControlLinks } from './control-links.ts';
@@ -35,8 +34,6 @@ export interface LeaderOptions {
   readonly users: (users: UsersRecord) => void;
   /** The commands at this server's gateway that must end before it confirms a change of users. */
   readonly running: RunningCommands;
-  /** Runs a request that another coordination server has forwarded. */
-  readonly forwardedRequest: (args: readonly Buffer[], by: string) => Promise<Reply | undefined>;
   /** Called with a pub/sub message that a client of another server has published. */
   readonly published: (args: readonly Buffer[]) => void;
   /** The cluster-wide sections of INFO. */

@@ -21,6 +21,7 @@ import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { Partition } from '../../common/ids.ts';
+import { requestChange } from '../../gateway/io/leader-requests.ts';
 import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
 import { isInContact } from '../election/contact-tracker.ts';
 import { ownHistoryOf, withoutDivergedVoter } from '../election/divergence.ts';
@@ -33,7 +34,6 @@ import { Memo } from '../reporting/memo.ts';
 import type { LinkId } from '../state.ts';
 import { type Others, Peers } from './peers.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import { forwardedRequestOf, refusalIn } from './forwarded-requests.ts';
 import { heartbeatKeys, type KeyOf } from './heartbeat-keys.ts';
 import { changesOfStart, type StartJournal } from './journal-store.ts';
 import { type LastContact, lastContactOf } from './last-contact.ts';
@@ -72,7 +72,7 @@ export class Leader {
 
   constructor(options: LeaderOptions) {
     this.#options = options;
-    const { config, directory, links, log, secret, ports, forwardedRequest, published, info } = options;
+    const { config, directory, links, log, secret, ports, published, info } = options;
     this.#warning = new QuorumWarning(log);
     this.#lastContact = lastContactOf(config, directory.voter, log);
     const { own, voter } = directory;
@@ -113,7 +113,6 @@ export class Leader {
       log,
       links,
       ports,
-      forwardedRequest,
       published,
       info,
       declarations: this.#journals.declarations,
@@ -168,8 +167,8 @@ export class Leader {
         if (elsewhere === undefined) return;
         this.#options.users(users);
         void this.#journals.handOver(users, async (change) => {
-          const args = forwardedRequestOf({ kind: 'options', change });
-          return refusalIn(await this.ask(elsewhere, args, this.#journals.name)) === undefined;
+          const ask = (args: readonly Buffer[]) => this.ask(elsewhere, args, this.#journals.name);
+          return (await requestChange({ kind: 'options', change }, ask)) === undefined;
         });
       },
     };

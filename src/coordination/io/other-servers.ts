@@ -27,6 +27,7 @@ import {
 } from '../../common/message/control-codec.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import { type FromServer, SIGN_EVERY_MS, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
+import type { RequestMessage } from '../../gateway/io/leader-requests.ts';
 import { after, FOREVER, type Instant, NEVER } from '../../common/time.ts';
 import { identityVerdictOf, isMisledToSelf } from '../election/server-identity.ts';
 import { ALONE, type ServerPosition } from '../election/server-position.ts';
@@ -173,7 +174,7 @@ export class OtherServers {
   }
 
   /** Does nothing if there is no link to the server. */
-  tell(server: string, message: FromServer): void {
+  tell(server: string, message: FromServer | RequestMessage): void {
     this.#others.get(server)?.link?.send(encodeControl(message));
   }
 

@@ -74,7 +74,6 @@ export interface PeersOptions {
   readonly reached: () => void;
   /** Called when the set of unreachable servers (`absent`) has changed. */
   readonly absences: () => void;
-  readonly forwardedRequest: StandbysOptions['forwardedRequest'];
   readonly published: StandbysOptions['published'];
   readonly info: StandbysOptions['info'];
   readonly events: Omit<StandbyEvents, 'tell'>;
@@ -110,25 +109,11 @@ export class Peers {
     this.#histories = new ServerHistories(options.history);
     const nonce = randomBytes(NONCE_BYTES).toString('hex');
     this.meshName = options.beside === undefined ? meshNameOfGateway(nonce) : undefined;
-    const {
-      own,
-      servers,
-      place,
-      secret,
-      log,
-      links,
-      leadership,
-      ports,
-      forwardedRequest,
-      published,
-      info,
-      events,
-    } = options;
+    const { own, servers, place, secret, log, links, leadership, ports, published, info, events } = options;
     this.standbys = new Standbys({
       own: own.store,
       entry: place < 0 ? undefined : options.address,
       ports,
-      forwardedRequest,
       published,
       info,
       send: (link, message) => links().send(link, message),

@@ -22,7 +22,8 @@ import {
   sentinelTopologyOf,
   type Situation,
 } from '../sentinel-topology.ts';
-import { refusalIn, TRANSFER } from './forwarded-requests.ts';
+import { refusalIn } from '../../gateway/setting-change.ts';
+import { TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
 import type { Accounts } from '../../redis/acl/accounts.ts';
 import { isTrusted } from '../../redis/frontend/sentinel/trust.ts';

@@ -5,7 +5,7 @@
 import type { Partition } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import type { ToSlave } from '../../common/message/control.ts';
-import type { FromServer, InfoPart, ServerPorts, ToServer } from '../../common/message/servers.ts';
+import type { InfoPart, ServerPorts, ToServer } from '../../common/message/servers.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { LEADER_GONE } from '../../common/message/order-errors.ts';
 import { LONG_AGO } from '../../common/time.ts';
@@ -13,7 +13,7 @@ import { changeView, type View, viewOf } from '../../common/view.ts';
 import type { UsersRecord } from '../journal.ts';
 import { KnownLeaders, type LeaderClaim } from '../election/known-leaders.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
-import { decodeReply } from '../../redis/resp/scanner.ts';
+import { PendingRequests, type RequestMessage } from '../../gateway/io/leader-requests.ts';
 
 /** The maximum number of forwarded requests that wait for a reply. */
 const FORWARDED_REQUESTS_MAX = 1_000;
@@ -33,12 +33,7 @@ export interface StandbyEvents {
   /** Called when the leader, or the state that it has sent, has changed. */
   follows(leader: KnownLeader): void;
   users(users: UsersRecord): void;
-  tell(server: string, message: FromServer): void;
-}
-
-interface ForwardedRequest {
-  readonly server: string;
-  readonly answer: (reply: Reply | undefined) => void;
+  tell(server: string, message: RequestMessage): void;
 }
 
 const sectionOf = ({ title, lines }: InfoPart): InfoSection => [
@@ -53,8 +48,7 @@ export class Standby {
   readonly #leaders = new KnownLeaders<KnownLeader>();
   /** The users that each server has sent. They arrive before the view. */
   readonly #users = new Map<string, UsersRecord>();
-  readonly #forwardedRequests = new Map<number, ForwardedRequest>();
-  #lastForwardedRequest = 0;
+  readonly #requests = new PendingRequests(FORWARDED_REQUESTS_MAX);
 
   constructor(events: StandbyEvents) {
     this.#events = events;
@@ -70,7 +64,7 @@ export class Standby {
       const { clusterId, view, term, port, peerPort, httpPort, advertise } = message;
       const ports = { port, peerPort, httpPort, advertise };
       this.#learn({ server, host, term, ...ports, view: viewOf(clusterId, view), lost: new Set() });
-    } else if (message.kind === 'done') this.#finish(message);
+    } else if (message.kind === 'reply') this.#requests.onReply(message);
     else if (message.kind === 'users') {
       this.#users.set(server, message);
       if (this.leader?.server === server) this.#events.users(message);
@@ -86,14 +80,8 @@ export class Standby {
     const sender = this.#leaders.learn(news);
     if (sender === 'deposed') return;
     if (sender === 'same-leader') return this.#events.follows(news);
-    this.#giveUp((server) => server !== news.server);
+    this.#requests.giveUp((server) => server !== news.server);
     this.showAll();
-  }
-
-  /** Fails the pending requests to servers that no longer lead or are gone, since no reply will come. */
-  #giveUp(isMeant: (server: string) => boolean): void {
-    for (const [number, { server }] of this.#forwardedRequests)
-      if (isMeant(server)) this.#finish({ number, reply: undefined }, LOST);
   }
 
   /** Calls the `users` and `follows` handlers with the current leader's state. Does nothing without a leader. */
@@ -109,34 +97,17 @@ export class Standby {
   lost(server: string): void {
     const wasLeader = this.#leaders.forget(server);
     this.#users.delete(server);
-    this.#giveUp((one) => one === server);
+    this.#requests.giveUp((one) => one === server);
     if (wasLeader) this.showAll();
   }
 
   /** Forwards a client's request to the leader. Resolves with undefined if the leader knows no such command. */
-  async ask(
+  ask(
     { server }: Pick<KnownLeader, 'server'>,
     args: readonly Buffer[],
     by: string,
   ): Promise<Reply | undefined> {
-    if (this.#forwardedRequests.size >= FORWARDED_REQUESTS_MAX)
-      return new Failure('ERR too many requests are waiting for the leader: try again');
-    const number = (this.#lastForwardedRequest += 1);
-    const done = new Promise<Reply | undefined>((answer) =>
-      this.#forwardedRequests.set(number, { server, answer }),
-    );
-    const texts = args.map((arg) => arg.toString('latin1'));
-    this.#events.tell(server, { kind: 'errand', number, by, words: texts });
-    return done;
-  }
-
-  #finish(
-    { number, reply }: { readonly number: number; readonly reply?: string | undefined },
-    otherwise?: Reply,
-  ): void {
-    this.#forwardedRequests
-      .get(number)
-      ?.answer(reply === undefined ? otherwise : decodeReply(Buffer.from(reply, 'latin1')));
-    this.#forwardedRequests.delete(number);
+    const send = (message: RequestMessage): void => this.#events.tell(server, message);
+    return this.#requests.ask({ server, send, unanswered: LOST }, args, by);
   }
 }

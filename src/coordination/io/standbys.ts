@@ -6,7 +6,6 @@ import { formatAddress, plainHost } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
 import { after } from '../../common/time.ts';
 import type { Partition, StoreId } from '../../common/ids.ts';
-import type { Reply } from '../../common/reply.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import {
   type ServerHello,
@@ -20,7 +19,7 @@ import {
 } from '../../common/message/servers.ts';
 import { changeBetween, type View, wireOf } from '../../common/view.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
-import { encodeReply } from '../../redis/resp/writer.ts';
+import { argsOf } from '../../gateway/io/leader-requests.ts';
 import { usersMessageOf, type UsersRecord } from '../journal.ts';
 import { type SharedCommand, unconfirmedText } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
@@ -47,8 +46,6 @@ export interface StandbysOptions {
   readonly info: () => readonly InfoSection[];
   /** Called with a pub/sub message that a client of another server has published. */
   readonly published: (args: readonly Buffer[]) => void;
-  /** Runs a request that a standby has forwarded. Resolves with undefined for an unknown command. Does not reject. */
-  readonly forwardedRequest: (args: readonly Buffer[], by: string) => Promise<Reply | undefined>;
 }
 
 /** The gateway of another server, and that server's store id. */
@@ -69,8 +66,6 @@ const partOf = ([title, fields]: InfoSection): InfoPart => ({
   title,
   lines: fields.map(([name, value]) => ({ name, value: `${value}` })),
 });
-
-const bytesOf = (args: readonly string[]): readonly Buffer[] => args.map((arg) => Buffer.from(arg, 'latin1'));
 
 export class Standbys {
   /** The address at which the first standby has reached this server. */
@@ -114,8 +109,7 @@ export class Standbys {
   }
 
   heard(link: LinkId, message: FromServer): void {
-    if (message.kind === 'errand') return this.#run(link, message);
-    if (message.kind === 'published') return this.#options.published(bytesOf(message.words));
+    if (message.kind === 'published') return this.#options.published(argsOf(message.words));
     if (message.kind === 'attend') this.#greet(link, message);
     const known = this.#known.get(link);
     if (message.kind === 'hears' && known !== undefined) {
@@ -206,12 +200,5 @@ export class Standbys {
 
   #tell(links: readonly LinkId[], message: ToServer | ToSlave): void {
     for (const link of links) this.#options.send(link, message);
-  }
-
-  #run(link: LinkId, { number, by, words }: FromServer & { readonly kind: 'errand' }): void {
-    void this.#options.forwardedRequest(bytesOf(words), by).then((reply) => {
-      const encoded = reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
-      this.#options.send(link, { kind: 'done', number, reply: encoded });
-    });
   }
 }

@@ -1,12 +1,12 @@
 /** The types of admin commands ("orders") that the coordinator runs. */
-import type { Libraries, LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
-import type { UsersChange } from '../../redis/acl/change.ts';
+import type { Libraries } from '../../redis/frontend/scripting/libraries.ts';
+import type { SettingChange } from '../../gateway/setting-change.ts';
 import type { Users } from '../../redis/acl/users.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ArchiveReport } from '../../common/message/archive.ts';
 import type { Instant } from '../../common/time.ts';
-import type { Maxmemory, MaxmemoryChange, MaxmemoryEdit } from '../../common/maxmemory.ts';
+import type { Maxmemory } from '../../common/maxmemory.ts';
 import type { Move, MoveChange } from '../../common/move.ts';
 import type { AskedMaxmemory } from '../journal.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
@@ -43,14 +43,7 @@ export interface Shared {
 }
 
 /** An admin command that changes a cluster-wide setting. */
-export type SharedCommand =
-  | { readonly kind: 'users'; readonly change: UsersChange }
-  | { readonly kind: 'functions'; readonly change: LibrariesChange }
-  | { readonly kind: 'maxmemory'; readonly change: MaxmemoryChange }
-  /** A standby coordination server was restarted with a different `maxmemory` or eviction policy in its options. */
-  | { readonly kind: 'options'; readonly change: MaxmemoryEdit }
-  | { readonly kind: 'move'; readonly change: MoveChange }
-  | { readonly kind: 'dump'; readonly change: DumpLoad };
+export type SharedCommand = SettingChange | { readonly kind: 'move'; readonly change: MoveChange };
 
 const UNCONFIRMED = {
   dump: 'the stage of the dump',

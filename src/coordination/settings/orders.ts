@@ -9,6 +9,7 @@ import { after } from '../../common/time.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { hasMember } from '../../common/view.ts';
 import { traits } from '../../common/replication.ts';
+import { repeatable } from '../../redis/frontend/scripting/libraries.ts';
 import type { State } from '../state.ts';
 import { type Shared, type SharedCommand, unconfirmedText } from '../membership/order.ts';
 import { librariesText, withLibraries } from './functions.ts';
@@ -51,7 +52,11 @@ function changedBy(state: State, order: SharedCommand): Shared | string | undefi
     case 'users':
       return withUsers(state, shared, order.change);
     case 'functions':
-      return withLibraries(state, shared, order.change);
+      return withLibraries(
+        state,
+        shared,
+        order.isRepeatable ? repeatable(shared.libraries, order.change) : order.change,
+      );
     case 'maxmemory':
       return withMaxmemory(state, shared, order.change);
     case 'options':

@@ -12,8 +12,8 @@ import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import type { Reply } from '../../common/reply.ts';
+import { replyIn, requestChange, wordsOf } from '../../gateway/io/leader-requests.ts';
 import type { ClusterFacts, Coordination, OwnStats } from '../../gateway/io/port.ts';
-import { decodeReply } from '../../redis/resp/scanner.ts';
 import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
 import type { AclLog } from '../../redis/acl/acl-log.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
@@ -70,8 +70,7 @@ export class CoordinationThread implements Coordination {
   }
 
   async admin(args: readonly Buffer[], by: string): Promise<Reply | undefined> {
-    const text = await this.#call({ kind: 'admin', words: args.map((arg) => arg.toString('latin1')), by });
-    return text === undefined ? undefined : decodeReply(Buffer.from(text, 'latin1'));
+    return replyIn(await this.#call({ kind: 'request', words: wordsOf(args), by }));
   }
 
   changeUsers(request: UsersRequest, by: string): Promise<string | undefined> {
@@ -92,11 +91,11 @@ export class CoordinationThread implements Coordination {
   }
 
   changeLibraries(change: LibrariesChange, by: string): Promise<string | undefined> {
-    return this.#call({ kind: 'libraries', change, by });
+    return requestChange({ kind: 'functions', change, isRepeatable: false }, (args) => this.admin(args, by));
   }
 
   changeDump(change: DumpLoad): Promise<string | undefined> {
-    return this.#call({ kind: 'dump', change });
+    return requestChange({ kind: 'dump', change }, (args) => this.admin(args, change.by));
   }
 
   async isDispensable(): Promise<boolean> {

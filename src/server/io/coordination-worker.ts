@@ -14,8 +14,8 @@ import {
   startCoordinationServer,
 } from '../../coordination/io/coordination-server.ts';
 import { inTime } from '../../coordination/io/timeout.ts';
+import { argsOf, replyTextOf } from '../../gateway/io/leader-requests.ts';
 import type { OwnStats } from '../../gateway/io/port.ts';
-import { encodeReply } from '../../redis/resp/writer.ts';
 import type { Refused } from '../../redis/acl/acl-log.ts';
 import { logOf } from './log-file.ts';
 import { withQuietStart } from './quiet-start.ts';
@@ -69,23 +69,14 @@ function note(entry: Refused): void {
   tell({ kind: 'refused', entry });
 }
 
-async function adminReplyOf(
-  { frontEnd }: CoordinationServer,
-  call: Call & { readonly kind: 'admin' },
-): Promise<string | undefined> {
-  const args = call.words.map((arg) => Buffer.from(arg, 'latin1'));
-  const reply = await frontEnd.admin(args, call.by);
-  return reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
-}
-
 async function replyOf(
   server: CoordinationServer,
   call: Exclude<Call, { kind: 'settings' }>,
 ): Promise<string | undefined> {
   const { frontEnd, others } = server;
   switch (call.kind) {
-    case 'admin':
-      return adminReplyOf(server, call);
+    case 'request':
+      return replyTextOf(await frontEnd.admin(argsOf(call.words), call.by));
     case 'users':
       return frontEnd.changeUsers(call.request, call.by);
     case 'users-step':
@@ -94,10 +85,6 @@ async function replyOf(
     case 'rewrite-step':
       await frontEnd.noteRewrite(call.step);
       return undefined;
-    case 'libraries':
-      return frontEnd.changeLibraries(call.change, call.by);
-    case 'dump':
-      return frontEnd.changeDump(call.change);
     case 'others':
       return String(others[call.question]);
     case 'saving':

@@ -10,7 +10,6 @@ import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import type { ClusterFacts, OwnStats } from '../../gateway/io/port.ts';
-import type { LibrariesChange } from '../../redis/frontend/scripting/libraries.ts';
 import type { Refused } from '../../redis/acl/acl-log.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Additions } from '../config/setup.ts';
@@ -29,15 +28,15 @@ export interface SharedTuning {
 
 /** A call from the main thread to the coordination thread. Binary data is passed as latin1 strings. */
 export type Call =
-  | { readonly kind: 'admin'; readonly words: readonly string[]; readonly by: string }
+  /** A request for the leader (`gateway/io/leader-requests.ts`). */
+  | { readonly kind: 'request'; readonly words: readonly string[]; readonly by: string }
+  /** An ACL command, which this machine's own coordination server checks against its files. */
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
   /** The steps of CONFIG REWRITE, for the ACL users and for `maxmemory`. */
   | { readonly kind: 'users-step'; readonly step: UsersStep }
   | { readonly kind: 'rewrite-step'; readonly step: RewriteStep }
   /** The settings after CONFIG SET. */
   | { readonly kind: 'settings'; readonly tuning: SharedTuning }
-  | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
-  | { readonly kind: 'dump'; readonly change: DumpLoad }
   /** A question about the other servers (`Peers`). The reply is `true` or `false`. */
   | { readonly kind: 'others'; readonly question: 'areMajority' | 'isAnySaving' }
   /** Tells the other servers whether this machine needs the cluster for its last dump. */

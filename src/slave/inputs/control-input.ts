@@ -77,8 +77,8 @@ const handlers: Handlers = {
     state.extra.push({ kind: 'users', lines });
     state.host.out.tell({ kind: 'users-heard', version });
   },
-  // Handled by the sender of the request (`io/function-orders.ts`).
-  'functions-done': () => undefined,
+  // Handled by the sender of the request (`io/setting-changes.ts`).
+  reply: () => undefined,
   // Handled by the clock that gives this state machine its time (`common/clocks/cluster-clock.ts`).
   clock: () => undefined,
   // Handled by the I/O layer, which records the format with the store's identity (`io/store-identity.ts`).

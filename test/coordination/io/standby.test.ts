@@ -68,15 +68,15 @@ describe('a coordination server that stands by', () => {
     if (leader === undefined) throw new Error('nobody leads');
     const ask = (arg: string) => bench.standby.ask(leader, [Buffer.from(arg)], 'somebody');
     const [first, second, third] = [ask('a'), ask('ü'), ask('c')];
-    expect(bench.told.map((message) => message.kind === 'errand' && message.words)).to.deep.equal([
+    expect(bench.told.map((message) => message.kind === 'functions' && message.words)).to.deep.equal([
       ['a'],
       ['\u00c3\u00bc'],
       ['c'],
     ]);
     bench.hear(
       'new',
-      { kind: 'done', number: 2, reply: '$2\r\n\u00c3\u00bc\r\n' },
-      { kind: 'done', number: 1 },
+      { kind: 'reply', number: 2, reply: '$2\r\n\u00c3\u00bc\r\n' },
+      { kind: 'reply', number: 1 },
     );
     expect([await first, await second]).to.deep.equal([undefined, Buffer.from('ü')]);
     bench.hear('newer', leads(6, 21));

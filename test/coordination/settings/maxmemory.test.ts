@@ -3,10 +3,6 @@ import { expect } from 'chai';
 
 import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { NO_MAXMEMORY } from '../../../src/common/maxmemory.ts';
-import {
-  forwardedRequestOf,
-  orderForwardedRequestIn,
-} from '../../../src/coordination/io/forwarded-requests.ts';
 import { headChange } from '../../../src/coordination/journal.ts';
 import { editOf, optionsAt, withMaxmemoryOptions } from '../../../src/coordination/settings/maxmemory.ts';
 import { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
@@ -53,10 +49,6 @@ describe('maxmemory at a start', () => {
 
 describe('the edit that a standby hands to the leader', () => {
   const edit = { kind: 'options', change: { bytes: 500, writtenAt: 0 } } as const;
-
-  it('arrives whole', () => {
-    expect(orderForwardedRequestIn(forwardedRequestOf(edit))).to.deep.equal(edit);
-  });
 
   it('counts once, also if it comes again to the next leader', () => {
     const { disk, journal } = new CoordinatorBench();

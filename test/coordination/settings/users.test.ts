@@ -36,7 +36,7 @@ const load = (name: string, isReplacing = false): LibrariesChange => ({
 });
 
 const orderFunctions = (bench: CoordinatorBench, change: LibrariesChange, request = 1): void =>
-  void bench.feed({ kind: 'order', request, order: { kind: 'functions', change } });
+  void bench.feed({ kind: 'order', request, order: { kind: 'functions', change, isRepeatable: false } });
 
 const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: FEATURE_VERSION } };
 

@@ -46,7 +46,9 @@ export const LIBRARIES_MAX = 1_000;
 /** The heap that a byte of ordinary code takes when it is compiled. */
 const COMPILED_BYTES_A_BYTE = 30;
 
-const tooLong = new Failure(`ERR all libraries together can have at most ${LIBRARIES_BYTES_MAX} bytes`);
+export const librariesTooLong = new Failure(
+  `ERR all libraries together can have at most ${LIBRARIES_BYTES_MAX} bytes`,
+);
 const tooMany = new Failure(`ERR all libraries together can have at most ${FUNCTIONS_MAX} functions`);
 const tooManyLibraries = new Failure(`ERR there can be at most ${LIBRARIES_MAX} libraries`);
 const notFound = new Failure('ERR Library not found');
@@ -94,7 +96,7 @@ export class Libraries {
     const joined = new Libraries([...this.all.values(), ...added]);
     if (joined.all.size > LIBRARIES_MAX) return tooManyLibraries;
     if (joined.functionCount > FUNCTIONS_MAX) return tooMany;
-    return totalLength(joined.texts) > LIBRARIES_BYTES_MAX ? tooLong : joined;
+    return totalLength(joined.texts) > LIBRARIES_BYTES_MAX ? librariesTooLong : joined;
   }
 }
 
@@ -129,7 +131,7 @@ export function repeatable({ all, texts }: Libraries, change: LibrariesChange): 
 }
 
 function loaded(libraries: Libraries, text: string, isReplacing: boolean): Libraries | Failure {
-  if (text.length > LIBRARIES_BYTES_MAX) return tooLong;
+  if (text.length > LIBRARIES_BYTES_MAX) return librariesTooLong;
   const name = libraryNameIn(text);
   if (name instanceof Failure) return name;
   if (!isReplacing && libraries.all.has(name)) return echoing(`ERR Library '${name}' already exists`);
