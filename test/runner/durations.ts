@@ -1,11 +1,12 @@
 /**
  * How long each test file takes, as `npm test -- --record test` has measured it.
  *
- * The table in `durations.json` decides the order of the queue and what runs at the same time.
+ * The table in `durations.json` decides which unit files `npm test` runs, the order of the queue, and what runs at the
+ * same time.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 
-import { allFiles, isUnit, isUsual } from './files.ts';
+import { allFiles, isUnit } from './files.ts';
 
 export interface Duration {
   readonly seconds: number;
@@ -28,7 +29,7 @@ const readTable = (): Table => JSON.parse(readFileSync(TABLE, 'utf8')) as Table;
 
 const table = readTable();
 
-const isLikelySmall = (file: string): boolean => isUnit(file) && isUsual(file);
+const isLikelySmall = (file: string): boolean => isUnit(file) && !file.includes('/long/');
 
 export function durationOf(file: string): Duration {
   const row = table[file];

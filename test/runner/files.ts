@@ -1,4 +1,4 @@
-/** The test files, their kinds, and which command runs each. A new file is found by its name, and needs no entry here. */
+/** The test files and their kinds. A new file is found by its name, and needs no entry here. */
 import { filesBelow, textOf } from '../support/source-tree.ts';
 
 const below = (folder: string, names: readonly string[]): readonly string[] =>
@@ -41,51 +41,5 @@ export const smokeFiles: readonly string[] = [
   ...below('browser', ['machines']),
 ];
 
-/** The unit tests and simulations that take too long for `npm test`, beside those in a folder named `long`. */
-export const longUnitFiles: readonly string[] = [
-  ...below('cli', ['commands/backup']),
-  ...below('common', ['progress']),
-  ...below('coordination', ['election/journal-writer']),
-  ...below('gateway', ['commands/notification-order', 'direct/direct']),
-  ...below('judge', ['linearizability-law']),
-  ...below('redis', [
-    'datatypes/json/commands',
-    'datatypes/json/document',
-    'frontend/search/build-wait',
-    'keyspace/pages/tree',
-    'keyspace/result-budget',
-    'keyspace/large-values',
-    'keyspace/open-collections',
-    'lua/limits',
-    'lua/script',
-    'search/commands/former-index',
-    'search/index/index-memory',
-  ]),
-  ...below('simulation', [
-    'archiving',
-    'busy',
-    'hang-ups',
-    'lab/lab-world',
-    'leaving',
-    'moving',
-    'reverts',
-    'searches',
-    'servers',
-    'sick/course',
-    'sick/onset',
-    'space-time',
-    'stepping-down',
-    'stranger',
-    'waits',
-    'zones',
-  ]),
-  ...below('transfer', ['apply/applier', 'load/large-collection', 'load/restoring']),
-];
-
-/** `npm test` runs these files, and `npm run test:long` all others. */
-export const isUsual = (file: string): boolean =>
-  isUnit(file) ? !longUnitFiles.includes(file) && !file.includes('/long/') : smokeFiles.includes(file);
-
-/** A simulation has its own clock, so it comes to the same result however little processor time it gets. */
-export const isLongSimulation = (file: string): boolean =>
-  /^test\/(simulation|contract)\//.test(file) && !isUsual(file);
+/** The unit files that `npm test` runs however long they take: the contract of each protocol of replication. */
+export const isContract = (file: string): boolean => /^test\/contract\/[^/]+$/.test(file);

@@ -5,7 +5,8 @@
  * cluster run in one process, which starts the cluster once.
  */
 import { type Duration, durationOf, UNKNOWN } from './durations.ts';
-import { isLongSimulation, isUnit, runsAlone, sharesCluster } from './files.ts';
+import { isUnit, runsAlone, sharesCluster } from './files.ts';
+import { isLongSimulation } from './usual.ts';
 
 /** Long enough to pay for a process, and short enough to keep all processors busy until the end. */
 const BATCH_SECONDS_MAX = 40;

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import packageJson from '../../package.json' with { type: 'json' };
 import { REPLICATIONS } from '../../src/common/replication.ts';
 import { filesBelow, textOf } from '../support/source-tree.ts';
-import { allFiles, demandingFiles, longUnitFiles, smokeFiles } from './files.ts';
+import { allFiles, demandingFiles, smokeFiles } from './files.ts';
 import { jobsFor } from './selection.ts';
 
 const filesFor = (...words: readonly string[]): readonly string[] =>
@@ -31,7 +31,7 @@ describe('the selection of tests', () => {
   });
 
   it('names only files that exist', () => {
-    expect(allFiles).to.include.members([...smokeFiles, ...longUnitFiles, ...demandingFiles]);
+    expect(allFiles).to.include.members([...smokeFiles, ...demandingFiles]);
   });
 
   it('takes a file once, however many arguments select it', () => {

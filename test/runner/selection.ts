@@ -4,8 +4,9 @@ import { relative } from 'node:path';
 import { COMPUTING_OPTIONS } from '../support/v8-options.ts';
 import { chanceOf, currentCommit } from './commit.ts';
 import { durationOf } from './durations.ts';
-import { allFiles, isUnit, isUsual } from './files.ts';
+import { allFiles, isUnit } from './files.ts';
 import { commandJob, type Job, jobsOf } from './jobs.ts';
+import { isUsual } from './usual.ts';
 
 /** `npm run quick` runs the unit files that take at most so long. */
 const QUICK_SECONDS_MAX = 1;
