@@ -15,7 +15,6 @@ import { areTogether, type Sharding, slotOfKey } from '../../common/slot.ts';
 import { crossSlot, tooLarge, wrongArity } from '../resp/errors.ts';
 import { isNoKey, type KeySearch } from './command-metadata.ts';
 import { integerOf } from '../resp/parse/integer.ts';
-import { hasLargeValue, tooLargeYet } from '../keyspace/large-values.ts';
 import {
   COSTLY_BYTES_MAX,
   KEY_BYTES_MAX,
@@ -33,8 +32,6 @@ import { unknownCommand, unknownSubcommand } from './unknown.ts';
 
 export interface Checked {
   readonly spec: CommandSpec;
-  /** Set if the command has a value that is too large for servers of earlier versions (the feature `large-values`). */
-  readonly isLarge?: true;
 }
 
 /** Looks up and validates the command in `args`, whose first element is its name. Errors match those of Redis. */
@@ -44,16 +41,6 @@ export function checkCommand(args: readonly Buffer[]): Checked | Failure {
   const spec = name === undefined ? undefined : commandOf(name);
   if (spec === undefined) return unknownCommand(args);
   return checkSubcommand(spec, args) ?? checkArity(spec, args) ?? checkSizes(spec, args);
-}
-
-/** Like `checkCommand`, but also refuses large values if the server does not accept them yet. */
-export function checkCommandAt(
-  server: { takesLargeValues?(): boolean },
-  args: readonly Buffer[],
-): Checked | Failure {
-  const checked = checkCommand(args);
-  const isLarge = 'isLarge' in checked;
-  return isLarge && server.takesLargeValues?.() === false ? tooLargeYet : checked;
 }
 
 /** Whether this is a valid number of arguments, the name included. */
@@ -84,7 +71,7 @@ function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Checked | Failu
   if (refusal !== undefined) return refusal;
   if (longest <= KEY_BYTES_MAX) return { spec };
   if (longest > bytesMax || argsOfKeys(spec, args).some(isLongKey)) return tooLarge;
-  return hasLargeValue(args) ? { spec, isLarge: true } : { spec };
+  return { spec };
 }
 
 function checkCost({ name }: CommandSpec, args: readonly Buffer[], bytes: number): Failure | undefined {

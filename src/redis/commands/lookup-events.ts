@@ -57,7 +57,6 @@ function withDetails(writeSet: WriteSet, changes: readonly KeyChange[]): readonl
   const { lookups } = writeSet;
   const fields = lookups?.fields;
   if (fields === undefined && lookups?.interest?.wantsOverwrites !== true) return changes;
-  if (!writeSet.supports('redis-8-events')) return changes;
   return fields === undefined
     ? changes.flatMap((change) => withOverwrite(writeSet, change))
     : changes.map((change) => withFields(change, (event) => fields.get(event)));

@@ -7,7 +7,6 @@
  *
  * All descriptors must set their fields in the same order, because V8 reads objects of the same shape faster.
  */
-import type { Feature } from '../../common/feature-version.ts';
 import type { RecordContents } from '../keyspace/record.ts';
 import type { StoredType } from '../keyspace/stored-type.ts';
 import type { Family } from '../rdb/header.ts';
@@ -23,11 +22,6 @@ export interface TypeDescriptor<Name extends string = string> extends StoredType
   readonly encodings: readonly [compact: string, outgrown: string];
   readonly rdb: RdbForm;
   readonly restore: RestoreForm;
-  /**
-   * The feature that all servers must support before this record may be stored, if basic support for collections is not
-   * enough. This matters during a rolling upgrade.
-   */
-  readonly featureOf?: (record: Buffer) => Feature;
   /**
    * Set for a type whose value is a single text, which is never stored or exported in parts. Omitted by types whose
    * elements are independent of each other.

@@ -4,8 +4,7 @@
  *
  *     record ── grows too long ──► pages
  *
- * A collection never goes back to a record. The exception is a cluster with servers too old for pages: there, pages
- * exist only in memory, while a command works on them.
+ * A collection never goes back to a record.
  */
 import {
   encodeContents,
@@ -18,30 +17,26 @@ import {
   putHead,
 } from './record.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import type { Feature } from '../../common/feature-version.ts';
 import { invariant } from '../../common/invariant.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
-import { tooMany } from '../resp/errors.ts';
-import { ELEMENTS_MAX, RECORD_BYTES_MAX, EARLIER_VALUE_BYTES_MAX } from '../../common/limits.ts';
+import { RECORD_BYTES_MAX } from '../../common/limits.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 import { PackedElements } from './packed.ts';
 import { addArrival, ARRIVALS, arrivalRows } from './pages/insertion-order.ts';
 import { arrivalsOf, isLarge, type Large, largeIn, planted, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
-import { DAMAGED, CommandError, TOO_LARGE_YET } from './command-error.ts';
+import { DAMAGED } from './command-error.ts';
 import type { TypeOfRecord, StoredType } from './stored-type.ts';
 import { NEVER } from './time.ts';
 import { Tree } from './pages/tree.ts';
-import { asRecord } from './pages/whole-collection.ts';
 
-/** The settings and cluster features that decide how collections are stored. */
+/** The settings that decide how collections are stored. */
 export interface Rules {
   /** The size above which a collection is kept on pages. */
   readonly recordBytes: number;
   readonly encodingLimits: EncodingLimits;
   readonly typeOfRecord: TypeOfRecord;
-  supports(feature: Feature): boolean;
 }
 
 /** The storage context of open collections. */
@@ -64,8 +59,6 @@ const USES_MAX = 16;
 /** The approximate memory of an unsaved change, not counting its texts. */
 const CHANGE_BYTES = 128;
 
-const TOO_MANY = new CommandError(tooMany);
-
 export class CollectionStorage {
   type: StoredType;
   /** A counter that grows with each change, by about the size of the change in bytes. */
@@ -80,8 +73,6 @@ export class CollectionStorage {
   #uses = 0;
   /** Whether anything differs from what was last read or saved, even if only the encoding. */
   #isAltered = false;
-  /** Whether Redis would now encode this set as a hash table, even if the cluster cannot persist that flag yet. */
-  #hasBecomeTable = false;
 
   /** Without a record, the collection is empty. @throws CommandError if the record is damaged. */
   constructor(type: StoredType, record: Buffer | undefined, context: StorageContext) {
@@ -112,10 +103,7 @@ export class CollectionStorage {
   }
 
   get isTable(): boolean {
-    return (
-      this.#hasBecomeTable ||
-      (this.#form instanceof PackedElements ? isTable(this.#form.bytes) : this.#form.isTable)
-    );
+    return this.#form instanceof PackedElements ? isTable(this.#form.bytes) : this.#form.isTable;
   }
 
   /** Whether the collection's key should exist. */
@@ -127,7 +115,6 @@ export class CollectionStorage {
   get isSavedOnPages(): boolean {
     const form = this.#form;
     if (form instanceof PackedElements || !this.#hasPages || this.#isAltered) return false;
-    if (this.#hasBecomeTable && !form.isTable) return false;
     return form.elements.isSaved && form.index?.isSaved !== false;
   }
 
@@ -156,9 +143,7 @@ export class CollectionStorage {
   /** Marks that Redis would keep this set as a hash table from now on, however small it becomes. */
   becomeTable(): void {
     this.outgrow();
-    this.#hasBecomeTable = true;
     const form = this.#form;
-    if (!this.#context.rules.supports('set-encodings')) return;
     if (form instanceof PackedElements) markTable(form.writable());
     else form.isTable = true;
   }
@@ -171,7 +156,7 @@ export class CollectionStorage {
     const form = this.#form;
     invariant(!(form instanceof PackedElements), 'a record has its elements in order');
     if (form.index !== undefined) return addArrival(form, form.index, key);
-    // An earlier version of Piazza stored the other elements without their insertion order.
+    // Stored collections from earlier releases may lack the insertion order of the other elements.
     const place = form.elements.placeOf(key);
     const others = Array.from({ length: this.size - 1 }, (_, at) => (at < place ? at : at + 1));
     this.keepArrivals([...others, place]);
@@ -216,15 +201,12 @@ export class CollectionStorage {
   /**
    * Writes the collection's pages, and returns the value for its key. Stored pages are updated even if the key will no
    * longer exist, because the background cleanup must read them to find and delete them all.
-   * @throws CommandError if the collection must be one record, and is too large for that.
    */
   save(): Buffer {
     if (!this.exists && !this.#hasPages) return EMPTY;
-    const { recordBytes } = this.#context.rules;
-    if (recordBytes < Infinity) this.#plantAbove(recordBytes);
+    this.#plantAbove(this.#context.rules.recordBytes);
     const form = this.#form;
-    if (form instanceof PackedElements) return this.#checked(form.encoded());
-    if (!this.#hasPages && recordBytes === Infinity) return this.#checked(asRecord(form));
+    if (form instanceof PackedElements) return form.encoded();
     const record = save(form);
     form.version += 1;
     if (!this.#hasPages) this.#context.notePlanted(rootsOf(record));
@@ -244,12 +226,6 @@ export class CollectionStorage {
     if (bytes <= bytesMax && form.size <= RECORD_ELEMENTS_MAX) return;
     const hasIndex = !this.isTable && this.type.keepsArrivals?.(form, this.limits) !== false;
     this.#form = planted(this.type, form, this.#context.pages, hasIndex);
-  }
-
-  #checked(record: Buffer): Buffer {
-    if (this.size * this.type.layout.width > ELEMENTS_MAX) throw TOO_MANY;
-    if (record.length > EARLIER_VALUE_BYTES_MAX) throw TOO_LARGE_YET;
-    return record;
   }
 }
 

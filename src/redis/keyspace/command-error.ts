@@ -7,8 +7,7 @@
  */
 import { fault, shortage } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
-import { onlyStrings, tooLarge, wrongType } from '../resp/errors.ts';
-import { tooLargeYet } from './large-values.ts';
+import { tooLarge, wrongType } from '../resp/errors.ts';
 
 export class CommandError extends Error {
   override readonly name = 'CommandError';
@@ -24,16 +23,7 @@ export const WRONG_TYPE = new CommandError(wrongType);
 export const DAMAGED = new CommandError(
   new Failure('ERR this key is damaged and cannot be read: it can be deleted or replaced', 'definite'),
 );
-export const ONLY_STRINGS = new CommandError(onlyStrings);
-export const tooEarly = (type: string): CommandError =>
-  new CommandError(
-    new Failure(`ERR a ${type} needs a finished upgrade: upgrade all servers of the cluster first`),
-  );
-export const ONLY_SHORT_KEYS = new CommandError(
-  fault('LIMIT', 'a key has at most 1 KiB until all servers of the cluster run the new version'),
-);
 export const TOO_LARGE = new CommandError(tooLarge);
-export const TOO_LARGE_YET = new CommandError(tooLargeYet);
 export const TOO_LITTLE_MEMORY = new CommandError(
   fault(
     'LIMIT',
@@ -61,10 +51,7 @@ export const TOO_MANY_KEYS = new CommandError(
   ),
 );
 export const TOO_MUCH = new CommandError(
-  fault(
-    'LIMIT',
-    'a command, a transaction or a script writes at most 256 MiB (64 MiB until an upgrade is finished)',
-  ),
+  fault('LIMIT', 'a command, a transaction or a script writes at most 256 MiB'),
 );
 export const TOO_SLOW = new CommandError(
   fault('LIMIT', 'the transaction takes more processor time than --script-time-limit allows'),

@@ -1,5 +1,4 @@
 /** The number of logical databases, and the parsing of database indexes as in SELECT. */
-import { supports } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
 import type { View } from '../../common/view.ts';
 import { notAnInteger, noView } from '../resp/errors.ts';
@@ -8,20 +7,13 @@ import { integerOf } from '../resp/parse/integer.ts';
 /** The default number of databases, as in Redis. */
 export const DATABASES_PRESET = 16;
 
-/** Stands in for the number of databases while older servers, which do not support databases, may hold the data. */
-const NOT_YET = 0;
-
 const outOfRange = new Failure('ERR DB index is out of range');
 const tooFar = new Failure('ERR value is out of range, value must between -2147483648 and 2147483647');
-const notYet = new Failure(
-  'ERR there is only database 0 until all servers of the cluster run the new version: upgrade the others first',
-);
 
 /** How many databases clients can use. */
 export function databasesOf(view: View): number {
   const { databases = DATABASES_PRESET, manyDatabases } = view.settings;
-  if (manyDatabases !== undefined && supports(view, 'many-databases')) return manyDatabases;
-  return supports(view, 'databases') ? databases : NOT_YET;
+  return manyDatabases ?? databases;
 }
 
 /** Parses a database index. `count` is the number of databases, or undefined if that is not known yet. */
@@ -31,7 +23,6 @@ export function databaseFrom(argument: Buffer, count: number | undefined): numbe
   if (index < -(2 ** 31) || index >= 2 ** 31) return tooFar;
   if (index === 0) return 0;
   if (count === undefined) return noView;
-  if (count === NOT_YET) return notYet;
   return index > 0 && index < count ? Number(index) : outOfRange;
 }
 

@@ -28,7 +28,7 @@ export class Savepoint {
   readonly outer: Savepoint | undefined;
   /**
    * Whether all open collections were written at the savepoint. Only then can changes to collections be undone. A
-   * command's savepoint is usually not exact, so that a collection is encoded once for all commands that change it.
+   * script's savepoint is exact. Other commands' are not, so that a collection is encoded once for all that change it.
    */
   isExact = false;
   /** The size of the workspace's effects that do not count as written since the savepoint. */

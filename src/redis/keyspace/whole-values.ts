@@ -2,19 +2,19 @@
 import type { Key } from '../../common/ids.ts';
 import type { Stamp } from '../../common/time.ts';
 import { joined } from './strings/paged-string.ts';
-import { checkLengths, type Conditions } from './conditions.ts';
+import type { Conditions } from './conditions.ts';
 import type { Entry } from './entry.ts';
 import { lifetimeOf, withoutExpired } from './field-times.ts';
 import { isLarge, largeIn } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import { asRecord, copyOf } from './pages/whole-collection.ts';
 import { type RecordContents, encodeContents, markTable } from './record.ts';
-import { WRONG_TYPE, TOO_MUCH } from './command-error.ts';
+import { WRONG_TYPE, TOO_LARGE, TOO_MUCH } from './command-error.ts';
 import type { TypeOfRecord, StoredType } from './stored-type.ts';
 import { isPagedString } from './strings/pieces.ts';
 import { isPast, NEVER } from './time.ts';
 import { CollectionStorage, type StorageContext } from './collection-storage.ts';
-import { RECORD_BYTES_MAX } from '../../common/limits.ts';
+import { RECORD_BYTES_MAX, VALUE_BYTES_MAX } from '../../common/limits.ts';
 
 /** What is needed of a write set. */
 interface Keys extends Conditions {
@@ -59,9 +59,10 @@ export interface NewCollection extends RecordContents {
   readonly isTable?: boolean;
 }
 
-/** Replaces the key's value with a collection. */
+/** Replaces the key's value with a collection. @throws CommandError if an element is too long. */
 export function storeWhole(writeSet: Keys, name: Key, collection: NewCollection): void {
-  checkLengths(collection.texts, writeSet);
+  // SORT makes elements of string values, which may be longer than any argument.
+  if (collection.texts.some(({ length }) => length > VALUE_BYTES_MAX)) throw TOO_LARGE;
   writeSet.delete(name);
   if (collection.texts.length === 0 && !collection.type.keepsEmpty) return;
   const value = encodeContents(collection.type, collection.isOutgrown, collection);

@@ -20,7 +20,6 @@ import { KeyMap } from '../../common/util/key-map.ts';
 import type { Prng } from '../../common/util/prng.ts';
 import { type ChangedKeys, changedKeysOf } from './changed-keys.ts';
 import type { CollectionStorage, Rules } from './collection-storage.ts';
-import { checkKnown } from './conditions.ts';
 import { bytesOfEffect, type Changed, type Committed, type Effect, type Entry } from './entry.ts';
 import { isGone } from './field-times.ts';
 import type { Keeper } from './kept-collections.ts';
@@ -124,7 +123,6 @@ export class Workspace implements Under {
 
   add(effect: Effect): void {
     draw(effect.kind === 'put' ? effect.value.length : 0);
-    checkKnown(effect, this.#below);
     this.#noteChanged(effect);
     const { key } = effect;
     const before = this.#effects?.get(key);
@@ -198,23 +196,9 @@ export class Workspace implements Under {
     return found !== undefined && !isGone(found, this.#request.expiredUpTo);
   }
 
-  /**
-   * Begins a command of a transaction or script. Beside servers of earlier versions, encoding a collection can fail,
-   * and that error belongs to the command that has changed it. Each command's savepoint is then exact.
-   */
+  /** Begins a command of a transaction or script. */
   beginCommand(outer: Savepoint | undefined): Savepoint {
-    const savepoint = new Savepoint(outer, this.writtenBytes);
-    if (this.#mayFailToEncode) {
-      this.#makeExact(savepoint);
-      // Effects, and so events, come in the order in which collections were opened, which must be this command's.
-      this.#opened?.drop();
-    }
-    return (this.#savepoint = savepoint);
-  }
-
-  get #mayFailToEncode(): boolean {
-    const { recordBytes, hasStringsOnly, hasShortKeysOnly } = this.#below;
-    return recordBytes === Infinity || hasStringsOnly === true || hasShortKeysOnly === true;
+    return (this.#savepoint = new Savepoint(outer, this.writtenBytes));
   }
 
   /**

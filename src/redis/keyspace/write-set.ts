@@ -26,17 +26,21 @@ import { type DatabaseMap, UNSWAPPED } from './database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import type { Feature } from '../../common/feature-version.ts';
 import type { Prng } from '../../common/util/prng.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { DumpedKeys } from './dumped-keys.ts';
 import type { Replayed } from './locks/records.ts';
 import type { User } from './rights.ts';
-import { KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../common/limits.ts';
+import {
+  KEY_BYTES_MAX,
+  RECORD_BYTES_MAX,
+  wholeWrittenBytesMax,
+  WRITTEN_BYTES_MAX,
+} from '../../common/limits.ts';
 import type { ReplyPart } from './reply-part.ts';
 import { allKeysOf } from './changed-keys.ts';
-import { stringBytesMaxOf, wholeWrittenBytesMaxOf } from './conditions.ts';
+import { stringBytesMaxOf } from './conditions.ts';
 import type { Elements, Kind } from './elements.ts';
 import { ENCODING_LIMITS_PRESET, type EncodingLimits } from './encoding-limits.ts';
 import type { AllKeys, Changed, Committed, Effect, Entry } from './entry.ts';
@@ -160,14 +164,6 @@ export class WriteSet implements Data, ReadView {
     return this.#readView.holdsAll;
   }
 
-  get hasStringsOnly(): boolean | undefined {
-    return this.#readView.hasStringsOnly;
-  }
-
-  get hasShortKeysOnly(): boolean | undefined {
-    return this.#readView.hasShortKeysOnly;
-  }
-
   get recordBytes(): number {
     return this.#readView.recordBytes ?? RECORD_BYTES_MAX;
   }
@@ -181,7 +177,7 @@ export class WriteSet implements Data, ReadView {
    * request.
    */
   writeWhole(): void {
-    this.#workspace.wholeBytesMax = wholeWrittenBytesMaxOf(this);
+    this.#workspace.wholeBytesMax = wholeWrittenBytesMax();
   }
 
   get stringBytesMax(): number {
@@ -390,10 +386,6 @@ export class WriteSet implements Data, ReadView {
   /** Deletes a key that was given an expiry time in the past. */
   expire(name: Key): void {
     if (this.delete(name)) this.expiredKeys += 1;
-  }
-
-  supports(feature: Feature): boolean {
-    return this.#readView.supports?.(feature) ?? true;
   }
 
   /**

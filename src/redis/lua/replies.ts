@@ -124,7 +124,6 @@ export const failureOf = (text: string, kind?: FailureKind): Failure => new Fail
  * tables that contain themselves.
  */
 const DEPTH_MAX = 152;
-const EARLIER_DEPTH_MAX = 24;
 const tooDeep = new Failure('ERR reached lua stack limit');
 
 /** A reply of a type that only RESP3 has. RESP2 clients get `plain` instead. */
@@ -162,8 +161,7 @@ export function replyOf(run: Run, value: Value, depth = 0): Reply {
   if (typeof value === 'number') return integerOf(value);
   if (typeof value === 'boolean' && run.protocol === 3) return value ? TRUE : FALSE;
   if (!(value instanceof Table)) return value === true ? 1 : undefined;
-  const depthMax = run.host.hasEarlierServers === true ? EARLIER_DEPTH_MAX : DEPTH_MAX;
-  return depth === depthMax ? tooDeep : replyOfTable(run, value, depth + 1);
+  return depth === DEPTH_MAX ? tooDeep : replyOfTable(run, value, depth + 1);
 }
 
 function integerOf(value: number): Reply {

@@ -119,11 +119,6 @@ export interface Host {
   readonly log: (level: number, text: string) => void;
   /** The processor time so far, for `os.clock`. */
   readonly processorMs: () => number;
-  /**
-   * Whether a server of an earlier version may forward the script's reply. Such servers accept less deeply nested
-   * replies.
-   */
-  readonly hasEarlierServers?: boolean;
   /** The version that the `redis` table names. Defaults to that of a cluster without `--redis-version`. */
   readonly redisVersion?: RedisVersion;
   /**

@@ -7,7 +7,7 @@
  */
 import { beginsWith, fault } from '../../common/fault.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import { ELEMENTS_MAX, VALUE_BYTES_MAX } from '../../common/limits.ts';
+import { VALUE_BYTES_MAX } from '../../common/limits.ts';
 
 export const syntaxError = new Failure('ERR syntax error');
 
@@ -27,19 +27,10 @@ export const crossSlot = new Failure("CROSSSLOT Keys in request don't hash to th
 
 export const tooLarge = fault('LIMIT');
 
-export const tooMany = fault(
-  'LIMIT',
-  `a collection has at most ${ELEMENTS_MAX} elements, and a hash half as many fields`,
-);
-
 export const wrongType = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');
 
 export const isWrongType = (reply: Reply): boolean =>
   reply instanceof Failure && beginsWith(reply, 'WRONGTYPE ');
-
-export const onlyStrings = new Failure(
-  'ERR hashes, lists and sets need a finished upgrade: upgrade all servers of the cluster first',
-);
 
 export const noView = fault('CLUSTERDOWN', 'this server does not know the cluster yet');
 

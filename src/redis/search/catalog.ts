@@ -16,7 +16,7 @@ import { fault } from '../../common/fault.ts';
 import { databaseOf, INDEXES, type Key, keyElsewhere, nameOf } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { AllKeys, Entry } from '../keyspace/entry.ts';
-import { CommandError, tooEarly } from '../keyspace/command-error.ts';
+import { CommandError } from '../keyspace/command-error.ts';
 import type { WriteSet } from '../keyspace/write-set.ts';
 import { decodeReply } from '../resp/decoder.ts';
 import { encodeCommand } from '../resp/writer.ts';
@@ -139,14 +139,13 @@ function weightOf(key: Key, value: Buffer | undefined): number {
 
 /** Writes a record, or deletes it if there is no command. */
 export function store(writeSet: WriteSet, key: Key, command: readonly (Buffer | string)[] | undefined): void {
-  if (!writeSet.supports('search')) throw tooEarly('search index');
   if (!isDictionaryKey(key) && nameIn(key).length > NAME_BYTES_MAX) throw LONG_NAME;
   const value = command && encodeCommand(command);
   const oldWeight = weightOf(key, writeSet.find(key)?.value);
   if (key !== SETTINGS_KEY) addWeight(writeSet, weightOf(key, value) - oldWeight);
   if (isSchemaKey(key)) {
     if (value === undefined) writeSet.delete(serialKeyOf(nameIn(key)));
-    else if (oldWeight === 0 && writeSet.supports('index-serials')) assignSerial(writeSet, nameIn(key));
+    else if (oldWeight === 0) assignSerial(writeSet, nameIn(key));
   }
   if (value === undefined) writeSet.delete(key);
   else writeSet.set(key, value);

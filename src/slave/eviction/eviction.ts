@@ -16,7 +16,6 @@
  * `MaxmemoryShare.backlogSizeBytes`.
  */
 import { invariant } from '../../common/invariant.ts';
-import { supports } from '../../common/feature-version.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { evicted } from '../../redis/commands/events.ts';
 import { KEY_BYTES } from '../../redis/keyspace/weight.ts';
@@ -49,12 +48,7 @@ const DISCARDED_AT_ONCE = 256;
  */
 export function currentShare(state: State): MaxmemoryShare | undefined {
   const { host, view, maxmemory } = state;
-  if (
-    maxmemory.bytes === 0 ||
-    view === undefined ||
-    !supports(view, 'eviction') ||
-    host.damage !== undefined
-  ) {
+  if (maxmemory.bytes === 0 || view === undefined || host.damage !== undefined) {
     state.share = undefined;
     return undefined;
   }

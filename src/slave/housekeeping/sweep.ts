@@ -141,7 +141,7 @@ function removeExpired(state: State, batch: WriteBatch, replica: Replica, budget
   for (const note of keys.filter(isFieldNote)) {
     if (cost >= budget) break;
     const part = new WriteSet(pendingEntry.readView);
-    cost += removeFields(part, note, budget - cost, areFieldsNamed(host.notifications, part));
+    cost += removeFields(part, note, budget - cost, areFieldsNamed(host.notifications));
     batch.add(pendingEntry, part, []);
   }
   sweep.logged.set(replica.partition, batch.seqOf(pendingEntry));

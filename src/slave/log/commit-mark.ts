@@ -4,7 +4,7 @@
  *
  * Without the mark, a killed slave would know only its last checkpoint to be committed. The mark piggybacks on other
  * commits, and no write waits for it. It names entries by epoch and sequence number, so it stays valid however the logs
- * change, even under a release that ignores it.
+ * change.
  */
 import type { Partition } from '../../common/ids.ts';
 import type { Change, OrderedStore } from '../../common/store/ordered-store.ts';

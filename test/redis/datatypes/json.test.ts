@@ -1,26 +1,9 @@
-/** JSON documents beside the rest of a slave: upgrades, the commands on any key, and scripts. */
+/** JSON documents beside the rest of a slave: the commands on any key, and scripts. */
 import { expect } from 'chai';
 
 import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
 
-const LEVEL_BEFORE_JSON = 9;
-
-const TOO_EARLY = /^-ERR a JSON document needs a finished upgrade/;
-
 describe('a JSON document', () => {
-  it('is not written until the upgrade is finished', () => {
-    const slave = new SlaveDispatcher({ level: LEVEL_BEFORE_JSON });
-    for (const line of [
-      'JSON.SET a $ 1',
-      'JSON.MSET a $ 1 b $ 2',
-      'JSON.MERGE a $ {}',
-      "EVAL return(redis.call('JSON.SET','a','$',1)) 1 a",
-    ])
-      expect(slave.say(line)[0], line).to.match(TOO_EARLY);
-    expect(slave.say('MULTI', 'JSON.SET a $ 1', 'EXEC')[2]).to.include('needs a finished upgrade');
-    expect(slave.say('JSON.GET a', 'EXISTS a b')).to.deep.equal(['$-1', ':0']);
-  });
-
   it('is found by SCAN with its type in any case', () => {
     const slave = new SlaveDispatcher();
     slave.say('JSON.SET a $ 1', 'SET b 1', 'RPUSH c 1');
@@ -58,12 +41,5 @@ describe('a script that calls JSON commands', () => {
     const [reply] = slave.say('JSON.RESP a $');
     expect(reply.match(/\+\[/g)).to.have.length(127);
     expect(slave.say("EVAL return(redis.call('JSON.RESP','a','$')) 1 a")).to.deep.equal([reply]);
-  });
-
-  it('returns no more levels than earlier servers pass on, until the upgrade is finished', () => {
-    const slave = new SlaveDispatcher({ level: LEVEL_BEFORE_JSON });
-    expect(slave.say('EVAL local\tt={}t[1]=t;return(t) 1 a')).to.deep.equal([
-      `${'*1 '.repeat(24)}-ERR reached lua stack limit`,
-    ]);
   });
 });

@@ -47,7 +47,6 @@ export class Model implements ReadView {
   readonly scripts: Scripts;
   readonly typeOfRecord = typeOfRecord;
   random = prng(1);
-  hasStringsOnly = false;
   recordBytes = 4_096;
   encodingLimits = ENCODING_LIMITS_PRESET;
   layouts = new LayoutCache();

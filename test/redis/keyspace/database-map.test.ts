@@ -74,13 +74,10 @@ describe('swapped databases', () => {
     ]);
   });
 
-  it('need one partition, and a finished upgrade', () => {
+  it('need one partition', () => {
     expect(new SlaveDispatcher({ partitions: 2 }).say('SWAPDB 0 1')[0]).to.match(
       /^-ERR SWAPDB is not allowed in cluster/,
     );
-    const early = new SlaveDispatcher({ level: 5, manyDatabases: 512 });
-    expect(early.say('SWAPDB 0 1')[0]).to.include('finished upgrade');
-    expect(early.say('SELECT 256')).to.deep.equal(['-ERR DB index is out of range']);
   });
 
   it('are swapped by a script, and swapped back if it is undone', () => {

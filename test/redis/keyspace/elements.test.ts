@@ -112,24 +112,6 @@ describe('a key with a hash', () => {
     });
     expect(new Set(records).size).to.equal(4);
   });
-
-  it('is refused while servers of the version before may hold the data', () => {
-    const model = new Model();
-    model.hasStringsOnly = true;
-    expect(textOf(model.answer([Buffer.from('HSET'), H, F, V]))).to.match(
-      /^ERR hashes, lists and sets need a finished upgrade/,
-    );
-    expect(model.effects).to.deep.equal([]);
-  });
-
-  it('is refused when its fields have no room in a value together, and no server may use pages', () => {
-    const model = withHash();
-    model.recordBytes = Infinity;
-    const half = Buffer.alloc(9 << 20);
-    const replies = [F, V].map((field) => textOf(model.answer([Buffer.from('HSET'), H, field, half])));
-    expect(replies).to.match(/^0,LIMIT /);
-    expectTalk('HGET h v → nil', model);
-  });
 });
 
 describe('a command', () => {
@@ -144,18 +126,16 @@ describe('a command', () => {
   });
 });
 
-describe('a collection with as many elements as one record may have', () => {
-  it('takes no more while no server may use pages, and gives some away', () => {
+describe('a collection that an earlier release has stored as one long record', () => {
+  it('takes more elements, and gives some away', () => {
     const model = new Model();
-    model.recordBytes = Infinity;
     const texts = Array.from({ length: ELEMENTS_MAX }, () => V);
     const value = encodeCollection({ type: 'list', isOutgrown: false, texts, scores: [] });
     model.entries.set(key(H), { value, isCollection: true, expiresAt: 0 });
     const run = (...args: readonly string[]): string =>
       textOf(model.answer([Buffer.from(args[0] ?? ''), H, ...args.slice(1).map((arg) => Buffer.from(arg))]));
-    expect(run('RPUSH', 'x')).to.match(/^LIMIT a collection has at most 131072 elements/);
-    expect(run('RPOP')).to.equal('"v"');
-    expect(run('RPUSH', 'x')).to.equal(`${ELEMENTS_MAX}`);
+    expect(run('RPUSH', 'x')).to.equal(`${ELEMENTS_MAX + 1}`);
+    expect([run('RPOP'), run('RPOP'), run('LLEN')]).to.deep.equal(['"x"', '"v"', `${ELEMENTS_MAX - 1}`]);
   });
 });
 

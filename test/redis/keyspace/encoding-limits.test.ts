@@ -146,16 +146,11 @@ describe('a hash table', () => {
     });
   }
 
-  it('stays one when a set shrinks, unless earlier versions may read the record', () => {
-    for (const [isKnown, encoding] of [
-      [true, '"hashtable"'],
-      [false, '"listpack"'],
-    ] as const) {
-      const model = Object.assign(new Model(), { supports: (name) => isKnown || name !== 'set-encodings' });
-      ask(model, `SADD k ${namesOf(200).join(' ')}`);
-      expect(rootsOf(model.entries.get(K).value)).to.have.length(1);
-      ask(model, 'SPOP k 190');
-      expect(ask(model, 'OBJECT ENCODING k')).to.equal(encoding);
-    }
+  it('stays one when a set shrinks', () => {
+    const model = new Model();
+    ask(model, `SADD k ${namesOf(200).join(' ')}`);
+    expect(rootsOf(model.entries.get(K).value)).to.have.length(1);
+    ask(model, 'SPOP k 190');
+    expect(ask(model, 'OBJECT ENCODING k')).to.equal('"hashtable"');
   });
 });

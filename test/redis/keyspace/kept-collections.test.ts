@@ -158,12 +158,6 @@ describe('kept collections', () => {
     expect(['RPUSH l3999 b', 'RPUSH l0 b'].map(pagesReadBy)).to.deep.equal([0, 1]);
   });
 
-  it('do not include a set whose encoding the cluster cannot store yet', () => {
-    const owner = Object.assign(ownerOf(), { supports: (feature: string) => feature !== 'set-encodings' });
-    owner.write(`SADD s ${times(2_000, (number) => `m${number}`).join(' ')}`);
-    expect(owner.kept.bytes).to.equal(0);
-  });
-
   it('do not include one whose huge element came and went within a transaction', () => {
     const owner = ownerOf();
     owner.write(`RPUSH l ${Array(60).fill('y'.repeat(100)).join(' ')}`);

@@ -75,22 +75,6 @@ describe('a large value', function () {
     const [[, [, found]]] = answer(model, 'XRANGE b - +') as [[Buffer, [Buffer, Buffer]]];
     expect(isValue(found)).to.equal(true);
   });
-
-  it('is refused until the upgrade is finished, also if a command makes it', () => {
-    const model = Object.assign(new Model(), { supports: (feature: string) => feature !== 'large-values' });
-    const half = VALUE.subarray(0, 9 * MIB);
-    const script = Buffer.from("return redis.pcall('PUBLISH', 'news', string.rep('x', 17e6))");
-    expectTalk('SETRANGE long 17000000 x → 17000001\nSADD names long → 1', model);
-    const replies = [
-      answer(model, 'SET a V'),
-      answer(model, 'XADD a * f V g V', half),
-      answer(model, 'RESTORE a 0 V', answer(model, 'DUMP long') as Buffer),
-      answer(model, 'SORT names BY nosort GET * STORE a'),
-      answer(model, 'EVAL V 1 a', script),
-    ];
-    for (const reply of replies) expect(textOf(reply)).to.match(/^LIMIT a value has at most 16 MiB until/);
-    expectTalk('EXISTS a → 0', model);
-  });
 });
 
 describe('a long bitmap', function () {

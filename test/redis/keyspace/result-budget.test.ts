@@ -1,10 +1,12 @@
 /** Commands on collections of any number of elements. Only bytes bound them. */
 import { expect } from 'chai';
 
-import { isHidden, type Key } from '../../../src/common/ids.ts';
+import { isHidden, type Key, key } from '../../../src/common/ids.ts';
 import { Members } from '../../../src/common/reply.ts';
 import { ELEMENTS_MAX } from '../../../src/common/limits.ts';
-import { argsOf, expectTalk, Model, textOf } from '../datatypes/model.ts';
+import { copyOfLarge } from '../../../src/redis/keyspace/whole-values.ts';
+import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
+import { argsOf, expectTalk, Model } from '../datatypes/model.ts';
 
 const SIZE = ELEMENTS_MAX + 1_000;
 
@@ -64,13 +66,13 @@ describe('a collection of more elements than a record may have', function () {
 
 describe('a command that would write too much', () => {
   it('is refused before it has read everything', () => {
-    // With large values, COPY has a limit of its own, which no test can reach quickly.
-    const supports = (feature: string): boolean => feature !== 'large-values';
-    const model = Object.assign(new Model(), { writtenBytesMax: Infinity, supports });
+    const model = new Model();
     model.answer([...argsOf('RPUSH l'), ...Array.from({ length: 1_000 }, () => Buffer.alloc(1_000))]);
-    model.writtenBytesMax = 50_000;
+    // COPY raises the limit beyond what a test can reach quickly, so its pages are copied without the command.
+    const writeSet = new WriteSet(Object.assign(model, { writtenBytesMax: 50_000 }));
+    const { value } = writeSet.entry(key(Buffer.from('l')));
     const reads = readsOf(model);
-    expect(textOf(model.answer(argsOf('COPY l m')))).to.match(/^LIMIT .* writes at most/);
+    expect(() => copyOfLarge(value, writeSet)).to.throw(/^LIMIT .* writes at most/);
     expect(reads.count).to.be.below(100);
   });
 });

@@ -90,16 +90,6 @@ describe('a transaction', () => {
     expect(textOf(together(model, lines))).to.match(/^LIMIT .* writes at most/);
   });
 
-  it('tells of a move in the same order beside servers of earlier versions', () => {
-    const keysTold = (hasShortKeysOnly: boolean): unknown => {
-      const model = Object.assign(new Model(), { recordBytes: 0, hasShortKeysOnly });
-      const writeSet = new WriteSet(model);
-      together(model, ['RPUSH a x y', 'LMOVE a b LEFT RIGHT'], writeSet);
-      return writeSet.changes?.map((change) => change.key);
-    };
-    expect(keysTold(true)).to.deep.equal(keysTold(false));
-  });
-
   it('keeps what earlier commands have done to the keys that a refused command has overwritten', () => {
     for (const recordBytes of [0, 4_096]) {
       const model = Object.assign(new Model(), { recordBytes });

@@ -39,13 +39,10 @@ const countOf = (dispatcher: SlaveDispatcher, keys: readonly string[]): number =
 const usedBy = ({ bench }: SlaveDispatcher): number | undefined => bench.state.share?.usedBytes;
 
 describe('maxmemory', () => {
-  it('is not looked after without a bound, or before all servers know it', () => {
-    const early = new SlaveDispatcher({ level: 4 });
-    bound(early.bench, 100, 'noeviction');
-    for (const dispatcher of [early, dispatcherWith(0, 'allkeys-lru')]) {
-      write(dispatcher, names('k', 5));
-      expect(dispatcher.bench.state.share).to.equal(undefined);
-    }
+  it('is not looked after without a bound', () => {
+    const dispatcher = dispatcherWith(0, 'allkeys-lru');
+    write(dispatcher, names('k', 5));
+    expect(dispatcher.bench.state.share).to.equal(undefined);
   });
 
   it('refuses what needs space with noeviction, also in scripts and transactions', () => {

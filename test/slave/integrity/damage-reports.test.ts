@@ -90,7 +90,6 @@ describe('the last replica of a partition, with a damaged record', () => {
   it('does a whole write or none while it counts for maxmemory', () => {
     const maxmemory = { ...NO_MAXMEMORY, bytes: 1 << 30 };
     bench.control({ kind: 'users', version: 9, lines: [], maxmemory });
-    bench.state.view = bench.state.view && { ...bench.state.view, level: 99 };
     expect(bench.run(`MSET {${K1}}a 1 ${K1} 2 {${K1}}b 3`)).to.equal('OK');
     expect(bench.replica.table.isDamaged).to.equal(true);
     expect(say(`MGET {${K1}}a ${K1} {${K1}}b`)).to.equal('*3 $1 1 $1 2 $1 3');

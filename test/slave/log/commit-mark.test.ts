@@ -1,16 +1,14 @@
 /** What a slave that was killed knows to be committed beyond its last checkpoint (N6). */
 import { expect } from 'chai';
 
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { seal } from '../../../src/common/store/sealed.ts';
 import { COMMIT_MARK_KEY } from '../../../src/slave/log/store-layout.ts';
 import { cluster, configuration, exchange, K1, P, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 
 describe('the commit mark', () => {
   /** An owner and a follower after three writes, with this pause before each. */
-  function afterWrites(pauseMs: number, level = FEATURE_VERSION): readonly SlaveBench[] {
+  function afterWrites(pauseMs: number): readonly SlaveBench[] {
     const benches = cluster(configuration(3, 'ac'), { logKeepBytes: 1 << 20 }, 'ac');
-    for (const { state } of benches) state.view = { ...state.view, level };
     for (const value of [1, 2, 3]) {
       for (const bench of benches) bench.wait(pauseMs);
       benches[0].ask(`SET ${K1} ${value}`);
@@ -43,16 +41,12 @@ describe('the commit mark', () => {
     }
   });
 
-  it('is not written until an upgrade is finished', () => {
-    for (const bench of afterWrites(110, 8)) expect(bench.disk.get(COMMIT_MARK_KEY)).to.equal(undefined);
-  });
-
   it('is not written with every commit', () => {
     const { committed, log } = afterWrites(1)[0].restart().replica;
     expect(committed).to.be.below(log.end.seq - 1);
   });
 
-  it('counts for nothing in a log that has another entry there, as after a release that ignores it', () => {
+  it('counts for nothing in a log that has another entry there', () => {
     const [owner] = afterWrites(110);
     const value = seal([[P, 2, owner.replica.log.end.seq]]);
     owner.disk.commit([{ kind: 'put', key: COMMIT_MARK_KEY, value }], () => undefined);

@@ -1,7 +1,6 @@
 /** Patches: small changes of long values in the log. */
 import { expect } from 'chai';
 
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { isPatch, patched, patchOf } from '../../../src/slave/log/patch.ts';
 import { cluster, configuration, exchange, K1, K2, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
@@ -56,8 +55,8 @@ describe('a small change of a long value', () => {
     [`SETRANGE k 0 ${'x'.repeat(100_000)}`, 'SETBIT k 400000 1'],
   ];
 
-  function loggedBytes([first, change]: readonly string[], level: number): number {
-    const dispatcher = new SlaveDispatcher({ level });
+  function loggedBytes([first, change]: readonly string[]): number {
+    const dispatcher = new SlaveDispatcher();
     dispatcher.say(first);
     const { log } = dispatcher.bench.replica;
     const { seq } = log.end;
@@ -65,11 +64,8 @@ describe('a small change of a long value', () => {
     return log.entryAt(seq + 1).length;
   }
 
-  it('logs few bytes, once all servers can read that', () => {
-    for (const one of cases) {
-      expect(loggedBytes(one, FEATURE_VERSION), one[1]).to.be.below(250);
-      expect(loggedBytes(one, 6), one[1]).to.be.above(4_000);
-    }
+  it('logs few bytes', () => {
+    for (const one of cases) expect(loggedBytes(one), one[1]).to.be.below(250);
   });
 
   it('is read at the last replica after damage, unless that has hit its own record', () => {

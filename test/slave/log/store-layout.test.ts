@@ -53,16 +53,6 @@ describe('long keys', () => {
     expect(dispatcher.bench.replica.table.count).to.equal(0);
   });
 
-  it('are not written below feature version 4, and are missing there', () => {
-    const dispatcher = new SlaveDispatcher({ level: 3 });
-    const [longest, tooLong] = [NAMES[0], NAMES[2]];
-    const writes = [`SET ${tooLong} x`, `HSET ${tooLong} f v`, `RENAME ${longest} ${tooLong}`];
-    expect(dispatcher.say(`SET ${longest} x`)).to.deep.equal(['+OK']);
-    for (const reply of dispatcher.say(...writes))
-      expect(reply).to.match(/^-LIMIT a key has at most 1 KiB until/);
-    expect(dispatcher.say(`GET ${tooLong}`, `DEL ${tooLong} ${longest}`)).to.deep.equal(['$-1', ':1']);
-  });
-
   it('end at 64 KiB', () => {
     expect(new SlaveDispatcher().say(`SET ${LONGEST}k x`)[0]).to.match(/^-LIMIT /);
   });

@@ -212,12 +212,8 @@ describe('a search', () => {
       expect(table.stamp).to.be.at.least(expiresAt);
     });
 
-  it('says what to do in a ring, and before an upgrade is finished', () => {
+  it('says what to do in a ring', () => {
     expect(new SlaveDispatcher({ partitions: 4 }).say(COUNT)[0]).to.include('send it to the gateway');
-    expect(new SlaveDispatcher({ partitions: 4, level: 14 }).say(CREATE)[0]).to.include(
-      'until its upgrade is finished',
-    );
-    expect(new SlaveDispatcher({ level: 10 }).say(CREATE)[0]).to.include('needs a finished upgrade');
   });
 });
 

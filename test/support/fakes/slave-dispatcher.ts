@@ -6,13 +6,11 @@ import { DispatcherClient } from './dispatcher-client.ts';
 import { dispatcherOptionsOf } from './dispatcher-options.ts';
 import { HandClock } from './hand-clock.ts';
 import { configuration, SETTINGS, SlaveBench, type Take, WALL_AT_START, wireView } from './slave-bench.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import type { SlotRules } from '../../../src/common/slot-rules.ts';
 
 interface Options {
   readonly partitions?: number;
   readonly allowFlush?: boolean;
-  readonly level?: number;
   readonly minCopies?: number;
   readonly membersMin?: number;
   readonly together?: SlotRules;
@@ -28,9 +26,9 @@ export class SlaveDispatcher {
   readonly clock = new HandClock();
   readonly #turns: (() => void)[] = [];
 
-  constructor({ partitions = 1, allowFlush = true, level = FEATURE_VERSION, ...settings }: Options = {}) {
+  constructor({ partitions = 1, allowFlush = true, ...settings }: Options = {}) {
     const bench = new SlaveBench('a', { settings: { ...SETTINGS, partitions, ...settings } });
-    const view = { ...wireView(configuration(3, 'a'), bench.settings), level };
+    const view = wireView(configuration(3, 'a'), bench.settings);
     bench.control({ kind: 'registered', clusterId: 'c'.repeat(32), view });
     bench.persist();
     const host = {

@@ -14,26 +14,18 @@ import { scaledToMemory } from '../../../common/memory/limits.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, tooLarge } from '../../resp/errors.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
-import { tooLargeYet } from '../../keyspace/large-values.ts';
-import {
-  EARLIER_VALUE_BYTES_MAX,
-  PART_BYTES_MAX,
-  STRING_BYTES_MAX,
-  VALUE_BYTES_MAX,
-  wholeBytesMax,
-} from '../../../common/limits.ts';
+import { PART_BYTES_MAX, STRING_BYTES_MAX, VALUE_BYTES_MAX, wholeBytesMax } from '../../../common/limits.ts';
 import { read, type Row, write } from '../../datatypes/row.ts';
 import type { WriteSet, Entry, Write } from '../../keyspace/write-set.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { withoutExpired } from '../../keyspace/field-times.ts';
 import { FREQUENCY_MAX } from '../../keyspace/lookups.ts';
 import { HEAD_BYTES } from '../../keyspace/record.ts';
-import { tooEarly, TOO_LITTLE_MEMORY } from '../../keyspace/command-error.ts';
+import { TOO_LITTLE_MEMORY } from '../../keyspace/command-error.ts';
 import { shiftedRecord } from '../../datatypes/collection.ts';
 import { storePieces } from '../../datatypes/string/in-place.ts';
 import { packedPayloadOf } from '../../dumps/packed-payload.ts';
 import { pagedStringIn } from '../../keyspace/strings/paged-string.ts';
-import { typeOfRecord } from '../../datatypes/table.ts';
 import { isPast, NEVER } from '../../keyspace/time.ts';
 import { anyInstantOf, FORMS } from '../../datatypes/expiry-time.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
@@ -115,11 +107,7 @@ function noteRestored(stored: Key, { idleSeconds, frequency }: Options, writeSet
 const needsPages = ({ value: { length }, isCollection }: Value, payload: Buffer): boolean =>
   !isCollection && length > PART_BYTES_MAX && (length > VALUE_BYTES_MAX || length > 2 * payload.length);
 
-/** @throws CommandError if a server of the cluster does not support this kind of value. */
 function store(writeSet: WriteSet, name: Key, found: Value, expiresAt: number): void {
-  const type = found.isCollection ? typeOfRecord(found.value) : undefined;
-  if (type?.featureOf !== undefined && !writeSet.supports(type.featureOf(found.value)))
-    throw tooEarly(type.hasTimes === true ? 'field that expires' : type.name);
   const { value, isCollection } = shifted(found, writeSet.aheadMs);
   const left = isCollection ? withoutExpired(value, writeSet.expiredUpTo) : value;
   if (left !== value && left.length === HEAD_BYTES) writeSet.delete(name);
@@ -157,20 +145,16 @@ function optionsOf(args: readonly Buffer[]): Options | Failure {
 function restored(payload: Buffer, writeSet: WriteSet): Value | Failure {
   if (!isIntact(payload)) return badPayload;
   if (refusesLaterFormats(writeSet) && isLater(formatOfPayload(payload))) return badPayload;
-  const takesLarge = writeSet.supports('large-values');
-  const found = takesLarge
-    ? valueIn(payload, wholeBytesMax(), {
-        textBytesMax: VALUE_BYTES_MAX,
-        textsMax: scaledToMemory(RESTORED_TEXTS_MAX),
-        encodingLimits: writeSet.encodingLimits,
-      })
-    : valueIn(payload, EARLIER_VALUE_BYTES_MAX);
+  const found = valueIn(payload, wholeBytesMax(), {
+    textBytesMax: VALUE_BYTES_MAX,
+    textsMax: scaledToMemory(RESTORED_TEXTS_MAX),
+    encodingLimits: writeSet.encodingLimits,
+  });
   if (found === undefined) return badFormat;
   const { type, value, isCollection } = found;
   if (value !== undefined) return { value, isCollection };
   if (FLAWS.some((flaw) => flaw === type)) return new Failure(`ERR this ${type} cannot be restored`);
   if (isLacking(type)) return notStored(type);
-  if (!takesLarge) return tooLargeYet;
   return wholeBytesMax() < STRING_BYTES_MAX ? TOO_LITTLE_MEMORY.failure : tooLarge;
 }
 

@@ -102,7 +102,6 @@ export const emptyBesideOthers = (writeSet: WriteSet, isOfAll: boolean): boolean
   deleteIfFew(writeSet, isOfAll, DELETED_MAX) || discard(writeSet, isOfAll);
 
 function discard(writeSet: WriteSet, isOfAll: boolean): boolean {
-  if (!writeSet.supports('discarded-databases')) return false;
   const { committed, changed, database } = writeSet.allKeys();
   const used = new Set(committed.databases());
   for (const [key] of changed) if (!isHidden(key)) used.add(databaseOf(key));

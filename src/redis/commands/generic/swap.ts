@@ -5,7 +5,6 @@ import { integerOf } from '../../resp/parse/integer.ts';
 import { argument } from '../../keyspace/data.ts';
 import { DATABASE_MAP_KEY, type DatabaseMap } from '../../keyspace/database-map.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
 
 const spread = new Failure(
   'ERR SWAPDB is not allowed in cluster mode: it needs a single partition (--partitions 1)',
@@ -38,7 +37,6 @@ export const swapdb: Write = (args, writeSet) => {
   if (one instanceof Failure) return one;
   if (other instanceof Failure) return other;
   if (one === other) return OK;
-  if (!writeSet.supports('swapped-databases')) throw tooEarly('swap of databases');
   writeMap(writeSet, writeSet.databaseMap.swapped(one, other));
   writeSet.tell(DATABASE_MAP_KEY, ['swapdb']);
   return OK;

@@ -18,7 +18,6 @@ import { isKeyword } from '../../resp/parse/keyword.ts';
 import { type Row, write } from '../../datatypes/row.ts';
 import { argument } from '../../keyspace/data.ts';
 import { hasTimes } from '../../keyspace/record.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import type { Write, WriteSet } from '../../keyspace/write-set.ts';
 import { sha1 } from '../../../common/util/sha1.ts';
@@ -146,7 +145,6 @@ function deleteUnchanged(fingerprints: Buffer, step: Step): Reply {
 const migrate: Write = (args, writeSet) => {
   const from = firstMigratedIn(args);
   if (argument(args, 1).length > 0 || from === 0) return notAlone;
-  if (!writeSet.supports('migrate')) throw tooEarly('MIGRATE');
   const names = args.slice(from).map(key);
   const family = isKeyword(argument(args, 4), 'valkey') ? 'valkey' : 'redis';
   const arg = argument(args, 2);

@@ -11,7 +11,7 @@ import { integerOf } from '../../resp/parse/integer.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Addition, BloomFilter } from './bloom-filter.ts';
 import { OPTION, withSubFilter } from './header.ts';
-import { create, filterAt, itemsIn, notFound, TOO_LARGE } from './opening.ts';
+import { filterAt, itemsIn, notFound, TOO_LARGE } from './opening.ts';
 
 interface Sizing {
   readonly errorRate: number;
@@ -50,7 +50,7 @@ export const reserve: Write = (args, writeSet) => {
   if (sizing instanceof Failure) return sizing;
   const filter = filterAt(args, writeSet);
   if (filter.exists) return new Failure('ERR item exists');
-  createSized(filter, sizing, writeSet);
+  createSized(filter, sizing);
   return OK;
 };
 
@@ -88,7 +88,7 @@ export const madd: Write = added;
 function added(args: readonly Buffer[], writeSet: WriteSet): readonly Reply[] {
   const items = itemsIn(args, 2);
   const filter = filterAt(args, writeSet);
-  if (!filter.exists) createSized(filter, SIZING_PRESET, writeSet);
+  if (!filter.exists) createSized(filter, SIZING_PRESET);
   return repliesOf(filter.addAll(items));
 }
 
@@ -104,7 +104,7 @@ export const insert: Write = (args, writeSet) => {
   if (insertion instanceof Failure) return insertion;
   const filter = filterAt(args, writeSet);
   if (!filter.exists && !insertion.creates) return notFound;
-  if (!filter.exists) createSized(filter, insertion, writeSet);
+  if (!filter.exists) createSized(filter, insertion);
   return repliesOf(filter.addAll(insertion.items));
 };
 
@@ -144,8 +144,8 @@ function insertionIn(args: readonly Buffer[]): Insertion | Failure {
   return parser.finish({ errorRate, capacity, expansion, isNonScaling, creates, items });
 }
 
-/** @throws CommandError if the filter would be too large, or the cluster cannot store it yet. */
-function createSized(filter: BloomFilter, sizing: Sizing, writeSet: WriteSet): void {
+/** @throws CommandError if the filter would be too large. */
+function createSized(filter: BloomFilter, sizing: Sizing): void {
   const { capacity, expansion } = sizing;
   const scales = !sizing.isNonScaling && expansion > 0;
   const options = OPTION.exactSize | OPTION.wideHashes | (scales ? 0 : OPTION.nonScaling);
@@ -153,5 +153,5 @@ function createSized(filter: BloomFilter, sizing: Sizing, writeSet: WriteSet): v
   const errorRate = Math.min(sizing.errorRate, ERROR_RATE_MAX) / (scales ? 2 : 1);
   const header = withSubFilter({ options, expansion, subFilters: [] }, capacity, errorRate);
   if (header === undefined) throw TOO_LARGE;
-  create(filter, header, writeSet);
+  filter.create(header);
 }

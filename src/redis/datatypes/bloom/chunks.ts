@@ -10,7 +10,7 @@ import type { Write } from '../../keyspace/write-set.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { decodeHeader, encodeHeader, isTooLarge } from './header.ts';
 import { extentAt } from './layout.ts';
-import { create, filterAt, notFound, TOO_LARGE } from './opening.ts';
+import { filterAt, notFound, TOO_LARGE } from './opening.ts';
 
 /** Redis returns up to 16 MiB. Loading that many would keep other clients waiting for a second. */
 const CHUNK_BYTES_MAX = 1 << 20;
@@ -42,7 +42,7 @@ export const loadChunk: Write = (args, writeSet) => {
     const header = decodeHeader(chunk);
     if (header === undefined) return badData;
     if (isTooLarge(header)) throw TOO_LARGE;
-    create(filter, header, writeSet);
+    filter.create(header);
     return OK;
   }
   if (iterator <= 0 || iterator < chunk.length) return badData;

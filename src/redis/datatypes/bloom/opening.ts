@@ -2,11 +2,9 @@
 import { fault } from '../../../common/fault.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { CommandError, tooEarly } from '../../keyspace/command-error.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
-import type { WriteSet } from '../../keyspace/write-set.ts';
 import { BloomFilter } from './bloom-filter.ts';
-import type { Header } from './header.ts';
 
 export const notFound = new Failure('ERR not found');
 
@@ -30,9 +28,3 @@ export function itemsIn(args: readonly Buffer[], from: number): readonly Buffer[
 /** Opens the filter that a command names. The filter need not exist. */
 export const filterAt = (args: readonly Buffer[], data: Data): BloomFilter =>
   data.open(key(argument(args, 1)), BloomFilter);
-
-/** @throws CommandError if a server of the cluster does not support Bloom filters. */
-export function create(filter: BloomFilter, header: Header, writeSet: WriteSet): void {
-  if (!writeSet.supports('bloom-filters')) throw tooEarly('Bloom filter');
-  filter.create(header);
-}

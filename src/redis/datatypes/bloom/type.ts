@@ -20,6 +20,5 @@ export const bloomType: TypeDescriptor<typeof TYPE_NAME> = {
   pages: ROW_PAGES,
   rdb: { readers: { redis: [], valkey: [] }, moduleReaders: filterReaders, writer: filterWriter },
   restore: { count: 'EXISTS', commands: loadingCommandsOf },
-  featureOf: () => 'bloom-filters',
   json: bloomJson,
 };

@@ -11,7 +11,6 @@ import { repliesTo } from '../../keyspace/reply-size.ts';
 import { read, type Row, write } from '../row.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { FORMS, type TimeForm, toldInstant } from '../expiry-time.ts';
 import { ABSENT, allHold, conditionsOf, FOR_EVER, left, seconds } from '../expiry.ts';
@@ -34,11 +33,6 @@ const nameIn = (args: readonly Buffer[]): Key => key(argument(args, 1));
 
 const hashOf = (args: readonly Buffer[], data: Data): TimedHash =>
   new TimedHash(data.open(nameIn(args), Hash), data);
-
-/** Must be called before anything is changed, because in a transaction the change could not be undone. */
-function checkFeatureVersion(writeSet: WriteSet): void {
-  if (!writeSet.supports('expiring-fields')) throw tooEarly('field that expires');
-}
 
 /** Sets the expiry time of an existing field. Returns true if the time has passed, which deletes the field. */
 function expire(hash: TimedHash, field: Buffer, instant: number, { expiredUpTo }: WriteSet): boolean {
@@ -73,7 +67,6 @@ const expiring =
     const instant = fieldInstantOf(argument(args, 2), { form, time: writeSet, command });
     if (instant instanceof Failure) return instant;
     const hash = hashOf(args, writeSet);
-    checkFeatureVersion(writeSet);
     const replies = parsed.args.map((field) => {
       const time = hash.timeOf(field);
       if (time === undefined) return ABSENT;
@@ -116,7 +109,6 @@ const hpersist: Write = (args, writeSet) => {
 /** The instant that an expiry option names, or undefined if it names none. */
 function instantIn(expiry: Expiry, writeSet: WriteSet, command: string): number | Failure | undefined {
   if (typeof expiry !== 'object') return undefined;
-  checkFeatureVersion(writeSet);
   return fieldInstantOf(expiry.argument, { form: expiry.form, time: writeSet, command });
 }
 

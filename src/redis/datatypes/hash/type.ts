@@ -77,7 +77,6 @@ export const timedHashType: TypeDescriptor<'hash'> = {
         yield { args: ['EVAL', RESTORING, '1', ...args.slice(1)], added };
     },
   },
-  featureOf: () => 'expiring-fields',
   shifted,
   hasTimes: true,
 };

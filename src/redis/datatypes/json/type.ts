@@ -45,7 +45,6 @@ export const jsonType: TypeDescriptor<'ReJSON-RL'> = {
     count: 'EXISTS',
     commands: (key, { texts }) => [{ args: ['JSON.SET', key, '$', textOf(texts)], added: 1 }],
   },
-  featureOf: () => 'json',
   // A document whose text is a single piece (after the version) would gain nothing from B+ tree pages.
   staysRecord: (record) => record.size <= 2,
   asText: { textOf, elementsOf: (text) => elementsOf(text) },

@@ -105,7 +105,7 @@ const storing =
     storeWhole(writeSet, key(argument(args, 1)), {
       type: MemberSet.type,
       isOutgrown: encoding !== 'intset',
-      isTable: encoding === 'hashtable' && writeSet.supports('set-encodings'),
+      isTable: encoding === 'hashtable',
       texts: members,
       scores: [],
     });

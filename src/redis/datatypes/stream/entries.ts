@@ -3,8 +3,7 @@ import { fault } from '../../../common/fault.ts';
 import { key, type Key } from '../../../common/ids.ts';
 import { Failure, NO_LIST, OK } from '../../../common/reply.ts';
 import { notAnInteger, wrongArity } from '../../resp/errors.ts';
-import { tooLargeYet } from '../../keyspace/large-values.ts';
-import { EARLIER_VALUE_BYTES_MAX, VALUE_BYTES_MAX, withSpare } from '../../../common/limits.ts';
+import { VALUE_BYTES_MAX, withSpare } from '../../../common/limits.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { read, type Row, write } from '../row.ts';
@@ -30,7 +29,7 @@ import {
 } from './id.ts';
 import { encodeFields } from './layout.ts';
 import { createWithDefaults, streamAt } from './opening.ts';
-import { checkProducers, type Idempotence, messageNameOf, takeIdempotence } from './producer-commands.ts';
+import { type Idempotence, messageNameOf, takeIdempotence } from './producer-commands.ts';
 import type { Stream } from './stream.ts';
 import { checkTrimming, noTrimming, takeTrimming, trim, type Trimming } from './trimming.ts';
 
@@ -129,7 +128,6 @@ function addOnce(
   idempotence: Idempotence,
   writeSet: WriteSet,
 ): Id | Failure {
-  checkProducers(writeSet);
   const message = messageNameOf(idempotence, addition.fields);
   const known = stream.producers.idOf(message, writeSet);
   if (writeSet.isFromSource ? addition.wanted === 'any' : known !== undefined) {
@@ -146,8 +144,6 @@ function addOnce(
 const xadd: Write = (args, writeSet) => {
   const addition = additionOf(args, writeSet);
   if (addition instanceof Failure) return addition;
-  if (bytesOfElement(addition.fields) > EARLIER_VALUE_BYTES_MAX && !writeSet.supports('large-values'))
-    return tooLargeYet;
   const stream = streamAt(args, writeSet);
   if (!stream.exists && !addition.mayCreate) return undefined;
   const { idempotence } = addition;

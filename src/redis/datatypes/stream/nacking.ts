@@ -9,8 +9,7 @@ import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { INTEGER_MAX, integerOf } from '../../resp/parse/integer.ts';
 import { type Row, write } from '../row.ts';
 import { argument } from '../../keyspace/data.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
-import type { Write, WriteSet } from '../../keyspace/write-set.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { noKeyOrGroup } from './replies.ts';
 import { parseIds } from './id.ts';
 import { streamAt } from './opening.ts';
@@ -64,11 +63,6 @@ function nextIds(parser: ArgumentParser): readonly Buffer[] {
   return parser.several(count);
 }
 
-/** @throws CommandError if a server of the cluster does not support pending ids without a consumer. */
-export function checkNacking(writeSet: WriteSet): void {
-  if (!writeSet.supports('nacked-entries')) throw tooEarly('pending entry without a consumer');
-}
-
 const xnack: Write = (args, writeSet) => {
   const stream = streamAt(args, writeSet);
   const group = stream.group(argument(args, 2));
@@ -77,7 +71,6 @@ const xnack: Write = (args, writeSet) => {
   if (nack instanceof Failure) return nack;
   const ids = parseIds(nack.args);
   if (ids instanceof Failure) return ids;
-  checkNacking(writeSet);
   let nacked = 0;
   for (const id of ids) {
     const before = group.deliveryOf(id);

@@ -2,7 +2,6 @@
 import { key } from '../../../common/ids.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
 import type { Time } from '../../keyspace/time.ts';
 import type { Group } from './group.ts';
 import { FIRST_HEAD, NEVER_ACTIVE } from './layout.ts';
@@ -13,21 +12,18 @@ import { Stream } from './stream.ts';
 export const streamAt = (args: readonly Buffer[], data: Data, index = 1): Stream =>
   data.open(key(argument(args, index)), Stream);
 
-/** Creates the stream unless it exists. @throws CommandError if a server of the cluster does not support streams. */
-export function create(stream: Stream, writeSet: WriteSet): void {
-  if (stream.exists) return;
-  if (!writeSet.supports('streams')) throw tooEarly('stream');
-  stream.setHead(FIRST_HEAD);
+/** Creates the stream unless it exists. */
+export function create(stream: Stream): void {
+  if (!stream.exists) stream.setHead(FIRST_HEAD);
 }
 
 /** Like `create`, for a stream that is no copy of another. As in Redis, it keeps the server's `stream-idmp-…` settings. */
 export function createWithDefaults(stream: Stream, writeSet: WriteSet): void {
   if (stream.exists) return;
-  create(stream, writeSet);
+  create(stream);
   const { seconds, messagesMax } = writeSet.configured?.producers ?? FIRST_SETTINGS;
   const isPreset = seconds === FIRST_SETTINGS.seconds && messagesMax === FIRST_SETTINGS.messagesMax;
-  if (!isPreset && writeSet.supports('idempotent-producers'))
-    stream.producers.setSettings({ ...FIRST_SETTINGS, seconds, messagesMax });
+  if (!isPreset) stream.producers.setSettings({ ...FIRST_SETTINGS, seconds, messagesMax });
 }
 
 /**

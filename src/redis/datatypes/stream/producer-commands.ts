@@ -5,8 +5,7 @@ import { Failure, OK } from '../../../common/reply.ts';
 import { ArgumentParser } from '../../resp/parse/argument-parser.ts';
 import { type Row, write } from '../row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { WriteSet, Write } from '../../keyspace/write-set.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
+import type { Write } from '../../keyspace/write-set.ts';
 import { xxh128 } from '../../../common/util/xxh3.ts';
 import { noSuchKey } from './replies.ts';
 import { parseId } from './id.ts';
@@ -24,11 +23,6 @@ const twice = new Failure('ERR syntax error, IDMP/IDMPAUTO specified multiple ti
 const tooLong = fault('LIMIT', 'the id of a producer or of its message has at most 64 KiB');
 
 const isTooLong = (name: Buffer | undefined): boolean => (name?.length ?? 0) > NAME_BYTES_MAX;
-
-/** @throws CommandError if a server of the cluster does not support idempotent producers. */
-export function checkProducers(writeSet: WriteSet): void {
-  if (!writeSet.supports('idempotent-producers')) throw tooEarly('stream with idempotent producers');
-}
 
 /** Parses IDMP or IDMPAUTO, if it comes next. */
 export function takeIdempotence(
@@ -109,7 +103,6 @@ const xcfgset: Write = (args, writeSet) => {
   if (!exists) return noSuchKey;
   const given = parametersOf(args);
   if (given instanceof Failure) return given;
-  checkProducers(writeSet);
   const before = producers.settings;
   const after = { ...before, ...given };
   if (after.seconds !== before.seconds || after.messagesMax !== before.messagesMax) producers.forgetAll();
@@ -143,7 +136,6 @@ const xidmprecord: Write = (args, writeSet) => {
   const known = stream.producers.idOf({ producer, name }, writeSet);
   if (known?.equals(id) === true) return OK;
   if (known !== undefined && !writeSet.isFromSource) return otherId;
-  checkProducers(writeSet);
   stream.producers.add({ producer, name, id }, writeSet);
   return OK;
 };

@@ -36,9 +36,7 @@ import {
   ROW,
   type StreamRow,
 } from './layout.ts';
-import { checkNacking } from './nacking.ts';
 import { create, streamAt } from './opening.ts';
-import { checkProducers } from './producer-commands.ts';
 import {
   areInBounds,
   decodeSettings,
@@ -138,9 +136,7 @@ const xrestore: Write = (args, writeSet) => {
     return [argument(args, 2 * index + 2), argument(args, 2 * index + 3)];
   });
   if (!areSound(stream, rows)) return badRow;
-  if (rows.some(([key]) => isProducerRow(key))) checkProducers(writeSet);
-  if (rows.some(([key, value]) => key[0] === ROW.pending && isNacked(value))) checkNacking(writeSet);
-  create(stream, writeSet);
+  create(stream);
   for (const row of rows) {
     const [key] = row;
     const value = shiftedValue(row, writeSet.aheadMs);

@@ -3,7 +3,7 @@ import { PAIRS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { runsOf } from '../restore-commands.ts';
 import { contentsOf, recordOf, ROW_PAGES, rowsOf } from '../sorted-rows.ts';
-import { hasNacked, hasProducers, shiftedValue } from './dumps/contents.ts';
+import { shiftedValue } from './dumps/contents.ts';
 import { streamJson } from './dumps/json.ts';
 import { ROW } from './layout.ts';
 import { isProducerRow, PRODUCER_ROW } from './producer-layout.ts';
@@ -39,10 +39,6 @@ export const streamType: TypeDescriptor<'stream'> = {
         if (run.length > 0) yield { args: ['XRESTORE', key, ...run.flat()], added };
       }
     },
-  },
-  featureOf(record) {
-    if (hasNacked(record)) return 'nacked-entries';
-    return hasProducers(record) ? 'idempotent-producers' : 'streams';
   },
   json: streamJson,
   shifted: (record, ms) =>

@@ -6,13 +6,12 @@
 import type { Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { EARLIER_VALUE_BYTES_MAX } from '../../../common/limits.ts';
 import type { Data } from '../../keyspace/data.ts';
 import { isPagedString } from '../../keyspace/strings/pieces.ts';
 import type { WriteSet, Entry } from '../../keyspace/write-set.ts';
 import { packedIn } from '../../keyspace/collection-storage.ts';
 import { planted } from '../../keyspace/pages/large.ts';
-import { CommandError, TOO_LARGE_YET, WRONG_TYPE } from '../../keyspace/command-error.ts';
+import { CommandError, WRONG_TYPE } from '../../keyspace/command-error.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { PagedString, pagedStringIn } from '../../keyspace/strings/paged-string.ts';
 import { pagedStringType } from './paged-type.ts';
@@ -93,9 +92,7 @@ function writableOf(
   if (found?.isCollection === true) return extended(pagedStringIn(found, writeSet.pages), lengthMin);
   const value = found?.value ?? EMPTY;
   const isLong = Math.max(value.length, lengthMin) > RECORD_FACTOR * writeSet.recordBytes;
-  if (isLong && writeSet.supports('paged-strings')) return extended(movedToPages(value, writeSet), lengthMin);
-  if (lengthMin > EARLIER_VALUE_BYTES_MAX) throw TOO_LARGE_YET;
-  return new PlainString(value, lengthMin);
+  return isLong ? extended(movedToPages(value, writeSet), lengthMin) : new PlainString(value, lengthMin);
 }
 
 function extended(string: PagedString, lengthMin: number): PagedString {

@@ -98,7 +98,6 @@ export const pagedStringType: TypeDescriptor<'string'> = {
   encodings: ['raw', 'raw'],
   rdb: { readers: { redis: [], valkey: [] }, writer },
   restore: { count: 'STRLEN', commands: restoreCommands },
-  featureOf: () => 'paged-strings',
 };
 
 /**

@@ -1,9 +1,7 @@
 /** A dictionary of suggestions as commands read and change it, whether it is one record or on pages (`layout.ts`). */
 import { key } from '../../../common/ids.ts';
 import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
-import type { WriteSet } from '../../keyspace/write-set.ts';
 import { SortedRows } from '../sorted-rows.ts';
 import { isStorable, rowKeyOf, rowOf, type Suggestion, suggestionIn } from './layout.ts';
 import { suggestionsType } from './type.ts';
@@ -27,12 +25,8 @@ export class SuggestionDictionary {
     return value && suggestionIn([rowKey, value]);
   }
 
-  /**
-   * The text must be storable.
-   * @throws CommandError if a server of the cluster does not support suggestions.
-   */
-  put(suggestion: Suggestion, writeSet: WriteSet): void {
-    if (!writeSet.supports('suggestions')) throw tooEarly('dictionary of suggestions');
+  /** The text must be storable. */
+  put(suggestion: Suggestion): void {
     this.rows.put(...rowOf(suggestion));
   }
 

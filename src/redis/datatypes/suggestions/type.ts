@@ -32,6 +32,5 @@ export const suggestionsType: TypeDescriptor<typeof TYPE_NAME> = {
           .map(({ text, score, payload }) => [text, doubleText(score), payload]),
       ),
   },
-  featureOf: () => 'suggestions',
   json: suggestionsJson,
 };

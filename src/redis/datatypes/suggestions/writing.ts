@@ -40,7 +40,7 @@ export const add: Write = (args, writeSet) => {
   if (!isStorable(text)) return unstorableText;
   const suggestion = updated(dictionary.get(text) ?? { text, score: 0, payload: EMPTY }, given, options);
   if (Number.isNaN(suggestion.score)) return invalidScore;
-  dictionary.put(suggestion, writeSet);
+  dictionary.put(suggestion);
   return dictionary.size;
 };
 
@@ -85,6 +85,6 @@ export const restore: Write = (args, writeSet) => {
     if (score === undefined || !isStorable(text)) return badRow;
     suggestions.push({ text, score, payload: argument(args, at + 2) });
   }
-  for (const suggestion of suggestions) dictionary.put(suggestion, writeSet);
+  for (const suggestion of suggestions) dictionary.put(suggestion);
   return OK;
 };

@@ -3,9 +3,8 @@
  */
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { CommandError, tooEarly } from '../../keyspace/command-error.ts';
+import { CommandError } from '../../keyspace/command-error.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
-import type { WriteSet } from '../../keyspace/write-set.ts';
 import { wrongType } from '../../resp/errors.ts';
 import { openIfOfType } from '../module-commands.ts';
 import type { Named } from './rules/links.ts';
@@ -34,9 +33,4 @@ export function existingAt<On extends Data>(args: readonly Buffer[], data: On, i
   const named = seriesAt(args, data, index);
   if (!named.series.exists) throw NO_KEY;
   return named;
-}
-
-/** @throws CommandError if a server of the cluster does not support time series. */
-export function checkSupport(writeSet: WriteSet): void {
-  if (!writeSet.supports('time-series')) throw tooEarly('time series');
 }

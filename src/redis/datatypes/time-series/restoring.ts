@@ -10,7 +10,7 @@ import { wrongArity } from '../../resp/errors.ts';
 import { rowsOf } from '../sorted-rows.ts';
 import { isRow } from './dumps/outline.ts';
 import { HEAD_KEY } from './layout.ts';
-import { checkSupport, seriesAt } from './opening.ts';
+import { seriesAt } from './opening.ts';
 
 const badRow = new Failure('ERR Bad data format');
 
@@ -19,7 +19,6 @@ export const restore: Write = (args, writeSet) => {
   const { series } = seriesAt(args, writeSet);
   const rows = rowsOf({ texts: args.slice(2), scores: [] });
   if (!rows.every(isRow) || (!series.exists && rows[0]?.[0].equals(HEAD_KEY) !== true)) return badRow;
-  checkSupport(writeSet);
   for (const [key, value] of rows) {
     noteWork();
     series.rows.put(key, value);

@@ -30,6 +30,5 @@ export const seriesType: TypeDescriptor<typeof TYPE_NAME> = {
           yield { args: ['TS._RESTORE', key, ...run.flat()], added: Number(run[0]?.[0][0] === ROW.head) };
     },
   },
-  featureOf: () => 'time-series',
   json: seriesJson,
 };

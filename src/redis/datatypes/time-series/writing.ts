@@ -12,7 +12,7 @@ import { isKeyword } from '../../resp/parse/keyword.ts';
 import { openIfOfType } from '../module-commands.ts';
 import { insert, ruleOutOfReach } from './insertion.ts';
 import type { Sample } from './layout.ts';
-import { checkSupport, existingAt, failure, seriesAt } from './opening.ts';
+import { existingAt, failure, seriesAt } from './opening.ts';
 import {
   bigIntegerOf,
   type Definition,
@@ -36,8 +36,7 @@ const beyondRetention = failure(
   'When a series has compactions, deleting samples or compaction buckets beyond the series retention period is not possible',
 );
 
-function define({ series, data }: Named<WriteSet>, { settings, labels = EMPTY }: Definition): void {
-  checkSupport(data);
+function define({ series }: Named<WriteSet>, { settings, labels = EMPTY }: Definition): void {
   series.setHead({ ...SETTINGS_PRESET, ...settings }, labels);
 }
 

@@ -33,6 +33,5 @@ export const vectorSetType: TypeDescriptor<typeof TYPE_NAME> = {
           };
     },
   },
-  featureOf: () => 'vector-sets',
   json: vectorSetJson,
 };

@@ -1,10 +1,9 @@
 /** A vector set as commands read and change it, whether it is one record or on pages (`layout.ts`). */
 import { key } from '../../../common/ids.ts';
 import type { CollectionStorage } from '../../keyspace/collection-storage.ts';
-import { DAMAGED, tooEarly } from '../../keyspace/command-error.ts';
+import { DAMAGED } from '../../keyspace/command-error.ts';
 import { argument, type Data } from '../../keyspace/data.ts';
 import { PagedItems, type Visited } from '../../keyspace/pages/items.ts';
-import type { WriteSet } from '../../keyspace/write-set.ts';
 import { SortedRows } from '../sorted-rows.ts';
 import {
   COUNT_KEY,
@@ -89,9 +88,7 @@ export class VectorSet {
     return this.#rows.get(memberKeyOf(name));
   }
 
-  /** @throws CommandError if a server of the cluster does not support vector sets. */
-  create(header: Header, writeSet: WriteSet): void {
-    if (!writeSet.supports('vector-sets')) throw tooEarly('vector set');
+  create(header: Header): void {
     this.#header = header;
     this.#rows.put(HEADER_KEY, encodeHeader(header));
     this.#rows.put(COUNT_KEY, encodeCount(0));

@@ -67,7 +67,7 @@ export const add: Write = (args, writeSet) => {
   const refusal = set.exists ? mismatchOf(addition, set.header) : undefined;
   if (refusal !== undefined) return refusal;
   if (hasLargeProjection(header)) return largeProjection;
-  if (!set.exists) set.create(header, writeSet);
+  if (!set.exists) set.create(header);
   const before = set.get(name);
   const vector = encodeVector(header, header.inputDimensions > 0 ? projected(header, numbers) : numbers);
   set.put(name, valueOf(vector, addition.attributes ?? (before && attributesIn(header, before))), before);
@@ -152,7 +152,7 @@ export const restore: Write = (args, writeSet) => {
   const members = rowsOf({ texts: args.slice(isNew ? 4 : 2), scores: [] });
   if (!members.every(([key, value]) => isMemberKey(key) && value.length >= vectorBytesOf(header)))
     return badRow;
-  if (isNew) set.create(header, writeSet);
+  if (isNew) set.create(header);
   for (const [key, value] of members) {
     draw(value.length);
     set.put(nameIn(key), value, set.get(nameIn(key)));

@@ -12,7 +12,6 @@ import { type Key, key, keysIn } from '../../../common/ids.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { Failure, OK, type Reply, replyIn, Simple } from '../../../common/reply.ts';
 import { echoing, nonLocalKey, textOf } from '../../resp/errors.ts';
-import { tooLargeYet } from '../../keyspace/large-values.ts';
 import { checkCommand, keysOf } from '../../commands/check.ts';
 import { commandMetadata } from '../../commands/command-metadata.ts';
 import { databaseFrom } from '../../keyspace/database.ts';
@@ -90,11 +89,6 @@ export class CallRunner {
     this.#database = writeSet.database;
   }
 
-  /** Whether the cluster may have servers that cannot parse the deeply nested replies introduced with JSON. */
-  get hasEarlierServers(): boolean {
-    return !this.#writeSet.supports('json');
-  }
-
   /** Whether the script's user may run this; undefined if there is no such command. */
   mayCall(sentArgs: readonly Buffer[]): boolean | undefined {
     const args = this.#options.names.realOf(sentArgs);
@@ -116,7 +110,6 @@ export class CallRunner {
     if (args === undefined) return this.#refuse([], unknown);
     const checked = checkCommand(args);
     if (checked instanceof Failure) return this.#refuse(args, this.#whatIsWrong(args, checked));
-    if (checked.isLarge && !this.#writeSet.supports('large-values')) return this.#refuse(args, tooLargeYet);
     const { spec } = checked;
     if (specIn(spec, args).flags.includes('noscript')) return this.#refuse(args, notAllowed);
     const access = accessOf(spec, args);

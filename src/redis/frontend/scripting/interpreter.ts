@@ -358,7 +358,6 @@ export class Interpreter {
       // A run that may be repeated has a generator that repeats too (Y16).
       seed: repetition === undefined ? this.#runs : below(random, 2 ** 31),
       hotRun: this.#options.translates === true ? HOT_RUN : undefined,
-      hasEarlierServers: calls.hasEarlierServers,
       redisVersion: this.redisVersion,
       call: (command, protocol) => {
         const reply = calls.call(command, protocol);

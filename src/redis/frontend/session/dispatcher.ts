@@ -15,7 +15,7 @@ import type { Message } from '../../../common/pubsub.ts';
 import { refusalOfKept } from '../client/kept-arguments.ts';
 import type { Accounts } from '../../acl/accounts.ts';
 import { SERVER } from '../../acl/user.ts';
-import { checkCommandAt } from '../../commands/check.ts';
+import { checkCommand } from '../../commands/check.ts';
 import type { Listed } from '../../commands/key-listing.ts';
 import type { ScatterGather } from '../../commands/scatter-gather.ts';
 import { type CommandSpec, isKeyless, nameOf } from '../../commands/registry.ts';
@@ -348,7 +348,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   #receive(client: C, request: Request): void {
     const { args } = request;
-    const checked = checkCommandAt(this.#role, args);
+    const checked = checkCommand(args);
     if (checked instanceof Failure) return this.#unknown.take(client, args, checked);
     const { spec } = checked;
     if (!client.isServer && this.#stops(client, spec, args)) return;

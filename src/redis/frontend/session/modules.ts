@@ -1,9 +1,4 @@
-/**
- * The Redis modules whose commands are built in. Applications check the module list before they use these commands.
- *
- * The modules are listed even during a rolling upgrade, because applications check only once, on connecting. A write
- * that arrives before all servers support it gets an error that explains what to do.
- */
+/** The Redis modules whose commands are built in. Applications check the module list before they use these commands. */
 import { Pairs, type Reply } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { CommandMetadata } from '../../commands/command-metadata.ts';

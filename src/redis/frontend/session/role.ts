@@ -110,8 +110,6 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   mustWait?(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean;
   /** An error if this client may not send this command here. */
   refusalOf?(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined;
-  /** Whether all servers take values of more than 16 MiB. Defaults to true. */
-  takesLargeValues?(): boolean;
   /** An error if commands on this slot cannot be queued for a transaction here. */
   refusalToQueue?(slot: Slot, keys: readonly Key[]): Failure | undefined;
 

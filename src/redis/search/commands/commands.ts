@@ -6,7 +6,7 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { WriteSet } from '../../keyspace/write-set.ts';
-import { NEEDS_GATEWAY, RING_TOO_EARLY } from '../errors.ts';
+import { NEEDS_GATEWAY } from '../errors.ts';
 import {
   isStepped,
   needsDocuments,
@@ -82,7 +82,7 @@ function replyTo(args: readonly Buffer[], writeSet: WriteSet, host: SearchHost):
   const name = argument(args, 0).toString('latin1').toLowerCase();
   const command = COMMANDS.get(name);
   invariant(command !== undefined, 'each row of search has a function');
-  if (writeSet.holdsAll !== true) checkInRing(name, writeSet);
+  if (writeSet.holdsAll !== true) checkInRing(name);
   const step = writeSet.isPart || !isStepped({ name, group: 'search' }) ? undefined : stepIn(args[1]);
   const call = { name, args, writeSet, host, step };
   if (step !== undefined && keepsWaiting(call, step)) return interimReply('wait', step.progress);
@@ -95,8 +95,7 @@ function replyTo(args: readonly Buffer[], writeSet: WriteSet, host: SearchHost):
 }
 
 /** In a ring, a slave runs only the commands on the catalog, which is in partition 0 (protocol, Q21). */
-function checkInRing(name: string, writeSet: WriteSet): void {
-  if (!writeSet.supports('ring-search')) throw RING_TOO_EARLY;
+function checkInRing(name: string): void {
   if (needsDocuments(name)) throw NEEDS_GATEWAY;
 }
 

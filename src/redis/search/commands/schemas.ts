@@ -8,11 +8,9 @@ import { noteProgress } from '../../../common/progress.ts';
 import { Members, OK } from '../../../common/reply.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { totalLength } from '../../../common/util/slices.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
 import { aliasKeyOf, catalogOf, commandsIn, schemaKeyOf, isSchemaKey, nameIn, store } from '../catalog.ts';
-import { type IndexSchema, fieldNamed, isOfRedis8, isPhonetic } from '../schema/index-schema.ts';
+import { type IndexSchema, fieldNamed } from '../schema/index-schema.ts';
 import { textOf } from '../schema/info.ts';
-import { CHINESE } from '../schema/languages.ts';
 import { checkDividable } from '../text/chinese.ts';
 import { alteredBy, parseSchema } from '../schema/parser.ts';
 import { argsOf, SKIP_SCAN } from '../schema/create-command.ts';
@@ -35,14 +33,7 @@ const DECODED_FACTOR = 12;
 
 const ALL_KEYS = { prefixes: [''] };
 
-const hasTextOptions = ({ synonyms, initialScan, language, fields }: IndexSchema): boolean =>
-  synonyms !== undefined || initialScan !== undefined || language === CHINESE || fields.some(isPhonetic);
-
 export function define({ writeSet, host }: Call, schema: IndexSchema): void {
-  if (hasTextOptions(schema) && !writeSet.supports('search-text-options'))
-    throw tooEarly('search index with synonyms, PHONETIC, Chinese or SKIPINITIALSCAN');
-  if (schema.fields.some(isOfRedis8) && !writeSet.supports('redis-8-vectors'))
-    throw tooEarly('field of SVS-VAMANA, INT8 or UINT8');
   checkDividable(schema.language);
   const args = argsOf(schema);
   // Check that the stored command parses. Every replica parses it on commit, and an error would make the index unusable.

@@ -5,7 +5,6 @@ import { Members, type Reply } from '../../../common/reply.ts';
 import { flat } from '../../../common/util/add-to.ts';
 import { bytesOfText } from '../../../common/util/short-copy.ts';
 import { totalLength } from '../../../common/util/slices.ts';
-import { tooEarly } from '../../keyspace/command-error.ts';
 import type { Snapshot } from '../index/snapshot.ts';
 import { OBJECT_BYTES } from '../results/replies.ts';
 import { candidatesOf } from '../spelling/candidates.ts';
@@ -45,10 +44,7 @@ function edit(call: Call, change: (editor: DictionaryEditor, word: Buffer) => bo
   return count;
 }
 
-export const ftDictadd: SearchCommand = (call) => {
-  if (!call.writeSet.supports('search-dictionaries')) throw tooEarly('dictionary');
-  return edit(call, (editor, word) => editor.add(word));
-};
+export const ftDictadd: SearchCommand = (call) => edit(call, (editor, word) => editor.add(word));
 
 export const ftDictdel: SearchCommand = (call) => edit(call, (editor, word) => editor.delete(word));
 

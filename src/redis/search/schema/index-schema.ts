@@ -114,7 +114,3 @@ export const HNSW_PRESET = { m: 16, efConstruction: 200, efRuntime: 10, epsilon:
 export const VAMANA_PRESET = { ...HNSW_PRESET, m: 32 } as const;
 
 export const isIntegerType = (type: VectorField['type']): boolean => type === 'INT8' || type === 'UINT8';
-
-/** Whether a version before the feature `redis-8-vectors` could not parse the field. */
-export const isOfRedis8 = (field: Field): boolean =>
-  field.kind === 'VECTOR' && (field.algorithm === 'SVS-VAMANA' || isIntegerType(field.type));

@@ -2,7 +2,6 @@
  * `PIAZZA SEARCHPART`: answers a gateway for those of the wanted partitions that this slave owns and has indexed, and
  * says which they are (protocol, Q22). Ownership is checked before and after the snapshot is taken (P4).
  */
-import { supports } from '../../../common/feature-version.ts';
 import type { Partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { type Sharding, slotsOf } from '../../../common/slot.ts';
@@ -65,7 +64,7 @@ export class ShareCommands {
     const [bytes = EMPTY, ...args] = keptArgs(rest);
     const message = decoded(SEARCH_MESSAGE, bytes);
     if (message === undefined || view?.settings.partitions === 1) return connection.reply(malformed);
-    if (view === undefined || !supports(view, 'ring-search')) return connection.reply(replyOf(REFUSED));
+    if (view === undefined) return connection.reply(replyOf(REFUSED));
     const { settings: sharding } = view;
     if (message.kind === 'catalog') return connection.reply(this.#hear(message.catalog, sharding));
     if (message.kind === 'resume') return connection.reply(replyOf(this.#resume(message, sharding)));

@@ -14,7 +14,6 @@ import {
   type Partition,
   TRANSACTIONS,
 } from '../../../common/ids.ts';
-import { supports } from '../../../common/feature-version.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { addAll } from '../../../common/util/add-to.ts';
@@ -106,7 +105,7 @@ function flush(
 ): boolean {
   const { view, replicas } = state;
   const replica = replicas[partition];
-  if (replica === undefined || view === undefined || !supports(view, 'table-generations')) return false;
+  if (replica === undefined || view === undefined) return false;
   const changed: Changed = new KeyMap();
   const committed = latestOf(state, replica, changed);
   if (database !== undefined) {

@@ -3,7 +3,6 @@
  * have their outcomes. Steps are not numbered, and stand outside the order of the gateway's lanes (protocol, Y1).
  */
 import { fault } from '../../../common/fault.ts';
-import { supports } from '../../../common/feature-version.ts';
 import { type Key, partition } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
@@ -50,7 +49,7 @@ import { commandsIn } from '../../../redis/frontend/transactions/packed-commands
 import { isWellFormed } from './well-formed.ts';
 
 const malformed = new Failure('ERR invalid steps from a gateway');
-const tooEarly = fault('TRYAGAIN', 'this slave has not heard yet that the upgrade is finished');
+const notRegistered = fault('TRYAGAIN', 'this slave has not registered yet');
 
 const EXEC = Buffer.from('EXEC');
 const STEP = Buffer.from('STEPS');
@@ -105,8 +104,7 @@ export class StepCommands {
   take(client: SlaveClient, pieces: readonly Buffer[]): void {
     const { view } = this.#state;
     const { connection } = client;
-    if (view === undefined || !supports(view, 'cross-partition-transactions'))
-      return connection.reply(tooEarly);
+    if (view === undefined) return connection.reply(notRegistered);
     const message = decoded(STEPS, pieces.length > 1 ? Buffer.concat(pieces) : (pieces[0] ?? EMPTY));
     if (
       message === undefined ||

@@ -73,7 +73,6 @@ export function stepViewOf(
     encodingLimits: base.encodingLimits,
     configured: base.configured,
     layouts: base.layouts,
-    supports: (feature) => base.supports(feature),
     noteLapse: (time) => base.noteLapse(time),
     dumpedKeys: (begins) => base.dumpedKeys(begins),
     stray: () => base.stray(),

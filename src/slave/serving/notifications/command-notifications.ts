@@ -53,10 +53,9 @@ export function notificationsOf(
   });
   // Do not report a still blocked command as run, or its client's invalidations would wait for its reply.
   const staysBlocked = lookups.isBlocked || (lookups.wouldBlock && spec?.blocks !== undefined);
-  if (staysBlocked && !writeSet.supports('waits')) return marked;
   return [{ key: NO_KEY, events: staysBlocked ? WAITS : RAN, by }, ...marked];
 }
 
 /** Whether events that no command causes must name the fields of hashes. */
-export const areFieldsNamed = (notifications: Notifications | undefined, writeSet: WriteSet): boolean =>
-  notifications?.wantsFields === true && writeSet.supports('redis-8-events');
+export const areFieldsNamed = (notifications: Notifications | undefined): boolean =>
+  notifications?.wantsFields === true;

@@ -41,7 +41,7 @@ function admitByLimits(
   const { host } = state;
   if (lacksGoodReplicas(state, replica.partition)) {
     batch.pendingEntry(replica).readView.refusalToGrow = noGoodReplicas;
-    return refusalWithoutReplicas(state, request.args) ?? 'granted';
+    return refusalWithoutReplicas(request.args) ?? 'granted';
   }
   const room = batch.eviction?.makeRoom(replica);
   if (room === 'later') return room;

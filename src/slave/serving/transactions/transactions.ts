@@ -13,7 +13,6 @@ import { executeOf } from '../../../redis/frontend/transactions/transact-args.ts
 import type { Finish } from '../../../redis/frontend/session/dispatcher.ts';
 import type { OwnerStep, Queued } from '../../../redis/frontend/transactions/transaction.ts';
 import { type Key, key, keyIn, type Partition, type Slot } from '../../../common/ids.ts';
-import { supports } from '../../../common/feature-version.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
@@ -149,8 +148,6 @@ export class Transactions {
   #watch(client: Client, { watch, slot, database = 0, keys: args }: Watch, finish?: Finish): void {
     const keys = args.map((name) => keyIn(database, key(name)));
     const place = this.#placeOf(slot);
-    const { view } = this.#state;
-    const areEndsTold = view === undefined || supports(view, 'unwatch');
     const read: Read = (_, held): Reply => {
       // Watching a key must not count as an access. Set that explicitly: the default is derived from `args[0]`, which
       // here is a key that may look like a command name.
@@ -159,7 +156,7 @@ export class Transactions {
       if (shortage !== undefined) return shortage;
       const watchedKeys = this.#watchedKeysOf(place.partition);
       if (watchedKeys !== undefined)
-        client.watches.keep(watch, () => watchedKeys.watch(keys, existsIn(held)), areEndsTold);
+        client.watches.keep(watch, () => watchedKeys.watch(keys, existsIn(held)));
       return OK;
     };
     const run = { kind: 'read', read, awaitsWrites: true } as const;
@@ -183,9 +180,7 @@ export class Transactions {
       (data) => this.#isUnchanged(client, partition, watches, data),
       this.#state.config.scripts,
     );
-    const { view } = this.#state;
-    const waits =
-      view !== undefined && supports(view, 'build-waits') && commands.some(({ spec }) => isStepped(spec));
+    const waits = commands.some(({ spec }) => isStepped(spec));
     const pieces = piecesOf(queued);
     const write: ClientCommand = {
       partition,

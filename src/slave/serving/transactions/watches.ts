@@ -6,9 +6,6 @@ import type { Watch } from './watched-keys.ts';
 /** A link's memory limit for watches, as a multiple of one client's limit. */
 const CLIENTS_MAX = 2;
 
-/** A smaller limit for rolling upgrades. Older gateways do not report ended watches, so most entries are stale then. */
-const EARLIER_BYTES_MAX = 32 << 20;
-
 /** The memory overhead of a watch, excluding its keys. */
 const WATCH_BYTES = 256;
 
@@ -24,12 +21,12 @@ export class Watches {
    * Adds a watch, unless its number is in use. Over the limit, the oldest watches are dropped, and their transactions
    * abort.
    */
-  keep(number: number, watch: () => Watch, areEndsTold = true): void {
+  keep(number: number, watch: () => Watch): void {
     if (this.#isClosed || this.#kept.has(number)) return;
     const kept = watch();
     this.#kept.set(number, kept);
     this.#bytes += weightOf(kept);
-    const bytesMax = areEndsTold ? CLIENTS_MAX * watchedBytesMax() : EARLIER_BYTES_MAX;
+    const bytesMax = CLIENTS_MAX * watchedBytesMax();
     for (const oldest of this.#kept.keys()) {
       if (this.#bytes <= bytesMax) return;
       this.#forget(oldest);

@@ -4,8 +4,7 @@
  * instead (`isShort`).
  */
 import { copyCountOf } from '../../../common/failure-domains.ts';
-import { fault, noGoodReplicas } from '../../../common/fault.ts';
-import { supports } from '../../../common/feature-version.ts';
+import { noGoodReplicas } from '../../../common/fault.ts';
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { replicasMinOf } from '../../../common/view.ts';
@@ -46,10 +45,8 @@ const writes = (spec: CommandSpec | undefined, args: readonly Buffer[]): boolean
  * The error for a command while there are too few replicas. Undefined for reads. Also undefined for scripts and
  * transactions, which are checked when they run.
  */
-export function refusalWithoutReplicas({ view }: State, args: readonly Buffer[]): Failure | undefined {
+export function refusalWithoutReplicas(args: readonly Buffer[]): Failure | undefined {
   const [name = EMPTY] = args;
-  // An older gateway retries after any NOREPLICAS error.
-  if (view !== undefined && !supports(view, 'replicas-to-write')) return fault('NOREPLICAS');
   return writes(commandOf(name), args) || isKeyword(name, 'flush') ? noGoodReplicas : undefined;
 }
 

@@ -3,7 +3,6 @@
  * keeps such replies until their receipt is acknowledged (`log/dedup-table.ts`). So a write is refused, before it has
  * any effect, if its reply does not fit in the cache or is too large to send.
  */
-import { supports } from '../../../common/feature-version.ts';
 import type { Effect } from '../../../redis/keyspace/write-set.ts';
 import { replyTooLarge } from '../../../redis/keyspace/reply-size.ts';
 import { REPLY_BYTES_MAX } from '../../../redis/resp/scanner.ts';
@@ -67,14 +66,8 @@ export class ReplyCacheAdmission {
   admit(dedupTable: DedupTable, request: Write, reply: Reply, effects: readonly Effect[]): boolean | Failure {
     const bytes = weightOf(reply);
     if (bytes > REPLY_BYTES_MAX) return replyTooLarge;
-    if (!isTaken(request, reply, effects) || (bytes > SHORT_LENGTH_MAX && !this.#keepsLong)) return false;
+    if (!isTaken(request, reply, effects)) return false;
     return bytes > CACHED_BYTES_MAX ? tooLong : (this.#reserveFor(request, dedupTable, bytes) ?? true);
-  }
-
-  /** Whether long replies may be kept. Slaves of an earlier version would misread them. */
-  get #keepsLong(): boolean {
-    const { view } = this.#state;
-    return view !== undefined && supports(view, 'long-cached-replies');
   }
 
   /**

@@ -177,7 +177,7 @@ export class WriteBatch {
     const seq = this.seqOf(pendingEntry);
     host.notifications?.proposal(partition, { epoch: configuration.epoch, seq }, [
       ...pendingEntry.readView.databaseMap.selectedChanges(
-        changesOfRemovals(pendingEntry, removals, areFieldsNamed(host.notifications, writeSet)),
+        changesOfRemovals(pendingEntry, removals, areFieldsNamed(host.notifications)),
       ),
       ...notificationsOf(writeSet, args, changesBy(writeSet, args, changes)),
     ]);

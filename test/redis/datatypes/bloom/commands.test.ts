@@ -74,11 +74,6 @@ describe('a Bloom filter', () => {
     expectToTravel(model, 'k');
   });
 
-  it('cannot be made until an upgrade is finished', () => {
-    const model = new ModuleModel({ supports: (name: string) => name !== 'bloom-filters' });
-    expect(model.say('BF.ADD k a')).to.include('needs a finished upgrade');
-  });
-
   it('writes no zeros, and a few pages for an item, however large it is', () => {
     const model = new ModuleModel().expect('BF.RESERVE k 0.01 1000000000 → OK');
     expect(writtenBytesOf(model)).to.be.below(200);

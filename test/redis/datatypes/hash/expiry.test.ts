@@ -7,7 +7,7 @@ import { below, prng } from '../../../../src/common/util/prng.ts';
 import { runOf, commandOf } from '../../../../src/redis/commands/registry.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { lifetimeOf } from '../../../../src/redis/keyspace/field-times.ts';
-import { argsOf, expectTalk, Model, textOf } from '../model.ts';
+import { argsOf, expectTalk, Model } from '../model.ts';
 
 function writeSetAfter(model: Model, line: string): WriteSet {
   const args = argsOf(line);
@@ -101,10 +101,6 @@ for (const [form, recordBytes] of [
       const model = Object.assign(new Model(), { recordBytes, aheadMs: 500 });
       model.answer([...argsOf('RESTORE h 0'), payload]);
       expectTalk('HPEXPIRETIME h FIELDS 3 a b c → [-2 1700 -1]\nHPTTL h FIELDS 1 b → [2200]', model);
-      const earlier = Object.assign(new Model(), { supports: () => false });
-      expect(textOf(earlier.answer([...argsOf('RESTORE h 0'), payload]))).to.contain(
-        'needs a finished upgrade',
-      );
     });
 
     it('say the latest time that a reply has taken for past', () => {
@@ -126,13 +122,6 @@ for (const [form, recordBytes] of [
       expect(eventsOf('HSET h a 1')).to.equal('hexpired,hset');
       expect(eventsOf('HEXPIRE h 0 FIELDS 2 b c')).to.equal('hexpired,del');
       expect(eventsOf('HSETEX h EX 5 FIELDS 1 d 1')).to.equal('hset,hexpire');
-    });
-
-    it('are refused until the upgrade is finished', () => {
-      const model = Object.assign(new Model(), { recordBytes, supports: () => false });
-      expectTalk('HSETEX h FIELDS 1 a 1 → 1\nHTTL h FIELDS 1 a → [-1]', model);
-      for (const line of ['HEXPIRE h 1 FIELDS 1 a', 'HSETEX h EX 1 FIELDS 1 a 1', 'HGETEX h EX 1 FIELDS 1 a'])
-        expect(textOf(model.answer(argsOf(line)))).to.contain('needs a finished upgrade');
     });
 
     it('behave like a map with times while time passes', () => {

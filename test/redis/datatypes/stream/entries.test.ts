@@ -46,17 +46,6 @@ describe('XADD', () => {
     expect(model.entries.size).to.equal(0);
   });
 
-  it('makes no stream until all servers know them', () => {
-    const payload = filled(1).answer(argsOf('DUMP s')) as Buffer;
-    const model = Object.assign(new Model(), { supports: () => false });
-    for (const args of [
-      argsOf('XADD s * f v'),
-      argsOf('XGROUP CREATE s g 0 MKSTREAM'),
-      [...argsOf('RESTORE s 0'), payload],
-    ])
-      expect(model.answer(args)).to.have.property('text').that.contains('needs a finished upgrade');
-  });
-
   it('tells whether it has trimmed', () => {
     const model = filled(1);
     expect(eventsOf(model, 'XADD s MAXLEN 2 * f v')).to.deep.equal(['xadd']);

@@ -58,17 +58,4 @@ describe('an entry that XNACK gives back', () => {
       expect(textOf(to.answer(args.map((arg) => Buffer.from(arg))))).to.equal('OK');
     expect(recordIn(to)).to.deep.equal(value);
   });
-
-  it('needs a finished upgrade, by whatever command it comes', () => {
-    const from = nacked();
-    const model = Object.assign(filled(1), { supports: (feature: string) => feature !== 'nacked-entries' });
-    model.answer(argsOf('XGROUP CREATE s g 0'));
-    const parts = streamType.restore.commands(Buffer.from('t'), decodeCollection(recordIn(from)));
-    for (const args of [
-      argsOf('XNACK s g FAIL IDS 1 1 FORCE'),
-      [...argsOf('RESTORE t 0'), from.answer(argsOf('DUMP s')) as Buffer],
-      ...Array.from(parts, ({ args: argv }) => argv.map((arg) => Buffer.from(arg))),
-    ])
-      expect(textOf(model.answer(args))).to.include('finished upgrade');
-  });
 });

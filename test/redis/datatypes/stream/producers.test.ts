@@ -51,15 +51,6 @@ describe('a message of an idempotent producer', () => {
     expectTalk('XLEN s → 2', model);
   });
 
-  it('needs a finished upgrade, by whatever command it comes', () => {
-    const payload = expectTalk('XADD s IDMP p a * f v → "5-0"', at(5)).answer(argsOf('DUMP s')) as Buffer;
-    const model = Object.assign(at(5), { supports: (feature: string) => feature === 'streams' });
-    model.answer(argsOf('XADD s 1 f v'));
-    const lines = ['XADD s IDMP p a * f v', 'XCFGSET s IDMP-MAXSIZE 1', 'XIDMPRECORD s p a 1'].map(argsOf);
-    for (const args of [...lines, [...argsOf('RESTORE t 0'), payload]])
-      expect(textOf(model.answer(args))).to.include('finished upgrade');
-  });
-
   it('is remembered through an export, and a restore in parts', () => {
     const from = expectTalk('XADD s IDMP p\\x00 a * f v → "5-0"\nXADD s IDMPAUTO q * f v → "5-1"', at(5));
     const value = recordIn(from);

@@ -77,11 +77,6 @@ describe('suggestions', () => {
       FT.SUGLEN s → WRONGTYPE Operation against a key holding the wrong kind of value`);
   });
 
-  it('wait for the end of an upgrade', () => {
-    const model = new ModuleModel({ supports: (feature: string) => feature !== 'suggestions' });
-    expect(model.say('FT.SUGADD k a 1')).to.include('needs a finished upgrade');
-  });
-
   it('are folded alike by every version of Node.js, since the folded texts are stored', () => {
     const all = Array.from({ length: 0xd800 }, (_, code) => String.fromCodePoint(code, 0xe000 + code));
     expect(foldedOf(Buffer.from('ÄßΣςЯıＡ'))).to.equal('äsσσяıａ');

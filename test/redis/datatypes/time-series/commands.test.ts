@@ -128,11 +128,6 @@ describe('a time series', () => {
     expect(model.say(`TS.CREATE new LABELS a ${'b'.repeat(70_000)}`)).to.match(/^LIMIT/);
   });
 
-  it('cannot be made until an upgrade is finished', () => {
-    const model = new ModuleModel({ supports: (name: string) => name !== 'time-series' });
-    expect(model.say('TS.ADD k 1 1')).to.include('needs a finished upgrade');
-  });
-
   it('writes a few pages for a sample, however long it is', () => {
     const model = new ModuleModel().expect('TS.CREATE k RETENTION 9000 → OK');
     model.ask('TS.MADD', ...Array.from({ length: 10_000 }, (_, at) => ['k', at, at]).flat());

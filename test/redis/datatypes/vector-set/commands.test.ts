@@ -114,13 +114,6 @@ describe('vector sets', () => {
     model.expect('VSIM k ELE east COUNT 3 WITHSCORES → ["east" "1" "lost" "0.5" "north" "0.5"]');
   });
 
-  it('wait for the end of an upgrade', () => {
-    const payload = new ModuleModel().expect(COMPASS).dump('k');
-    const model = new ModuleModel({ supports: (feature: string) => feature !== 'vector-sets' });
-    for (const reply of [model.ask('VADD', 'k', 'VALUES', 1, 1, 'a'), model.ask('RESTORE', 'k', 0, payload)])
-      expect(reply).to.have.property('text').that.includes('needs a finished upgrade');
-  });
-
   it('find what a sort of all members finds', () => {
     const cosineOf = (one: readonly number[], other: readonly number[]): number =>
       one.reduce((sum, number, at) => sum + number * other[at], 0) /

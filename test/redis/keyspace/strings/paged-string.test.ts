@@ -5,9 +5,9 @@ import { isHidden, key } from '../../../../src/common/ids.ts';
 import { below, prng } from '../../../../src/common/util/prng.ts';
 import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { rootsAt } from '../../../../src/redis/keyspace/pages/large.ts';
-import { argsOf, expectTalk, Model, textOf } from '../../datatypes/model.ts';
+import { argsOf, expectTalk, Model } from '../../datatypes/model.ts';
 
-const withoutPages = (): Model => Object.assign(new Model(), { supports: () => false });
+const withoutPages = (): Model => Object.assign(new Model(), { recordBytes: Infinity });
 
 const writtenBytesOf = ({ effects }: Model): number =>
   effects.reduce(
@@ -102,12 +102,6 @@ describe('a string on pages', () => {
       APPEND a x                  → ERR string exceeds maximum allowed size (proto-max-bulk-len)
       SETBIT a 4294967296 1       → ERR bit offset is not an integer or out of range
     `);
-  });
-
-  it('is not made until the upgrade is finished', () => {
-    const model = expectTalk('SETBIT a 134217727 1 → 0', withoutPages());
-    expect(model.find(key(Buffer.from('a')))?.isCollection).to.equal(false);
-    expect(textOf(model.answer(argsOf('APPEND a x')))).to.match(/^LIMIT .* until all servers/);
   });
 
   it('tells where its new pages begin, so that they are removed if its script overwrites it', () => {

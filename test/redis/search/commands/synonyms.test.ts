@@ -6,7 +6,6 @@ import { argsOf, commandOf } from '../../../../src/redis/search/schema/create-co
 import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import { Synonyms } from '../../../../src/redis/search/schema/synonyms.ts';
 import { SearchingSlave } from '../../../slave/search/searching-slave.ts';
-import { expectTalk } from '../../datatypes/model.ts';
 import { searchModel } from '../model.ts';
 import { talk } from '../results/talk.ts';
 
@@ -58,22 +57,6 @@ describe('synonyms', () => {
       .to.have.property('text')
       .that.includes('256 KiB');
     expect(ask('FT.SYNDUMP i')).to.have.property('entries').with.length(50);
-  });
-
-  it('need a finished upgrade, as do PHONETIC, Chinese and dictionaries', () => {
-    const model = Object.assign(searchModel(), { supports: (name: string) => !name.startsWith('search-') });
-    expectTalk('FT.CREATE i SCHEMA t TEXT → OK', model);
-    for (const line of [
-      'FT.SYNUPDATE i 1 a b',
-      'FT.ALTER i SCHEMA ADD u TEXT PHONETIC dm:en',
-      'FT.CREATE j LANGUAGE chinese SCHEMA t TEXT',
-      'FT.CREATE j SKIPINITIALSCAN SCHEMA t TEXT',
-      'FT.DICTADD d a',
-    ])
-      expect(model.answer(commandOf(line.split(' '))), line)
-        .to.have.property('text')
-        .that.includes('finished upgrade');
-    expect([...model.entries.values()].map(({ value }) => value).join()).not.to.include('SKIP');
   });
 
   it('are read back from the stored schema, whatever their bytes', () => {

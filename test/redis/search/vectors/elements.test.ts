@@ -43,9 +43,4 @@ describe('the vector fields of Redis 8', () => {
     expect(search('SEARCH_WINDOW_SIZE')).to.deep.equal([0]);
     expect(search('EF_RUNTIME').text).to.include('Invalid option');
   });
-
-  it('wait for the end of an upgrade, since earlier versions cannot parse them', () => {
-    const ask = modelWith({ supports: (name: string) => name !== 'redis-8-vectors' });
-    expect(ask(`${VAMANA} REDUCE 1 EPSILON 1`).text).to.include('needs a finished upgrade');
-  });
 });

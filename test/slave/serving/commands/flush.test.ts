@@ -1,7 +1,7 @@
 /** A flush of many keys: one log entry, and a new table beside the old one. */
 import { expect } from 'chai';
 
-import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
+import { DATABASES_MAX } from '../../../../src/common/ids.ts';
 import { flush } from '../../../../src/redis/commands/generic/flush-command.ts';
 import { emptyingWrite, flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
 import { dataSpan, tableIdsOf } from '../../../../src/slave/log/store-layout.ts';
@@ -18,8 +18,8 @@ const recordsOf = ({ tables }: SlaveBench): readonly number[] =>
     .map(dataSpan)
     .map(({ from, to }) => tables.range(from, to, { records: 1e6, bytes: 1e9 }).length);
 
-function checkpointed(level = FEATURE_VERSION): SlaveDispatcher {
-  const dispatcher = new SlaveDispatcher({ level });
+function checkpointed(manyDatabases?: number): SlaveDispatcher {
+  const dispatcher = new SlaveDispatcher({ manyDatabases });
   dispatcher.say(MANY);
   dispatcher.bench.fill();
   return dispatcher;
@@ -33,13 +33,6 @@ describe('FLUSHALL of more than a page of keys', () => {
     expect(recordsOf(dispatcher.bench)).to.deep.equal([KEYS, 0, 0]);
     dispatcher.bench.fill();
     expect(recordsOf(dispatcher.bench)).to.deep.equal([0, 1, 0]);
-  });
-
-  it('deletes key by key while there may be servers of the version before', () => {
-    const dispatcher = checkpointed(6);
-    dispatcher.say('FLUSHALL', 'SET k2 new');
-    dispatcher.bench.fill();
-    expect(recordsOf(dispatcher.bench)).to.deep.equal([1, 0, 0]);
   });
 
   it('keeps swapped databases swapped, so that it can say OK', () => {
@@ -71,8 +64,8 @@ describe('FLUSHDB of more than a page of keys', () => {
     expect([asked[0], asked.at(-1)].flat().map(({ kind }) => kind)).to.deep.equal(['flush', 'flush']);
   });
 
-  it('is one log entry beside another database before the upgrade, up to a bound', () => {
-    const dispatcher = checkpointed(7);
+  it('is one log entry beside another database if none is spare, up to a bound', () => {
+    const dispatcher = checkpointed(DATABASES_MAX);
     dispatcher.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
     const { seq } = dispatcher.bench.replica.log.end;
     expect(dispatcher.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal([
@@ -97,8 +90,8 @@ describe('FLUSHDB of more than a page of keys', () => {
     expect(dispatcher.say('SELECT 0', 'DBSIZE')).to.deep.equal(['+OK', ':1']);
   });
 
-  it('goes by a scan above that bound before the upgrade, also where databases are swapped', () => {
-    const dispatcher = checkpointed(7);
+  it('goes by a scan above that bound if no database is spare, also where databases are swapped', () => {
+    const dispatcher = checkpointed(DATABASES_MAX);
     for (const set of 'abcd') dispatcher.say(MANY.replaceAll(' k', ` ${set}`));
     dispatcher.say('SWAPDB 0 2', 'SET k1 other', 'SELECT 2');
     expect(dispatcher.say('FLUSHDB', 'DBSIZE', 'SELECT 0', 'DBSIZE')).to.deep.equal([
@@ -110,7 +103,7 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('does not read a few large values, but takes a new table', () => {
-    const dispatcher = new SlaveDispatcher({ level: FEATURE_VERSION });
+    const dispatcher = new SlaveDispatcher();
     dispatcher.say(...['a', 'b', 'c'].map((name) => `SET ${name} ${'x'.repeat(500_000)}`));
     dispatcher.bench.fill();
     dispatcher.say('FLUSHDB');

@@ -405,16 +405,6 @@ describe('commands at a slave', () => {
     });
   });
 
-  it('make strings only, while servers of the version before may hold the data', () => {
-    const { view } = bench.state;
-    bench.state.view = view && { ...view, level: 1 };
-    expect(say(client, `HSET ${K1} f v`, `HDEL ${K1} f`, 'SCAN 0 TYPE hash')).to.deep.equal([
-      '-ERR hashes, lists and sets need a finished upgrade: upgrade all servers of the cluster first',
-      ':0',
-      '*2 $1 0 *0',
-    ]);
-  });
-
   it('name a place outside the partition, and are refused', () => {
     for (const slot of ['99999', '-1', '0x1', 'NaN'])
       expect(say(client, `PIAZZA KEYSPART 0 ${slot} 10 *`)).to.deep.equal([

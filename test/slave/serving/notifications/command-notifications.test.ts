@@ -8,12 +8,9 @@ import { WriteSet } from '../../../../src/redis/keyspace/write-set.ts';
 import { notificationsOf } from '../../../../src/slave/serving/notifications/command-notifications.ts';
 import { argsOf, Model } from '../../../redis/datatypes/model.ts';
 
-function eventsOfPop({
-  isBlocked,
-  isUpgraded,
-}: Readonly<Record<'isBlocked' | 'isUpgraded', boolean>>): readonly string[] {
+function eventsOfPop({ isBlocked }: { readonly isBlocked: boolean }): readonly string[] {
   const mark = markOf({ server: 'a', client: 1, number: 1, isTracked: false });
-  const writeSet = new WriteSet(Object.assign(new Model(), { supports: () => isUpgraded }));
+  const writeSet = new WriteSet(new Model());
   writeSet.lookups = new Lookups({
     interest: { mark, isTracked: false, wantsMisses: false, wantsNew: false },
     uses: undefined,
@@ -27,12 +24,11 @@ function eventsOfPop({
 }
 
 describe('the report of a marked command', () => {
-  it('says that its client waits only once all gateways know that event', () => {
-    expect(eventsOfPop({ isBlocked: true, isUpgraded: true })).to.deep.equal(['waits']);
-    expect(eventsOfPop({ isBlocked: true, isUpgraded: false })).to.deep.equal([]);
+  it('says that its client waits', () => {
+    expect(eventsOfPop({ isBlocked: true })).to.deep.equal(['waits']);
   });
 
-  it('says that it has run, also during an upgrade', () => {
-    expect(eventsOfPop({ isBlocked: false, isUpgraded: false })).to.deep.equal(['ran']);
+  it('says that it has run', () => {
+    expect(eventsOfPop({ isBlocked: false })).to.deep.equal(['ran']);
   });
 });

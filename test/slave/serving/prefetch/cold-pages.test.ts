@@ -1,7 +1,6 @@
 /** What waits for the pages of a store that is not in memory, beside the keys of commands. */
 import { expect } from 'chai';
 
-import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { encodeCommand } from '../../../../src/redis/resp/writer.ts';
 import { SERVER } from '../../../../src/redis/acl/user.ts';
@@ -71,7 +70,7 @@ describe('a collection that is not in memory', () => {
     bench.control({
       kind: 'registered',
       clusterId: 'c'.repeat(32),
-      view: { ...view, configurations, level: FEATURE_VERSION },
+      view: { ...view, configurations },
     });
     bench.persist();
     dispatcher.say(LIST.replace('list', 'big0'), 'SET n2 1000');

@@ -1,7 +1,6 @@
 /** A KEYS that waits for the disk between its pages gives the reply of one moment. */
 import { expect } from 'chai';
 
-import { FEATURE_VERSION } from '../../../../src/common/feature-version.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { configuration, wireView } from '../../../support/fakes/slave-bench.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
@@ -35,7 +34,7 @@ class ColdScene {
     const { bench } = this.dispatcher;
     const view = wireView(configuration(3, 'a'), bench.settings);
     const configurations = view.configurations.map((first, index) => (index === 0 ? first : others));
-    const announced = { ...view, epoch: others.epoch, configurations, level: FEATURE_VERSION };
+    const announced = { ...view, epoch: others.epoch, configurations };
     bench.control({ kind: 'registered', clusterId: 'c'.repeat(32), view: announced });
     bench.persist();
   }

@@ -9,8 +9,8 @@ const REFUSED = '-NOREPLICAS Not enough good replicas to write.';
 
 const LIVE = { facts: [], live: { 'min-replicas-to-write': {} } };
 
-function fenced(level?: number): SlaveDispatcher {
-  const dispatcher = new SlaveDispatcher(level === undefined ? {} : { level });
+function fenced(): SlaveDispatcher {
+  const dispatcher = new SlaveDispatcher();
   dispatcher.commands.dispatcher.settings.takeOver(LIVE);
   expect(dispatcher.say('SET a 1')).to.deep.equal(['+OK']);
   expect(dispatcher.say('CONFIG SET min-replicas-to-write 1')).to.deep.equal(['+OK']);
@@ -58,11 +58,6 @@ describe('min-replicas-to-write', () => {
   it('is the last word for a gateway', () => {
     expect(refusalIn(noGoodReplicas.text)).to.equal(undefined);
     expect(refusalOf(Buffer.from(`${REFUSED}\r\n`), true)).to.equal(undefined);
-  });
-
-  it('refuses as --min-replicas does while a gateway may be of an earlier version', () => {
-    const [reply = ''] = fenced(8).say('SET a 2');
-    expect(refusalIn(reply.slice(1))).to.equal('NOREPLICAS');
   });
 });
 

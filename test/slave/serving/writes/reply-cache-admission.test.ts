@@ -40,9 +40,8 @@ describe('a long reply that has taken something away', () => {
   const values = (count: number): Reply => Array<Buffer>(count).fill(LARGEST);
 
   /** What becomes of these, one after the other in one step. */
-  function verdictsOn(replies: readonly Reply[], level = 4): readonly unknown[] {
+  function verdictsOn(replies: readonly Reply[]): readonly unknown[] {
     const [bench] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
-    bench.state.view &&= { ...bench.state.view, level };
     const kept = new ReplyCacheAdmission(bench.state);
     const request = bench.request(`GETDEL ${K1}`, { once: { ...GATEWAY, number: 1 } });
     return replies
@@ -56,10 +55,6 @@ describe('a long reply that has taken something away', () => {
 
   it('waits for room, but no short one waits for it', () => {
     expect(verdictsOn([values(16), values(3), LARGEST, VALUE])).to.deep.equal([true, 'TRYAGAIN', true, true]);
-  });
-
-  it('is not kept below feature version 4', () => {
-    expect(verdictsOn([VALUE, LARGEST], 3)).to.deep.equal([true, false]);
   });
 });
 

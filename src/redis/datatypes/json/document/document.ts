@@ -16,7 +16,7 @@ import type { Data } from '../../../keyspace/data.ts';
 import { type Entry, isOfType } from '../../../keyspace/entry.ts';
 import { isLarge, type Large, largeIn } from '../../../keyspace/pages/large.ts';
 import { decodeContents, encodeContents } from '../../../keyspace/record.ts';
-import { DAMAGED, tooEarly } from '../../../keyspace/command-error.ts';
+import { DAMAGED } from '../../../keyspace/command-error.ts';
 import { NEVER } from '../../../keyspace/time.ts';
 import type { WriteSet } from '../../../keyspace/write-set.ts';
 import { DOCUMENT_TOO_LARGE, WRONG_KEY_TYPE } from '../errors.ts';
@@ -47,7 +47,7 @@ export function documentAt(name: Key, data: Data): Document | undefined {
 
 /**
  * Stores a document, replacing the key's value.
- * @throws CommandError if the text is too long, or if a server of the cluster does not support JSON.
+ * @throws CommandError if the text is too long.
  */
 export function storeText(name: Key, text: Buffer, writeSet: WriteSet, expiresAt = NEVER): void {
   putElements(name, elementsOf(checked(text), sizesFor(writeSet.recordBytes)), writeSet, expiresAt);
@@ -59,7 +59,6 @@ function checked(text: Buffer): Buffer {
 }
 
 function putElements(name: Key, texts: readonly Buffer[], writeSet: WriteSet, expiresAt: number): void {
-  if (!writeSet.supports('json')) throw tooEarly('JSON document');
   const value = encodeContents(jsonType, false, { texts, scores: [] });
   writeSet.put(name, { value, isCollection: true, expiresAt });
 }
