@@ -1,4 +1,4 @@
-/** Values just above the 16 MiB of earlier versions, and strings that are longer than any value. */
+/** Values of more than 16 MiB, and strings that are longer than any value. */
 import { expect } from 'chai';
 
 import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
