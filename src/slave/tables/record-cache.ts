@@ -3,7 +3,8 @@
  * and verified for each command. Strings are cached in `read-cache.ts`.
  *
  * All tables of a slave share one cache, which has two halves. When the younger half is full it becomes the older half,
- * and whatever was only in the previous older half is dropped.
+ * and whatever was only in the previous older half is dropped. An exact LRU list (`lru-cache`) takes half as long again
+ * for a hit, and over three times as long for a read and its invalidation, which every write of a collection causes.
  *
  * Invariant: an entry equals the result of `lookup` in its table, so each key that changes must be invalidated.
  */
