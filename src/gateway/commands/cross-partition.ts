@@ -147,13 +147,13 @@ export class CrossPartition {
   /** The client has left, or has ended its side of the connection while it was blocked. */
   closed(client: number, isStillReading = false): void {
     this.order.forget(client);
-    if (this.#runner.state.tasks.size > 0)
-      this.#runner.feed({ kind: 'client-closed', client, isStillReading });
+    this.abandon(client, isStillReading);
   }
 
-  abandon(client: number): void {
+  /** Tells the client's tasks that it no longer waits for them. */
+  abandon(client: number, isStillReading = false): void {
     if (this.#runner.state.tasks.size > 0)
-      this.#runner.feed({ kind: 'client-closed', client, isStillReading: false });
+      this.#runner.feed({ kind: 'client-closed', client, isStillReading });
   }
 
   stop(): void {

@@ -79,7 +79,7 @@ export class ConnectionRouter implements RespHandler {
   /** Ends the connections of clients that still wait for a reply, so that no further write is acknowledged. */
   dropUnanswered(): void {
     for (const connection of this.#unanswered) {
-      connection.onGivenUp?.();
+      connection.giveUp();
       connection.destroy();
     }
   }

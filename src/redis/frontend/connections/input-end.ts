@@ -35,6 +35,7 @@ interface Client extends PolledClient {
   readonly isBlocked: boolean;
   readonly inputBytes: number;
   readonly user: object | undefined;
+  giveUp(): void;
 }
 
 interface InputEndDeps {
@@ -93,7 +94,7 @@ export class InputEnd {
     const { clock, departures } = this.#deps;
     const hasWaited = clock.now() - this.#progressAt >= GIVEN_UP_MS;
     const hasGivenUp = hasWaited && clock.idleMs() - this.#idleMsAtProgress >= IDLE_MS_MIN;
-    if (hasWaited && client.pending > 0) client.onGivenUp?.();
+    if (hasWaited) client.giveUp();
     if (!hasGivenUp && this.#holdsOthers(isStalled)) departures.add(client);
     if (dismiss !== undefined) dismiss(true);
     else if (!isStalled || client.isClosing || hasGivenUp) client.closeAfterReplies();

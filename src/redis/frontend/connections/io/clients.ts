@@ -174,7 +174,7 @@ export class Clients {
   dropAll(queuedMax: number): void {
     for (const connection of this.connections.values()) {
       if (isServer(connection)) continue;
-      if (connection.pending > 0) connection.onGivenUp?.();
+      connection.giveUp();
       connection.destroy();
     }
     this.#stale.left = queuedMax;

@@ -157,6 +157,11 @@ export class RespConnection implements Holder {
     return this.#replies.pending;
   }
 
+  /** Tells the handler that nobody may be waiting for the unanswered commands any more, if there are any. */
+  giveUp(): void {
+    if (this.pending > 0) this.onGivenUp?.();
+  }
+
   /** The bytes of received but undispatched input, plus `keptBytes`. */
   get inputBytes(): number {
     return this.#gathered;
