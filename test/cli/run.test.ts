@@ -240,13 +240,7 @@ describe('piazza-client', () => {
     expect(out).to.match(
       /^Find out what is wrong:\n +piazza-client status .*^Last resorts.*:\n +piazza-client forfeit/ms,
     );
-    expect(out.match(/(?<=^ {2}piazza-client )\S+/gm)).to.have.members(
-      commandNames.filter((name) => !['rescue', 'bench'].includes(name)),
-    );
-  });
-
-  it('says of what is not available yet that it is not', async () => {
-    expect(await run('bench')).to.deep.equal({ status: 1, out: '', err: ['not available yet'] });
+    expect(out.match(/(?<=^ {2}piazza-client )\S+/gm)).to.have.members(commandNames);
   });
 
   it('tells where a key lives', async () => {

@@ -16,7 +16,6 @@ import { importFile } from './import.ts';
 import { keyrange, keyrangeRead } from './keyrange.ts';
 import { moveIn } from './moving/move-in.ts';
 import { moveOut } from './moving/move-out.ts';
-import { notBuilt } from './not-built.ts';
 import { put } from './put.ts';
 import { restore } from './restore.ts';
 import { ring } from './ring.ts';
@@ -52,7 +51,6 @@ export const commands: readonly Command[] = [
   rescue,
   upgrade,
   completion,
-  notBuilt,
 ];
 
 export const commandNames: readonly string[] = [
@@ -79,8 +77,6 @@ export const commandNames: readonly string[] = [
   'veto',
   'forfeit',
   'force-quorum',
-  'rescue',
   'upgrade',
   'completion',
-  'bench',
 ];

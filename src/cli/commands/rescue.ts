@@ -9,7 +9,7 @@ import { type Command, type Context, printJson, unconfirmed } from './command.ts
 
 export const rescue: Command = (parser, run) =>
   parser.command(
-    ['force-quorum', 'rescue'],
+    'force-quorum',
     'Force a new metadata quorum after the majority is lost (unsafe)',
     (args) =>
       args.option('yes-the-others-are-gone', {

@@ -12,9 +12,7 @@ async function offered(...args: readonly string[]): Promise<readonly string[]> {
 
 describe('completion', () => {
   it('offers the commands of the help', async () => {
-    expect(await offered(''))
-      .to.include.members(['status', 'doctor', 'backup'])
-      .and.not.include('bench');
+    expect(await offered('')).to.include.members(['status', 'doctor', 'backup']);
   });
 
   it('offers the options of a command beside those of all', async () => {

@@ -70,10 +70,6 @@ describe('a Redis command as the arguments of piazza-client', () => {
   it('leaves -h alone to the help', async () => {
     expect((await sent('set k -h')).status).to.equal(2);
     const { status, out } = await sent('-h');
-    expect([status, out.includes('any Redis command'), out.includes('bench')]).to.deep.equal([
-      0,
-      true,
-      false,
-    ]);
+    expect([status, out.includes('any Redis command')]).to.deep.equal([0, true]);
   });
 });
