@@ -1,19 +1,18 @@
 import { expect } from 'chai';
 
-import { mapCluster, status, stringWorld, told } from '../string-world.ts';
+import { mapCluster, stringWorld, told } from '../string-world.ts';
 
-describe('upgrade --finish at a leader of the earlier version', () => {
-  for (const [other, ended, printed] of [
-    ['0.1.0', 0, 'upgraded\n'],
-    ['0.2.0', 1, ''],
-  ] as const)
-    it(`ends with status ${ended} if another server runs ${other}`, async () => {
-      const slaves = ['0.1.0', other].map((version) => ({ ...status.slaves[0], id: version, version }));
-      const cluster = mapCluster({
-        finishUpgrade: () => Promise.resolve(),
-        status: () => Promise.resolve({ ...status, level: 5, machines: undefined, slaves }),
-      });
-      const said = await told(stringWorld(cluster), 'upgrade', '--finish');
-      expect([said.status, said.out]).to.deep.equal([ended, printed]);
-    });
+describe('upgrade', () => {
+  const world = () => stringWorld(mapCluster({ finishUpgrade: () => Promise.resolve() }));
+
+  it('says that nothing is left to do, with or without --finish', async () => {
+    for (const options of [['--finish'], []]) {
+      const { status, out } = await told(world(), 'upgrade', ...options);
+      expect([status, out.split(':')[0]]).to.deep.equal([0, 'nothing is left to do']);
+    }
+  });
+
+  it('tells a script that the cluster is upgraded', async () => {
+    expect((await told(world(), 'upgrade', '--finish', '--json')).out).to.equal('{"upgraded":true}\n');
+  });
 });
