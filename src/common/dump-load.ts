@@ -25,29 +25,18 @@ export interface Age {
   readonly changedAt: number;
   /** A fingerprint of the files' sizes and last bytes, by which a host recognizes its own files. */
   readonly print: number;
-  /** The SHA-256 of the files. Missing from a host's first offer, and from the offers of version 0.2.0. */
+  /** The SHA-256 of the files. Missing from a host's first offer. */
   readonly digest?: string | undefined;
   /** The replication id and offset. Only the dump of a replica, or of a master with replicas, has them. */
   readonly history?: { readonly id: string; readonly offset: number } | undefined;
-  /** The size of the files, if they have content. Version 0.2.0 takes 0 to mean that their Redis has never had a key. */
+  /** The size of the files, or 0 if they hold neither keys nor commands. */
   readonly bytes?: number | undefined;
-  /**
-   * Set if the files hold neither keys nor commands, but may be the result of a FLUSHALL. `bytes` is then not 0, so
-   * that Piazza 0.2.0 does not mistake them for the files of a Redis that never had a key.
-   */
+  /** A stored offer may have this flag in place of a size of 0. */
   readonly isEmptied?: boolean | undefined;
-  /** Set for all append-only files. The flag keeps Piazza 0.2.0 from choosing the host to load from by timestamp. */
+  /** Set for append-only files. */
   readonly isRewritten?: boolean | undefined;
   /** Set if a Redis 8 has written the files. */
   readonly isOfRedis8?: boolean | undefined;
-  /**
-   * `commands` and `covers` are used only by version 0.2.0. They must be passed on, or that version would choose among
-   * append-only files by timestamp.
-   */
-  readonly commands?:
-    | { readonly print: number; readonly tail: readonly number[]; readonly isRepeated: boolean }
-    | undefined;
-  readonly covers?: readonly number[] | undefined;
 }
 
 export interface Offer {
@@ -64,14 +53,13 @@ export interface DumpLoad {
   readonly stage: (typeof LOAD_STAGES)[number];
   /**
    * The offer of each host. A request to change this state carries only its sender's offer. Omitted if nothing was
-   * loaded. Earlier versions, in which the first claim wins, also omit it.
+   * loaded. In a stored state without offers, the first claim wins.
    */
   readonly offers?: readonly Offer[] | undefined;
 }
 
 const NAME_MAX = 256;
 const OFFERS_MAX = 256;
-const TAIL_MAX = 16;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
@@ -85,8 +73,6 @@ const age = record<Age>({
   isEmptied: optional(flag),
   isRewritten: optional(flag),
   isOfRedis8: optional(flag),
-  commands: optional(record({ print: count, tail: list(count, TAIL_MAX), isRepeated: flag })),
-  covers: optional(list(count, OFFERS_MAX)),
 });
 
 const offer = record<Offer>({ by: text(NAME_MAX), age: optional(age), loadFrom: optional(text(NAME_MAX)) });
@@ -142,7 +128,7 @@ export function loaderOf({ by: first, offers = [] }: DumpLoad): string | undefin
   const newest = holders.filter((one) =>
     holders.every((other) => one === other || isAsNew(one.age, other.age)),
   );
-  // All hosts in `newest` have the same data. Pick the latest dump, to agree with the choice of version 0.2.0.
+  // All hosts in `newest` have the same data. The host with the latest dump loads it.
   return newest.sort((a, b) => b.age.savedAt - a.age.savedAt || b.age.changedAt - a.age.changedAt)[0]?.by;
 }
 

@@ -89,10 +89,10 @@ describe('the offers of several machines', () => {
     );
   });
 
-  it('keep the fields by which version 0.2.0 compares append-only files', () => {
+  it('are read as version 0.2.0 has stored them, without the fields that only it used', () => {
     const load = offered({
       a: { ...aged(1), commands: { print: 1, tail: [2], isRepeated: false }, covers: [3] },
     });
-    expect(dumpLoad(load)).to.deep.equal(load);
+    expect(dumpLoad(load)).to.deep.equal(offered({ a: aged(1) }));
   });
 });

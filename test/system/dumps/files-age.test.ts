@@ -20,13 +20,8 @@ describe('append-only files', () => {
     });
   }
 
-  it('without a byte are empty, but have the size 0 only before their first rewrite', async () => {
-    expect((await ageOf(written('', ''), true)).age)
-      .to.include({ isEmptied: true })
-      .and.not.to.have.property('bytes');
-    const first = join(dir, 'appendonly.aof.1.base.aof');
-    writeFileSync(first, '');
-    expect((await ageOf([first], true)).age).to.include({ bytes: 0 });
+  it('without a byte are empty', async () => {
+    expect((await ageOf(written('', ''), true)).age).to.include({ bytes: 0 });
   });
 
   it('have the same digest only if every byte is the same', async () => {

@@ -10,7 +10,6 @@ import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import { isRedis8 } from '../../../common/redis-version.ts';
 
 const END_BYTES = 4_096;
-const FIRST_BASE = /\.1\.base\.\w+$/;
 
 export interface FilesAge {
   readonly age: Age;
@@ -34,7 +33,6 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
   const { about, hasKeys } = skim(files[0]?.first);
   const changedAt = Math.floor(files.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0));
   const hasCommands = isAppendOnly && !hasOnlyDump(files);
-  const isEmpty = !hasKeys && (files.length === 0 || !hasCommands);
   const ours = hasCommands ? undefined : numberIn(about.get('piazza-time'));
   const isOurs = ours !== undefined;
   const seconds = isAppendOnly ? undefined : numberIn(about.get('ctime'));
@@ -42,7 +40,7 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
     savedAt: ours ?? (seconds === undefined ? changedAt : Math.min(seconds * 1_000, Number.MAX_SAFE_INTEGER)),
     changedAt,
     print: files.reduce((sum, { size, last }) => checksum(last, checksum(Buffer.from(`${size}`), sum)), 0),
-    ...sizeOf(files, mayFollowFlush(paths, { isAppendOnly, isOurs }), isEmpty),
+    bytes: sizeOf(files, hasKeys || hasCommands),
     ...(isRedis8(about.get('redis-ver')) && { isOfRedis8: true }),
     // Ignore an AOF's replication id. Its base may be a replica's dump, while later commands came from another master.
     ...(isAppendOnly ? { isRewritten: true } : historyIn(about)),
@@ -50,23 +48,8 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
   return { age, isOurs };
 }
 
-/**
- * Whether files without keys may be the result of a flush, and so may be the newest data. Their size is then not
- * reported, because Piazza 0.2.0 would prefer any other host's files to files of size 0.
- */
-const mayFollowFlush = (
-  paths: readonly string[],
-  kind: { readonly isAppendOnly: boolean; readonly isOurs: boolean },
-): boolean => kind.isOurs || (kind.isAppendOnly && !paths.some((path) => FIRST_BASE.test(path)));
-
-function sizeOf(
-  files: readonly Ends[],
-  mayBeFlushed: boolean,
-  isEmpty: boolean,
-): Pick<Age, 'bytes' | 'isEmptied'> {
-  if (!isEmpty) return { bytes: files.reduce((sum, { size }) => sum + size, 0) };
-  return mayBeFlushed ? { isEmptied: true } : { bytes: 0 };
-}
+const sizeOf = (files: readonly Ends[], hasContent: boolean): number =>
+  hasContent ? files.reduce((sum, { size }) => sum + size, 0) : 0;
 
 /** A SHA-256 digest of the files. It is slow, since it reads them in full. */
 export async function digestOf(paths: readonly string[]): Promise<string> {

@@ -25,9 +25,6 @@ import { replayAppendOnly, tidyReplay } from './replayer.ts';
 const AGAIN_MS = 200;
 const LOOK_MS = 20;
 
-const ONE_VERSION =
-  'Different versions of Piazza may never agree: if the machines have several, restart all with one';
-
 export interface Loading {
   /** `id` is the id of this server's slave, and `home` is the server's data folder. */
   readonly id: string;
@@ -152,10 +149,7 @@ function offerNothing(loading: Loading): void {
   look();
 }
 
-/**
- * Makes an empty offer, and logs why the choice is still pending. Servers without files log this too, since the servers
- * with files may run an older version that does not.
- */
+/** Makes an empty offer, and logs why the choice is still pending. */
 async function awaitChoice(loading: Loading): Promise<void> {
   const { id, known, machines, signal, log } = loading;
   const explain = newExplainer(log);
@@ -172,7 +166,7 @@ async function awaitChoice(loading: Loading): Promise<void> {
 function newExplainer(log: Log): (why: string | undefined) => void {
   let explained: string | undefined;
   return (why) => {
-    if (why !== undefined && why !== explained) log.warn(`nothing is loaded yet: ${why}. ${ONE_VERSION}`);
+    if (why !== undefined && why !== explained) log.warn(`nothing is loaded yet: ${why}`);
     explained = why;
   };
 }
