@@ -565,7 +565,7 @@ tests:
           - exp_labels: { job: piazza, severity: warning }
             exp_annotations:
               summary: Commands to piazza keep failing with CROSSSLOT
-              description: Connect the client to a gateway and finish any upgrade, or give its keys a common hash tag.
+              description: Connect the client to a gateway, or give its keys a common hash tag.
 
   - name: PiazzaCrossSlotErrors is quiet if one command was refused
     interval: 1m
@@ -616,7 +616,7 @@ tests:
           - exp_labels: { job: piazza, severity: info }
             exp_annotations:
               summary: Servers of piazza run different versions
-              description: Finish the rolling upgrade; piazza-client status shows who is behind.
+              description: Restart the other servers with the new version; piazza-client status shows who is behind.
 
   - name: PiazzaMixedVersions is quiet if all have the same
     interval: 1m

@@ -180,7 +180,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Commands to {{ $labels.job }} keep failing with CROSSSLOT
-          description: Connect the client to a gateway and finish any upgrade, or give its keys a common hash tag.
+          description: Connect the client to a gateway, or give its keys a common hash tag.
 
       - alert: PiazzaClockSkew
         expr: max by (namespace, job, machine) (piazza_findings{level="warning", check="clocks"}) > 0
@@ -196,7 +196,7 @@ groups:
         labels: { severity: info }
         annotations:
           summary: Servers of {{ $labels.job }} run different versions
-          description: Finish the rolling upgrade; piazza-client status shows who is behind.
+          description: Restart the other servers with the new version; piazza-client status shows who is behind.
 
       - alert: PiazzaBackupOld
         expr: time() - max by (namespace, job) (piazza_last_backup_timestamp_seconds != 0) > 26 * 3600

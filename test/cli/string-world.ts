@@ -33,6 +33,9 @@ export const status: Status = {
     },
   ],
   healing: { partitions: 0 },
+  machines: [
+    { address: '127.0.0.1', servers: [{ address: '127.0.0.1:17000', state: 'leads' }], slaves: ['s1', 's2'] },
+  ],
 };
 
 export const ringPicture: RingPicture = {

@@ -35,16 +35,6 @@ const MEMBERSHIP = [
   'drained',
 ];
 
-/** Events of version 0.1.0 have no `cause`, so it is recognised from their text. */
-const EARLIER_CAUSES = [
-  ['exited', /has exited/],
-  ['other-cluster', /belongs to another cluster/],
-  ['udp', /heartbeats? (do not|has) arrive|UDP/],
-] as const;
-
-const causeOf = (event: ClusterEvent | undefined): string | undefined =>
-  event && (event.cause ?? EARLIER_CAUSES.find(([, words]) => words.test(event.text))?.[0]);
-
 export function absenceFindings(seen: Observations): readonly Finding[] {
   const latest = latestOf(seen.events);
   const down = namedReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
@@ -134,7 +124,7 @@ const stranger = (report: NamedReport, seen: Observations): Finding => ({
 
 /** Whether the process is known to have ended, rather than being cut off. */
 const hasEnded = (last: ClusterEvent | undefined): boolean =>
-  last?.kind === 'stepped-down' || causeOf(last) === 'exited' || causeOf(last) === 'disk';
+  last?.kind === 'stepped-down' || last?.cause === 'exited' || last?.cause === 'disk';
 
 function endText(last: ClusterEvent | undefined, seen: Observations): string {
   if (last?.kind === 'stepped-down') return `was stopped ${whenText(last.at, seen)}`;
@@ -164,7 +154,7 @@ function goneAdvice({ server, slave }: NamedReport, { status }: Observations): s
 
 function excluded(report: NamedReport, last: ClusterEvent | undefined, seen: Observations): Finding {
   const why = last?.level === 'warn' ? ` (${quotedEvent(last, seen.status)})` : '';
-  const isUdp = causeOf(last) === 'udp';
+  const isUdp = last?.cause === 'udp';
   return {
     level: 'error',
     check: isUdp ? 'udp' : 'machines',
@@ -190,9 +180,8 @@ function refused(seen: Observations): readonly Finding[] {
  * has never joined: the other machines may have lost their data, and created a new cluster without that machine.
  */
 function refusal(event: ClusterEvent, { status }: Observations): Finding {
-  const { slave = '', brief } = event;
+  const { slave = '', brief, cause } = event;
   const text = quotedEvent(event, status);
-  const cause = causeOf(event);
   const isNeverSeen = ({ server, slave }: NamedReport): boolean =>
     server?.state === 'down' && slave === undefined;
   if (namedReportsOf(status).some(isNeverSeen) && cause === 'other-cluster')

@@ -67,7 +67,7 @@ function crossSlot(count: number, example: string | undefined): Finding {
     level: 'warning',
     check: 'crossslot',
     text: `${counted(count, 'command was', 'commands were')} refused with CROSSSLOT${example === undefined ? '' : `, such as ${example}`}`,
-    advice: `connect to a gateway and finish any upgrade, or give keys that are used together the same {tag}. ${RESET}`,
+    advice: `connect to a gateway, or give keys that are used together the same {tag}. ${RESET}`,
   };
 }
 

@@ -14,7 +14,7 @@ const SET_PASSWORD = 'start the servers with --password-file (or requirepass) an
 
 export function guardFindings({ status, now }: Observations): readonly Finding[] {
   const living = namedReportsOf(status).filter(({ isAlive }) => isAlive);
-  return [...passwords(living), ...living.flatMap((report) => certificate(report, now)), ...unknown(living)];
+  return [...passwords(living), ...living.flatMap((report) => certificate(report, now))];
 }
 
 function passwords(living: readonly NamedReport[]): readonly Finding[] {
@@ -54,16 +54,4 @@ function certificate(report: NamedReport, now: number): readonly Finding[] {
       ...(isOver && { impact: EXPIRED }),
     },
   ];
-}
-
-/**
- * Notes servers that do not report their password and certificate status. `resources.ts` covers servers that report
- * nothing at all.
- */
-function unknown(living: readonly NamedReport[]): readonly Finding[] {
-  const names = living.filter(({ usage }) => usage !== undefined && usage.guards === undefined).map(nameOf);
-  if (names.length === 0) return [];
-  const text = `password and certificate were not checked at ${listed(names)}`;
-  const advice = 'servers of an earlier version do not report them: check them by hand, or upgrade';
-  return [{ level: 'note', check: 'reports', text, advice }];
 }

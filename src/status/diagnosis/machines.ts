@@ -15,9 +15,7 @@ export const isOneRedis = ({ partitions, machines = [] }: Status): boolean =>
  */
 export function isLed({ journal, machines = [] }: Status): boolean {
   const servers = machines.flatMap((machine) => machine.servers);
-  // A leader of an older version does not list the servers in its status.
-  const leads = servers.length === 0 || servers.some(({ state }) => state === 'leads');
-  return leads && journal?.trouble === undefined;
+  return servers.some(({ state }) => state === 'leads') && journal?.trouble === undefined;
 }
 
 export type Role = 'master' | 'replica' | 'spare' | 'down' | 'unknown';

@@ -3,11 +3,9 @@
  */
 import type { Status } from '../../common/message/admin.ts';
 import { durationText } from '../../common/text/amounts.ts';
-import { upgradePhrase } from '../text/upgrade-text.ts';
 import { readOnlyText } from '../../common/move.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations, namedReportsOf } from './observations.ts';
-import { wordingOf } from '../text/wording.ts';
 
 /** A backup is overdue after a day, plus some time for the next one to finish. */
 const BACKUP_AGE_MS_MAX = 26 * 3_600_000;
@@ -23,26 +21,12 @@ export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
 function versions(status: Status): readonly Finding[] {
   const running = namedReportsOf(status).filter(({ isAlive }) => isAlive);
   const all = [...new Set([status.coordination, ...running].flatMap((one) => one?.version ?? []))];
+  if (all.length <= 1) return [];
+  const whoRuns = (version: string): string =>
+    listed(running.filter((one) => one.version === version).map(nameOf)) || 'the coordination server';
+  const text = `several versions are running: ${all.map((one) => `${one} at ${whoRuns(one)}`).join('; ')}`;
   const advice = 'restart the others with the new version, one at a time, each when /safez answers ok';
-  if (all.length > 1) {
-    const whoRuns = (version: string): string =>
-      listed(running.filter((one) => one.version === version).map(nameOf)) || 'the coordination server';
-    const text = `several versions are running: ${all.map((one) => `${one} at ${whoRuns(one)}`).join('; ')}`;
-    return [{ level: 'warning', check: 'versions', text, advice }];
-  }
-  const { upgrading } = status;
-  if (upgrading === undefined) return [];
-  const text = wordingOf(status)(upgradePhrase(status));
-  return upgrading.length > 0
-    ? [
-        {
-          level: 'warning',
-          check: 'versions',
-          text,
-          advice: 'start those with the new version, or forget them',
-        },
-      ]
-    : [{ level: 'note', check: 'versions', text, advice: 'new features can be used after that' }];
+  return [{ level: 'warning', check: 'versions', text, advice }];
 }
 
 const DUMP_STAGES = {

@@ -59,12 +59,11 @@ export function probesOf(status: Status, isLocal: boolean): readonly Probe[] {
     if (address === undefined || parsed === undefined || (isLoopback(parsed.host) && !isLocal)) return [];
     return [{ protocol, address, ...parsed }];
   };
-  return processReportsOf(status).flatMap(({ server, slave, usage }) => [
+  return processReportsOf(status).flatMap(({ server, slave }) => [
     ...probe('tcp', slave?.address),
     ...probe('tcp', slave?.peerAddress),
     ...probe('tcp', server?.address),
-    // Skip the UDP probe for servers that report no usage, since their older version does not answer it.
-    ...probe('udp', usage && server?.address),
+    ...probe('udp', server?.address),
   ]);
 }
 

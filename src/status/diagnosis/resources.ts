@@ -165,6 +165,6 @@ function unreported(living: readonly NamedReport[]): readonly Finding[] {
   const names = living.filter(({ usage }) => usage === undefined).map(nameOf);
   if (names.length === 0) return [];
   const text = `disk, clock, errors, password and certificate were not checked at ${listed(names)}`;
-  const advice = 'servers do not report them if they have just started or run an earlier version';
+  const advice = 'servers do not report them if they have just started';
   return [{ level: 'note', check: 'reports', text, advice }];
 }

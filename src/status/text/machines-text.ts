@@ -2,10 +2,10 @@
 import type { Safety, Status } from '../../common/message/admin.ts';
 import { wordingOf } from './wording.ts';
 
-/** Says whether it is safe to lose a machine. Undefined if the server's version does not report that. */
+/** Says whether it is safe to lose a machine. */
 export const safetyText = (status: Status): string | undefined => lossText(status, status.safety, 'machine');
 
-/** Says whether it is safe to lose a zone. Undefined without zones, or if the server's version does not report that. */
+/** Says whether it is safe to lose a zone. Undefined without zones. */
 export const zoneSafetyText = (status: Status): string | undefined =>
   lossText(status, status.zoneSafety, 'zone');
 

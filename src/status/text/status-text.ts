@@ -7,12 +7,10 @@ import { counted, durationText } from '../../common/text/amounts.ts';
 import { briefLines } from './findings-text.ts';
 import { indexesText } from './indexes-text.ts';
 import { quorumText } from './quorum-text.ts';
-import { wordingOf } from './wording.ts';
 import { safetyText, zoneSafetyText } from './machines-text.ts';
 import type { Color, Paint } from './paint.ts';
 import { isMixed, statusTables, versionText } from './status-tables.ts';
 import { transactionsText } from './transactions-text.ts';
-import { upgradePhrase } from './upgrade-text.ts';
 import { waitingText } from '../../common/text/waiting-text.ts';
 
 /** Lost partitions beyond this number are only counted. */
@@ -32,7 +30,7 @@ export function statusText(status: Status, diagnosis: Diagnosis, paint: Paint, p
 }
 
 function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
-  const { safety, zoneSafety, journal, upgrading } = status;
+  const { safety, zoneSafety, journal } = status;
   if (!isLed(status)) return [[shapeText(status), 'dim']];
   const isRing = !isOneRedis(status);
   return [
@@ -44,7 +42,6 @@ function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
     [transactionsText(status), 'dim'],
     [archived, 'dim'],
     [versionText(status), 'dim'],
-    [upgrading && wordingOf(status)(upgradePhrase(status)), 'yellow'],
   ];
 }
 

@@ -1,5 +1,4 @@
 /** Lines about cross-partition transactions, for the status and for `forfeit`. */
-import { featureVersionOf, versionHas } from '../../common/feature-version.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import { counted } from '../../common/text/amounts.ts';
@@ -27,7 +26,6 @@ export function tornLines(status: Status, partitions: readonly number[]): readon
   const forfeited = new Set(partitions.filter((partition) => lost.has(partition)));
   const others = status.partitions - forfeited.size;
   if (forfeited.size === 0 || others === 0) return [];
-  if (!versionHas(featureVersionOf(status), 'cross-partition-transactions')) return [];
   const live = status.slaves.filter(({ state }) => state !== 'dead');
   const awaited = live
     .flatMap(({ usage }) => usage?.locks?.awaited ?? [])

@@ -36,8 +36,7 @@ const machinesByName = (status: Status): ReadonlyMap<string, string> =>
   );
 
 /**
- * An event's text as a phrase. Events from older versions have only plain text, in which just the slave's id is marked
- * as a name.
+ * An event's text as a phrase. In an event that has only plain text, just the slave's id is marked as a name.
  */
 export const phraseOf = ({ parts, text, slave }: ClusterEvent): Phrase =>
   parts ??

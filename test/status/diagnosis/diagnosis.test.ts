@@ -1,7 +1,18 @@
 import { expect } from 'chai';
 
 import type { Guards } from '../../../src/common/message/usage.ts';
-import { DOWN, fsyncs, GIB, GUARDS, HOUR_MS, NOW, linesOf, observationsOf, type Scene } from './scenes.ts';
+import {
+  DOWN,
+  fsyncs,
+  GIB,
+  GUARDS,
+  HOUR_MS,
+  NOW,
+  linesOf,
+  observationsOf,
+  type Scene,
+  statusOf,
+} from './scenes.ts';
 
 const unsafe = (why: string) => ({ safety: { isSafe: false, why } });
 const disk = (totalGib: number, freeGib: number) => ({
@@ -181,12 +192,8 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     /^error certificates: the certificate of machine c:6379 has expired → replace/,
     /^warning certificates: .*machine a:6379 expires within 30 days → replace/,
   ],
-  'an earlier version, which does not report its guards': [
-    { b: { usage: { guards: undefined } } },
-    /^note reports: password and certificate were not checked at machine b:6379/,
-  ],
   'one machine, as a note': [
-    { status: { machines: [], ...unsafe('one machine') } },
+    { status: { machines: statusOf({}).machines.slice(0, 1), ...unsafe('one machine') } },
     /^note replicas: not safe/,
   ],
   'copying that makes no progress': [
@@ -207,13 +214,6 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   'a failed disk': [
     { ...B_IS_GONE, events: [{ ...death, why: 'its disk failed', cause: 'disk' }] },
     /^error machines: machine b:6379 died .*because its disk failed → read its log, and mend the disk/,
-  ],
-  'a death that 0.1.0 has reported': [
-    {
-      ...B_IS_GONE,
-      events: [{ ...death, text: 'b declared dead: its process has exited', cause: undefined }],
-    },
-    /^error machines: machine b:6379 died .* → start machine b:6379 again\. If/,
   ],
   'a closed port for other slaves': [
     { reaches: { 'tcp c:16380': 'silent' } },
@@ -273,9 +273,8 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { status: { move: { id: 'm', stage: 'in' } } },
     /^warning move: clients may only read: the move m/,
   ],
-  'an upgrade that waits': [{ status: { upgrading: ['d'] } }, /^warning versions: .*waits for d/],
-  'an earlier version, which says nothing and knows no echo': [
-    { c: { slave: { usage: undefined } }, reaches: { 'udp c:16379': 'silent' } },
+  'a machine that has not reported yet': [
+    { c: { slave: { usage: undefined } } },
     /^note reports: .*not checked at machine c:6379/,
   ],
   'a wrong clock': [

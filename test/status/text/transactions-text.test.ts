@@ -4,7 +4,7 @@ import type { AwaitedPartition } from '../../../src/common/message/transaction-u
 import { tornLines, transactionsText } from '../../../src/status/text/transactions-text.ts';
 import { statusOf } from '../diagnosis/scenes.ts';
 
-const RING = { partitions: 2, level: 14, lost: [{ partition: 1, slaves: [] }] };
+const RING = { partitions: 2, lost: [{ partition: 1, slaves: [] }] };
 
 const reporting = (...awaited: readonly AwaitedPartition[]) =>
   statusOf({ status: RING, a: { usage: { locks: { partitions: 1, old: 0, oldestMs: 0, awaited } } } });

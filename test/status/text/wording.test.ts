@@ -45,7 +45,7 @@ describe('the words for one Redis', () => {
     ]);
   });
 
-  it('tell a failover by its machines, also one that an earlier version has noted', () => {
+  it('tell a failover by its machines, also one that is stored as plain text', () => {
     const event: ClusterEvent = {
       number: 1,
       at: 1,
