@@ -64,7 +64,7 @@ export interface Settings {
 
 export interface Head {
   readonly cluster: string;
-  /** The feature version of the servers that wrote the entries. */
+  /** The data format of the release that wrote the object. It may have entries that earlier releases would misread. */
   readonly level: number;
 }
 

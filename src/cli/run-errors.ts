@@ -1,5 +1,6 @@
 /** Turns errors into an exit status and a message on standard error, for all commands alike. */
 import { PiazzaError, UsageError } from '../client/errors.ts';
+import { OTHER_PROTOCOL } from '../client/handshake.ts';
 import { exit, type ExitStatus, type World } from './world.ts';
 
 /** An invalid command line. Used instead of the parser's plain error, which would look like a bug. */
@@ -20,6 +21,7 @@ export function explain(error: unknown, { complain }: Pick<World, 'complain'>): 
 }
 
 export function statusOf(error: PiazzaError): ExitStatus {
+  if (error.code === OTHER_PROTOCOL) return exit.refused;
   switch (error.name) {
     case 'RefusedError':
       return exit.refused;

@@ -6,7 +6,8 @@
  * unless you await one before making the next.
  *
  * The library uses plain RESP2, so most of it works with any Redis. Two things need Piazza: cluster calls such as
- * `status`, and the idempotent retry of writes by sequence numbers (`numbering.ts`).
+ * `status`, and the idempotent retry of writes by sequence numbers (`numbering.ts`). Cluster calls also need a Piazza of
+ * the library's own protocol (`handshake.ts`).
  */
 import { randomBytes } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
@@ -33,6 +34,7 @@ import { type Prng, prng } from '../common/util/prng.ts';
 import { type Reply, Simple } from '../common/reply.ts';
 import { AbortedError, AnswerError, UsageError } from './errors.ts';
 import type { Args } from './args.ts';
+import { checkProtocol } from './handshake.ts';
 import { Operation } from './io/operation.ts';
 import { ConnectionPool } from './io/pool.ts';
 import { SignalWatch } from './io/signal-watch.ts';
@@ -53,6 +55,9 @@ const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 const NUMBERED_TRIES = 2;
 
 const COPIED_BYTES_MAX = 32 * 1024;
+
+/** How `HELLO` is refused by a server that lacks it, or that wants a login first. The command itself then decides. */
+const NO_GREETING = ['ERR', 'NOAUTH', 'NOPERM'];
 
 export interface CallOptions {
   /** Ends the call with an `AbortedError`. */
@@ -125,6 +130,8 @@ export class PiazzaClient implements AsyncDisposable {
   readonly #numbering = new WriteNumbering(() => randomBytes(8).toString('hex'));
   readonly #underWay = new SequenceBuffer<Operation>();
   readonly #signals = new SignalWatch();
+  /** How many connections had been opened at the last handshake. A later one may lead to an upgraded server. */
+  #openedAtHandshake: number | undefined;
   #closed = false;
 
   private constructor(contacts: readonly Address[], timeoutMs: number, entry: Entry) {
@@ -268,11 +275,7 @@ export class PiazzaClient implements AsyncDisposable {
     await this.#order([admin.rescue, admin.yesGone], options);
   }
 
-  /**
-   * Finishes an upgrade once all servers run the new version: enables the new features, and refuses earlier versions.
-   *
-   * @throws RefusedError with the servers that must be upgraded first.
-   */
+  /** Resolves if the cluster speaks this library's protocol. An upgrade has no step after the restarts. */
   async finishUpgrade(options: CallOptions = {}): Promise<void> {
     await this.#order([admin.upgrade, admin.finish], options);
   }
@@ -298,13 +301,11 @@ export class PiazzaClient implements AsyncDisposable {
    */
   async command(args: Args, options: CommandOptions = {}): Promise<Reply> {
     if (this.#closed) throw new UsageError('the client was closed');
-    if (args.length === 0) throw new UsageError('a command needs at least one word');
-    // SELECT would affect other calls, since all calls share the connections.
-    if (/^select$/i.test(String(args[0])) && String(args[1]) !== '0')
-      throw new UsageError('a client selects no database: name it with each call, in `database`');
+    checkArgs(args);
     if (options.signal?.aborted === true) throw new AbortedError(true);
     const { purpose = 'write' } = options;
     const call = this.#callOf(options);
+    if (isClusterCommand(args)) await this.#shakeHands(call);
     const numbered = purpose === 'write' ? await this.#writeOnce(args, call) : undefined;
     const outcome = numbered ?? (await this.#run(args, purpose, call));
     if (outcome.kind === 'answer') return outcome.reply;
@@ -344,6 +345,15 @@ export class PiazzaClient implements AsyncDisposable {
     const isReached = outcome.kind === 'answer' || outcome.kind === 'refused';
     if (isReached) this.#numbering.learn(outcome.kind === 'answer' ? outcome.reply : undefined, Date.now());
     return isReached ? undefined : outcome;
+  }
+
+  async #shakeHands(call: Call): Promise<void> {
+    if (this.#openedAtHandshake === this.#pool.opened) return;
+    const outcome = await this.#run(['HELLO'], 'read', { ...call, database: 0 });
+    if (outcome.kind === 'refused' && NO_GREETING.includes(codeOf(outcome.text))) return;
+    if (outcome.kind !== 'answer') throw errorOf(outcome);
+    checkProtocol(outcome.reply);
+    this.#openedAtHandshake = this.#pool.opened;
   }
 
   /** Sends a numbered write. Returns undefined, with nothing done, if the write cannot be numbered. */
@@ -398,6 +408,15 @@ export class PiazzaClient implements AsyncDisposable {
     return decoded;
   }
 }
+
+function checkArgs(args: Args): void {
+  if (args.length === 0) throw new UsageError('a command needs at least one word');
+  // SELECT would affect other calls, since all calls share the connections.
+  if (/^select$/i.test(String(args[0])) && String(args[1]) !== '0')
+    throw new UsageError('a client selects no database: name it with each call, in `database`');
+}
+
+const isClusterCommand = ([name = '']: Args): boolean => /^piazza$/i.test(String(name));
 
 function loginOf({ user = DEFAULT_USER, password }: ConnectOptions): Entry['login'] {
   if (password !== undefined) return { user, password };

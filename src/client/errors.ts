@@ -11,6 +11,7 @@
  *     AbortedError      the caller's own signal, or `close`     see `definite`
  *     AnswerError       a reply that makes no sense             NOT definite
  *     UsageError        the call itself is invalid              definite
+ *     PiazzaError       the cluster speaks another protocol     definite
  *
  * Some errors have a `reason`, which is more specific than the code. `ABORTED` has two meanings: with the reason
  * `vote`, a slave voted against the write (`--replication two-phase`); with `caller`, the application cancelled the

@@ -32,7 +32,7 @@ export async function importKeys(
   source: ByteSource,
   report: Report,
 ): Promise<readonly Omission[]> {
-  const load = new Importer(context, source);
+  const load = new Importer(context, source, await Loader.open(context, false));
   await load.run();
   return load.report(report);
 }
@@ -65,10 +65,10 @@ class Importer {
    */
   readonly #unfinished = new Map<Key, number>();
 
-  constructor(context: Context, source: ByteSource) {
+  constructor(context: Context, source: ByteSource, loader: Loader) {
     this.#context = context;
     this.#source = source;
-    this.#loader = new Loader(context, false);
+    this.#loader = loader;
     this.#progress = new ProgressBar('import', context.world);
   }
 

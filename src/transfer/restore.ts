@@ -108,11 +108,11 @@ export class Restore {
     const complaint =
       (await this.#obstacle(options)) ?? (options.users ? await this.#findUsers() : undefined);
     if (complaint !== undefined) return [leftOut(`${complaint}; nothing was restored`)];
+    const loader = await Loader.open(this.#context, options.merge === 'keep');
     const refusal =
       (await this.#loadCatalog(options)) ?? (await this.#libraries.load(this.#context, options.merge));
     if (refusal !== undefined) return [leftOut(`${refusal}; no key was restored`)];
     this.#again = options.merge ?? this.#again;
-    const loader = new Loader(this.#context, options.merge === 'keep');
     await this.#write(options, loader);
     const stop = await this.#report(loader, report);
     if (stop !== undefined) return [...this.#omissions, leftOut(stop)];

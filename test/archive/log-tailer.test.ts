@@ -8,7 +8,7 @@ import { encodeProposals, entryBytes } from '../../src/slave/log/entry.ts';
 
 const HOUR = 3_600_000;
 const slaves = ['a', 'b', 'c'].map((id) => ({ id, isDead: false }));
-const VIEW = { cluster: 'one', level: 1, slaves, members: [['a', 'b']] };
+const VIEW = { cluster: 'one', slaves, members: [['a', 'b']] };
 const HEAD = { epoch: 1, seq: 0, since: 0, aheadMs: 0 };
 
 const following = (): LogTailer =>

@@ -28,6 +28,9 @@ const CIPHER = 'aes-256-gcm';
 /** Higher qualities take several times as long, and the archiver may share a machine with a server. */
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 1 }, chunkSize: 1 << 18 };
 
+/** What every object of a cluster's archive begins with. */
+export const headFor = (cluster: string): Head => ({ cluster, level: FEATURE_VERSION });
+
 export const LATER_VERSION = 'is of a later version of Piazza: use its piazza-archive';
 
 export interface ArchiveKey {

@@ -4,7 +4,6 @@
  */
 import { AnswerError, PiazzaError, RefusedError, UnreachableError } from '../../client/errors.ts';
 import type { Args } from '../../client/args.ts';
-import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { admin } from '../../common/message/admin.ts';
 import {
   type ArchiveView,
@@ -15,14 +14,13 @@ import {
 import type { Reply } from '../../common/reply.ts';
 import type { Cluster, Context } from '../../transfer/context.ts';
 import { ArchiveClock, type ClockSample } from '../clock.ts';
-import { ArchiveError } from '../error.ts';
 import type { Exchange } from '../log-tailer.ts';
 
 const ARCHIVE = [admin.word, admin.archive] as const;
 
 const ONCE = 'once';
 
-/** The errors with which earlier versions, slaves and Redis refuse `PIAZZA ARCHIVE`. */
+/** The errors with which slaves and Redis refuse `PIAZZA ARCHIVE`. */
 const UNKNOWN =
   /^(unknown (sub)?command|slaves do not support|only servers|syntax error|this is another slave)/;
 
@@ -124,15 +122,10 @@ export class Gateways {
   async view(task: string): Promise<ArchiveView> {
     const reply = await this.say(task, 'VIEW').catch((error: unknown) => {
       if (!(error instanceof RefusedError) || !UNKNOWN.test(error.message)) throw error;
-      throw new RefusedError(
-        'ERR',
-        'that server is not a piazza-server or gateway, or is too old for an archive',
-      );
+      throw new RefusedError('ERR', 'that server is not a piazza-server or gateway');
     });
     const view = Buffer.isBuffer(reply) ? decodeArchiveView(reply.toString()) : undefined;
     if (view === undefined) throw strange();
-    if (view.level > FEATURE_VERSION)
-      throw new ArchiveError('the cluster is of a later version of Piazza: use its piazza-archive', 'final');
     return view;
   }
 

@@ -3,6 +3,7 @@
  * logged. Any other failure stops all tasks.
  */
 import { PiazzaError } from '../../client/errors.ts';
+import { OTHER_PROTOCOL } from '../../client/handshake.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { World } from '../../transfer/context.ts';
 import { ArchiveError } from '../error.ts';
@@ -13,7 +14,8 @@ const RETRY_MS = 1_000;
 const REMIND_MS = 60_000;
 
 export const isPassing = (error: unknown): error is Error =>
-  error instanceof PiazzaError || (error instanceof ArchiveError && error.kind !== 'final');
+  (error instanceof PiazzaError && error.code !== OTHER_PROTOCOL) ||
+  (error instanceof ArchiveError && error.kind !== 'final');
 
 export class RetryLoops {
   readonly #world: World;

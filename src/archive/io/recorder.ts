@@ -24,7 +24,7 @@ import {
   type Track,
 } from '../objects.ts';
 import { NO_PARENT, type ArchiveSegment } from '../segment-tree.ts';
-import { type ArchiveKey, seal } from './envelope.ts';
+import { type ArchiveKey, headFor, seal } from './envelope.ts';
 import type { Gateways } from './gateways.ts';
 import type { RetryLoops } from './loops.ts';
 import { newId, segmentName } from './names.ts';
@@ -129,7 +129,7 @@ export class Recorder {
   }
 
   get head(): Head {
-    return { cluster: this.#view.cluster, level: this.#view.level };
+    return headFor(this.#view.cluster);
   }
 
   async start(): Promise<void> {

@@ -21,9 +21,15 @@ export class ConnectionPool {
   readonly #leaving = new Set<Connection>();
 
   readonly #entry: Entry;
+  #opened = 0;
 
   constructor(entry: Entry) {
     this.#entry = entry;
+  }
+
+  /** How many connections were ever opened. */
+  get opened(): number {
+    return this.#opened;
   }
 
   to(address: Address): Connection {
@@ -33,6 +39,7 @@ export class ConnectionPool {
     this.#connections.delete(name);
     this.#makeRoom();
     const opened = new Connection(address, this.#entry);
+    this.#opened += 1;
     this.#connections.set(name, opened);
     return opened;
   }

@@ -11,7 +11,6 @@
  *     PIAZZA ARCHIVE FORGET                → OK: the cluster expects no more reports
  */
 import { SLOTS } from '../ids.ts';
-import { featureVersionOf } from '../feature-version.ts';
 import type { View } from '../view.ts';
 import { flag, integer, list, number, optional, record, text, type TypeOf } from '../wire/shape.ts';
 import { decoderOf } from './json.ts';
@@ -113,8 +112,6 @@ export const decodeArchiveReport = (json: string): ArchiveReport | undefined => 
 
 const archiveView = record({
   cluster: name,
-  /** The feature version. */
-  level: whole,
   slaves: list(record({ id: name, isDead: flag }), SLOTS),
   /** The members of each partition, the owner first. */
   members: list(list(name, SLOTS), SLOTS),
@@ -125,7 +122,6 @@ export const decodeArchiveView = decoderOf(archiveView);
 
 export const archiveViewOf = (view: View): ArchiveView => ({
   cluster: view.clusterId,
-  level: featureVersionOf(view),
   slaves: Array.from(view.slaves.values(), ({ id, stage }) => ({ id, isDead: stage === 'dead' })),
   members: view.configurations.map(({ members }) => members.map(({ slave }) => slave)),
 });

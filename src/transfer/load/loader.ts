@@ -56,8 +56,8 @@ export class Loader {
   readonly #context: Context;
   readonly #keeps: boolean;
   readonly #window = new WriteWindow();
-  #batches: LoadBatches | undefined;
-  #sharding: Sharding | undefined;
+  readonly #sharding: Sharding;
+  readonly #batches: LoadBatches;
   #refusals = 0;
   #large: LargeCollection | undefined;
   #stored = 0;
@@ -65,8 +65,17 @@ export class Loader {
   #refused = 0;
   #failure: Failed | undefined;
 
-  /** With `keeps`, existing keys are not overwritten. */
-  constructor(context: Context, keeps: boolean) {
+  /**
+   * With `keeps`, existing keys are not overwritten. Opening asks the cluster for its partitions, so a cluster of
+   * another protocol is refused here. Open the loader before anything is written.
+   */
+  static async open(context: Context, keeps: boolean): Promise<Loader> {
+    return new Loader(context, keeps, await shardingOf(context));
+  }
+
+  private constructor(context: Context, keeps: boolean, sharding: Sharding) {
+    this.#sharding = sharding;
+    this.#batches = new LoadBatches(sharding);
     this.#context = context;
     this.#keeps = keeps;
   }
@@ -94,30 +103,28 @@ export class Loader {
 
   /** Resolves when there is room for more, or with false if a write has failed and no more are accepted. */
   async put(item: Item): Promise<boolean> {
-    this.#sharding ??= await shardingOf(this.#context);
-    const batches = (this.#batches ??= new LoadBatches(this.#sharding));
     const name = nameOf(item);
     if (item.isRest !== true)
       this.#large = isPart(item) || isPagedString(item) ? this.#largeOf(item) : undefined;
     if (this.#isGathering && this.#large === undefined && isShort(item)) {
-      const due = batches.add(name, item);
+      const due = this.#batches.add(name, item);
       if (due !== undefined) return this.#send(due);
-      if (batches.isFull) await this.#sendAll(batches);
+      if (this.#batches.isFull) await this.#sendAll();
       return this.#failure === undefined;
     }
-    const before = batches.takeWith(name, item);
+    const before = this.#batches.takeWith(name, item);
     if (before !== undefined) await this.#send(before);
     return this.#send(new Map([[name, item]]), this.#large);
   }
 
   /** Sends the remaining batches, and waits for all writes in flight. */
   async end(): Promise<void> {
-    if (this.#batches !== undefined) await this.#sendAll(this.#batches);
+    await this.#sendAll();
     await this.#window.drain();
   }
 
-  async #sendAll(batches: LoadBatches): Promise<void> {
-    for (const batch of batches.takeAll()) await this.#send(batch);
+  async #sendAll(): Promise<void> {
+    for (const batch of this.#batches.takeAll()) await this.#send(batch);
   }
 
   #send(batch: Batch, large?: LargeCollection): Promise<boolean> {
@@ -189,7 +196,7 @@ export class Loader {
   #largeOf({ key, database }: Item): LargeCollection {
     const { world } = this.#context;
     const send = (args: Args): Promise<Reply> => this.#command(args, database);
-    const slotOf = (name: string): Slot => slotOfKey(name, this.#sharding ?? UNSHARDED, database);
+    const slotOf = (name: string): Slot => slotOfKey(name, this.#sharding, database);
     return new LargeCollection(key, { send, slotOf, keeps: this.#keeps, wallMs: () => world.wallMs() });
   }
 }

@@ -61,7 +61,7 @@ const CONVERSATIONS: Readonly<Record<string, string>> = {
 const comparable = (heard: string): string =>
   heard
     .replaceAll(
-      /%\d+ \$6 server .*? modules \*\d(?: %4 .*? args \*0)+( \$14 piazza_version \S+ \S+ \$14 piazza_cluster \S+ \S+)?/g,
+      /%\d+ \$6 server .*? modules \*\d(?: %4 .*? args \*0)+( \$14 piazza_version \S+ \S+ \$15 piazza_protocol \S+ \$14 piazza_cluster \S+ \S+)?/g,
       'greeting',
     )
     .replaceAll(' Please use EVAL.', '');

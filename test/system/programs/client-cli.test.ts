@@ -208,7 +208,7 @@ describe('the client', function () {
     it('reads a status, and says so when it is none', async () => {
       const server = await serve(() => ({ reply: Buffer.from(JSON.stringify(healthy)) }));
       expect(await (await connect([server.address])).status()).to.deep.equal(healthy);
-      expect(server.heard).to.deep.equal(['PIAZZA STATUS']);
+      expect(server.heard).to.deep.equal(['HELLO', 'PIAZZA STATUS']);
       const liar = await serve(() => ({ reply: OK }));
       expect((await errorOf((await connect([liar.address])).status())).name).to.equal('AnswerError');
     });
@@ -394,6 +394,7 @@ describe('the client', function () {
     const folder = mkdtempSync(join(tmpdir(), 'piazza-export-'));
     const server = await fakeServer(([name, arg, cursor]) => {
       if (arg === 'STATUS') return { reply: Buffer.from(JSON.stringify(healthy)) };
+      if (arg === 'KEYSPACE') return { reply: [0] };
       if (arg === 'DUMP') return { reply: new Failure("ERR unknown command 'FUNCTION'") };
       if (name === 'FT._CATALOG') return { reply: new Failure("ERR unknown command 'FT._CATALOG'") };
       if (arg === 'RING') return { reply: new Failure('NOPERM this user may only scan') };

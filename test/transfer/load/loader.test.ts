@@ -32,7 +32,7 @@ async function loaded(
   const world = stringWorld(cluster);
   const call = { timeoutMs: 1_000, signal: world.signal };
   const context: Context = { world, cluster, json: false, addresses: [], call };
-  const loader = new Loader(context, keeps);
+  const loader = await Loader.open(context, keeps);
   for (let index = 0; index < count; index += 1) {
     const key = Buffer.from(`k${index}`);
     if (!(await loader.put({ key, value, isCollection, expiresAtMs: undefined }))) break;

@@ -18,6 +18,7 @@ import { echoing, syntaxError, textOf, wrongArity } from '../../resp/errors.ts';
 import { renderInfo } from '../info/info.ts';
 import { wholeInfo } from '../info/whole-info.ts';
 import { fullVersionOf } from '../../../common/redis-version.ts';
+import { PROTOCOL } from '../../../common/wire/protocol.ts';
 import { integerOf } from '../../resp/parse/integer.ts';
 import { commands, type CommandSpec } from '../../commands/registry.ts';
 import { isKeyword } from '../../resp/parse/keyword.ts';
@@ -183,6 +184,7 @@ const greeting = (session: Session, deps: SessionDeps): Reply =>
     ['modules', moduleListOf(deps)],
     ...zoneField(deps.settings),
     ['piazza_version', Buffer.from(deps.version)],
+    ['piazza_protocol', PROTOCOL],
     ...(deps.clusterId === undefined ? [] : [['piazza_cluster', Buffer.from(deps.clusterId)] as const]),
   ]);
 

@@ -1,6 +1,7 @@
 /** The commands about a connection: what they answer, and what they leave behind in the session. */
 import { expect } from 'chai';
 
+import { PROTOCOL } from '../../../../src/common/wire/protocol.ts';
 import { commands } from '../../../../src/redis/commands/registry.ts';
 import { sessionCommandOf } from '../../../../src/redis/frontend/session/session-commands.ts';
 import { CommandStats } from '../../../../src/redis/frontend/info/command-stats.ts';
@@ -40,15 +41,15 @@ describe('HELLO', () => {
       '$9 vectorset $3 ver :1',
     ].map((module) => `%4 $4 name ${module} $4 path $0  $4 args *0`);
     expect(wireOf('HELLO 3', session)).to.equal(
-      `%8 ${facts} $5 proto :3 $2 id :7 $4 mode $7 cluster $4 role $6 master $7 modules *4 ${modules.join(' ')} $14 piazza_version $5 0.1.0`,
+      `%9 ${facts} $5 proto :3 $2 id :7 $4 mode $7 cluster $4 role $6 master $7 modules *4 ${modules.join(' ')} $14 piazza_version $5 0.1.0 $15 piazza_protocol :${PROTOCOL}`,
     );
-    expect(wireOf('HELLO', session)).to.match(/^%8 .* proto :3 /);
-    expect(wireOf('HELLO 2', session)).to.match(/^\*16 .* proto :2 /);
+    expect(wireOf('HELLO', session)).to.match(/^%9 .* proto :3 /);
+    expect(wireOf('HELLO 2', session)).to.match(/^\*18 .* proto :2 /);
   });
 
   it('takes a name and the one user there is', () => {
     const session = fakeSession();
-    expect(wireOf('HELLO 3 SETNAME a AUTH default x setname b', session)).to.match(/^%8/);
+    expect(wireOf('HELLO 3 SETNAME a AUTH default x setname b', session)).to.match(/^%9/);
     expect([session.name, session.protocol]).to.deep.equal(['b', 3]);
   });
 
