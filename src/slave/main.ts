@@ -6,7 +6,6 @@ import { loadConfig } from '../common/config/io/command-line.ts';
 import { stopMsOf } from '../common/config/slave-settings.ts';
 import { createLog, writeAll } from '../common/io/log.ts';
 import { runProgram } from '../common/io/process.ts';
-import { downgrade } from './io/downgrade.ts';
 import { unreachableComplaint } from './io/own-address.ts';
 import { startSlave } from './io/slave-start.ts';
 
@@ -18,12 +17,6 @@ async function main(argv: readonly string[]): Promise<void> {
   if (complaint !== undefined) {
     writeAll(2, `slave-server: ${complaint}\n`);
     process.exit(2);
-  }
-  if (config.downgrade === 'yes') {
-    const refusal = await downgrade(config);
-    if (refusal === undefined) writeAll(1, `earlier versions can open ${config.dir}\n`);
-    else writeAll(2, `slave-server: ${refusal}\n`);
-    process.exit(refusal === undefined ? 0 : 1);
   }
   const log = createLog({ format: config.logFormat, level: config.logLevel, name: config.id });
   openMemoryAccount(config.memoryLimitBytes);

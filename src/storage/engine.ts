@@ -210,7 +210,6 @@ export class StorageEngine implements OrderedStore {
     if (this.#failure !== undefined) return;
     yield* this.#watch.idle();
     this.tables.guardFreeList();
-    if (this.#options.logLetter === undefined && this.tables.damage === undefined) this.#writeBack();
     this.#log.close();
     yield* this.tables.close();
     yield* this.#lmdb.close();
@@ -219,16 +218,6 @@ export class StorageEngine implements OrderedStore {
   *#closeWhen(isReady: () => boolean): Task {
     while (this.#failure === undefined && !isReady())
       yield* until((resolve) => (this.#wakeClose = () => this.#platform.loop.soon(resolve)));
-  }
-
-  /** Copies the WAL's records into LMDB, so that an operator can downgrade to a version that keeps them there. */
-  #writeBack(): void {
-    try {
-      this.#lmdb.earlier.writeBack(this.#log.records);
-      this.#log.marks.noteTransaction(this.#lmdb.file.transaction);
-    } catch {
-      // The disk is full. Nothing is lost, since the WAL still has all records.
-    }
   }
 
   #asParent(): ParentStore {

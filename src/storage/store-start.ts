@@ -1,7 +1,7 @@
 /**
  * Recovers a store at startup (I10, I11). The write-ahead log is kept in segment files, but earlier versions kept its
  * records in an LMDB tree. The migration replaces those records with markers (*signposts*), which keep earlier versions
- * from starting. A store without log records is converted back on close. So recovery depends on that tree:
+ * from starting. So recovery depends on that tree:
  *
  *      the tree has signposts        the log is in the segments, and must be whole
  *      the tree has records          left by or for an earlier version: they are migrated to the segments

@@ -134,15 +134,6 @@ export const slaveSettings = {
     what: 'storage engine; memory loses everything when the process ends',
     why: 'memory is for tests and caches.',
   },
-  downgrade: {
-    kind: 'choice',
-    option: 'downgrade',
-    group: 'Advanced',
-    choices: ['no', 'yes'],
-    preset: 'no',
-    what: 'whether to rewrite the directory for earlier versions, and exit',
-    why: 'For rolling back an upgrade. Stop the slave first.',
-  },
   scrubIntervalMs: {
     kind: 'integer',
     option: 'scrub-interval',

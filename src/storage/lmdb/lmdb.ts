@@ -87,7 +87,6 @@ export interface EarlierRecords {
   records(): ResidentRecords | undefined;
   leave(): void;
   clear(): void;
-  writeBack(records: ResidentRecords): void;
 }
 
 /**

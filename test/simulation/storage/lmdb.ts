@@ -157,12 +157,6 @@ export class SimulatedLmdb implements Lmdb {
 
   #earlier(): EarlierRecords {
     const { data } = this.#parts;
-    const replaceBy = (records: readonly StoredRecord[] | undefined): void => {
-      this.#commit([]);
-      data.earlier = records;
-      this.#roots.settleNow();
-      this.file.refresh();
-    };
     return {
       hasJournals: false,
       records() {
@@ -171,9 +165,13 @@ export class SimulatedLmdb implements Lmdb {
         records.apply(putsOf(data.earlier));
         return records;
       },
-      leave: () => replaceBy(undefined),
+      leave: () => {
+        this.#commit([]);
+        data.earlier = undefined;
+        this.#roots.settleNow();
+        this.file.refresh();
+      },
       clear: () => undefined,
-      writeBack: (records) => replaceBy([...records.all()]),
     };
   }
 }

@@ -10,6 +10,7 @@ import type { DiskStore, DiskStoreOptions } from '../../../src/storage/io/disk-s
 import { StoreFailure } from '../../../src/common/store/ordered-store.ts';
 import { takeIdentity } from '../../../src/slave/io/store-identity.ts';
 import { commit, EVERYTHING, flipAt, openAt, placeOf, put } from '../../support/damaged-stores.ts';
+import { closeInFormat2 } from '../../support/format-2.ts';
 
 describe('a write-ahead log', () => {
   let place: string;
@@ -107,7 +108,7 @@ describe('a write-ahead log', () => {
   it('is opened after an earlier version has counted its commits anew, and left the mark as it was', async () => {
     const store = await running({ logLetter: undefined });
     const mark = readFileSync(join(dir, 'flushed'));
-    await store.close();
+    await closeInFormat2(store, dir);
     rmSync(join(dir, 'flushed'));
     opened(dir, { logLetter: undefined });
     const left = killed();
@@ -123,10 +124,10 @@ describe('a write-ahead log', () => {
   });
 
   for (const name of ['data.mdb', 'log.0']) {
-    it(`of small records outlives a damaged key in ${name} after a stop, since both files have them`, async () => {
+    it(`that was left in format 2 outlives a damaged key in ${name}, since both files have them`, async () => {
       const store = await running({ logLetter: undefined });
       await commit(store, [put('vote', 'given')]);
-      await store.close();
+      await closeInFormat2(store, dir);
       flipAt(...placeOf(dir, name, 'vote'));
       expect(namesIn(opened(dir, { logLetter: undefined }))).to.equal('l0,l1,l2,vote');
     });

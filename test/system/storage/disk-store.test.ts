@@ -8,16 +8,13 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { type DiskStore, type DiskStoreOptions, openDiskStore } from '../../../src/storage/io/disk-store.ts';
-import { FullDisk } from '../../../src/storage/full-disk.ts';
-import { leaveToEarlier } from '../../../src/storage/io/downgrade.ts';
-import { LmdbEnvironment } from '../../../src/storage/lmdb/io/lmdb-environment.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../../src/common/store/ordered-store.ts';
 import { openMemoryStorage } from '../../../src/slave/io/memory-storage.ts';
 import { orderedStoreContract, type StoreUnderTest } from '../../contract/ordered-store.ts';
 import { storeSnapshotContract } from '../../contract/store-snapshot.ts';
+import { closeInFormat2 } from '../../support/format-2.ts';
 import { until } from '../../support/processes/program.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
-import { platformIn } from '../../../src/storage/io/node-platform.ts';
 
 const put = (key: string, value: string | Buffer): Change => ({
   kind: 'put',
@@ -273,38 +270,26 @@ describe('a store on disk', () => {
     await openStore().close();
   });
 
-  it('leaves small records as earlier versions know them, and takes them over again', async () => {
+  it('takes over small records that were left in the layout of format 2', async () => {
     const store = openStore({ durability: 'fsync' });
     await commit(store, put('m', 'journal'), put('z', 'last'));
-    await store.close();
-    const lmdb = new LmdbEnvironment(dir, new FullDisk(platformIn(dir)));
-    const { data } = lmdb.earlier;
-    expect(['i', 'm', 'z'].map((key) => data.get(Buffer.from(key))?.toString())).to.deep.equal([
-      undefined,
-      'journal',
-      'last',
-    ]);
-    await lmdb.close();
+    await closeInFormat2(store, dir);
     const again = openStore();
     expect([valueOf(again, 'm'), valueOf(again, 'z')]).to.deep.equal(['journal', 'last']);
     await again.close();
   });
 
-  it('leaves a log as earlier versions know it, after a crash too, and takes it over again', async () => {
+  it('takes over a log that was left in the layout of format 2', async () => {
     const names = Array.from({ length: 40 }, (_, index) => `l${100 + index}`);
     const value = 'x'.repeat(5_000);
     const store = openStore({ durability: 'fsync', logLetter: 'l', segmentBytes: 32_768 });
     for (const name of names) await commit(store, put(name, value), put('i', `up to ${name}`));
     await commit(store, { kind: 'delete-range', from: Buffer.from('l'), to: Buffer.from('l105') });
     await store.close();
-    for (const times of [1, 2]) await leaveToEarlier(dir, 'l').catch(() => expect.fail(`failed, ${times}`));
-    const lmdb = new LmdbEnvironment(dir, new FullDisk(platformIn(dir)));
-    const left = [...lmdb.earlier.data.entries(Buffer.from('a'), Buffer.from('z'))];
-    expect(left.map(([name]) => name)).to.deep.equal(['i', ...names.slice(5)]);
-    expect(left[0]?.[1].toString()).to.equal('up to l139');
-    await lmdb.close();
+    await closeInFormat2(openStore({ logLetter: 'l' }), dir);
     const again = openStore({ logLetter: 'l' });
     expect(names.filter((name) => valueOf(again, name) === value)).to.deep.equal(names.slice(5));
+    expect(valueOf(again, 'i')).to.equal('up to l139');
     await again.close();
   });
 

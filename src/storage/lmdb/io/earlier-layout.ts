@@ -5,8 +5,7 @@
  *     a tree of LMDB, and later commits in journal.0 and journal.1 ─► the log's segments ─► signposts in place of the tree
  *
  * The *signposts* replace the records that older versions read first. They announce a newer format, so that an older
- * version refuses to start. A store that holds only metadata, and no replication log, is small. So it is converted back
- * to the old layout on close, and older versions can still open it.
+ * version refuses to start.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -76,25 +75,9 @@ export class EarlierLayout implements EarlierRecords {
     });
   }
 
-  /** Whether earlier versions can open the directory. */
-  get isLeft(): boolean {
-    return this.#lmdb.earlier.meta.get(LAYOUT_KEY) === undefined;
-  }
-
   /** Whether an earlier version has run since `clear`. */
   get hasJournals(): boolean {
     return JOURNALS.some((name) => existsSync(join(this.#dir, name)));
-  }
-
-  /** Undoes `leave`: restores the old layout. All records must still be in memory. */
-  writeBack(records: ResidentRecords): void {
-    const { data, meta } = this.#lmdb.earlier;
-    this.#lmdb.writeNow(() => {
-      for (const key of SIGNPOSTS) data.remove(key);
-      for (const { key, value } of records.all()) data.put(key, value);
-      meta.put(MARK_KEY, emptyJournal());
-      meta.remove(LAYOUT_KEY);
-    });
   }
 
   /** Frees the space of the earlier layout. A crash may have come between `leave` and this call. */
@@ -148,14 +131,6 @@ export class EarlierLayout implements EarlierRecords {
       throw new StoreFailure('the record that ties the database to its write-ahead log is damaged');
     return { isFlushed: bytes[4] === 1, applied: bytes.readDoubleBE(5), generation: bytes.subarray(13) };
   }
-}
-
-/** A mark which says that there are no journal commits to replay. */
-function emptyJournal(): Buffer {
-  const bytes = Buffer.alloc(MARK_BYTES);
-  bytes[4] = 1;
-  bytes.writeUInt32BE(checksum(bytes.subarray(4)), 0);
-  return bytes;
 }
 
 const firstOf = ([first]: readonly StoredCommit[]): number => first?.sequence ?? 0;
