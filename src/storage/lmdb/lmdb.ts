@@ -81,11 +81,11 @@ export interface CheckedFile {
   checkRest(): void;
 }
 
-/** The write-ahead log as Piazza kept it before storage format 3: inside LMDB (`io/earlier-layout.ts`). */
+/** The write-ahead log in the layout before format 3: inside LMDB (`migration/io/earlier-layout.ts`). */
 export interface EarlierRecords {
   readonly hasJournals: boolean;
   records(): ResidentRecords | undefined;
-  leave(): void;
+  writeSignposts(): void;
   clear(): void;
 }
 

@@ -6,7 +6,7 @@
  *
  * A mark is written only after its flush, so it may lag, but is never ahead. It is stored in a separate file
  * (`mark-file.ts`), and in the first commit after the flush. In a commit it is encoded as the deletion of an empty
- * range, which earlier versions ignore.
+ * range, which changes no record.
  */
 import { generationIn, intactCommitsBehind, type StoredCommit } from '../../common/store/commit-record.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
@@ -56,7 +56,7 @@ const isFlushMark = (from: Buffer, to: Buffer): boolean =>
 
 /**
  * Whether a log that ends at `end` lacks commits that `mark` says were durable. Sequence numbers are compared only
- * within one WAL segment, because they restart after a downgrade. If the log ends in a later segment than the mark, no
+ * within one WAL segment, because they restart in a migration. If the log ends in a later segment than the mark, no
  * check is needed here: that segment's header states which earlier commits must exist.
  */
 export const endsBefore = (end: FlushMark, mark: FlushMark): boolean =>

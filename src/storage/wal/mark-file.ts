@@ -4,7 +4,7 @@
  *      u32 checksum │ flush mark (`flush-mark.ts`) │ f64 last transaction of LMDB
  *
  * The file is overwritten in place, and never fsynced. So an update costs one system call, and the file is current
- * unless the power fails. A missing or invalid file is ignored. Earlier versions of Piazza do not touch it.
+ * unless the power fails. A missing or invalid file is ignored.
  */
 import { checksum } from '../../common/util/checksum.ts';
 import { saysFull } from '../full-disk.ts';

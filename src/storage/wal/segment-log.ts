@@ -84,8 +84,8 @@ interface Flush {
 const HEADS = 2;
 const RESERVED = 2;
 
-/** How many bytes of an earlier version's records are migrated in one commit. */
-const BROUGHT_BYTES = 1_048_576;
+/** How many bytes of records `fill` writes in one commit. */
+const FILL_BYTES = 1_048_576;
 
 export class SegmentLog {
   readonly marks: MarkFile;
@@ -199,8 +199,8 @@ export class SegmentLog {
     this.flushNow();
   }
 
-  /** Migrates the records of an earlier version. They are on disk when this returns. */
-  bringOver(records: ResidentRecords): void {
+  /** Writes the first records of a log that has just begun. They are on disk when this returns. */
+  fill(records: ResidentRecords): void {
     let changes: Put[] = [];
     const write = (): void => {
       this.append([changes]);
@@ -213,7 +213,7 @@ export class SegmentLog {
     for (const put of records.small()) {
       changes.push(put);
       bytes += put.key.length + put.value.length;
-      if (bytes < BROUGHT_BYTES) continue;
+      if (bytes < FILL_BYTES) continue;
       write();
       bytes = 0;
     }

@@ -36,7 +36,9 @@ export const files: readonly Bug[] = [
     rule: 'I11',
     leavesOut: 'A store without data.mdb is new, whatever its log holds.',
     test: LOG_TEST,
-    edits: [{ file: 'src/storage/store-start.ts', find: '&& recovery.hasRecords', replace: '&& false' }],
+    edits: [
+      { file: 'src/storage/migration/log-migration.ts', find: '&& recovery.hasRecords', replace: '&& false' },
+    ],
   },
   {
     name: 'pages-not-checked',

@@ -165,7 +165,7 @@ export class SimulatedLmdb implements Lmdb {
         records.apply(putsOf(data.earlier));
         return records;
       },
-      leave: () => {
+      writeSignposts: () => {
         this.#commit([]);
         data.earlier = undefined;
         this.#roots.settleNow();

@@ -1,6 +1,6 @@
 /**
  * An LMDB environment with one tree for a slave's tables, and two legacy trees of earlier versions
- * (`earlier-layout.ts`).
+ * (`migration/io/earlier-layout.ts`).
  *
  * Every transaction is written and synced before it counts as done: first its data pages, then its meta page (the
  * *root*).

@@ -6,7 +6,7 @@ import { pagingOf } from '../../prefetch/io/paging.ts';
 import { ImageFile } from '../../snapshots/io/image-file.ts';
 import type { Lmdb, OpeningCheck } from '../lmdb.ts';
 import { soon } from './commit-errors.ts';
-import { EarlierLayout } from './earlier-layout.ts';
+import { EarlierLayout } from '../../migration/io/earlier-layout.ts';
 import { JobThread } from './job-thread.ts';
 import { LmdbEnvironment, type MapLimit } from './lmdb-environment.ts';
 

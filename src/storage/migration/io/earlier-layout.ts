@@ -1,11 +1,9 @@
 /**
- * Migrates a data directory from the layout before format 3. That layout kept its records in an LMDB tree, with two
- * write-ahead files. The current layout keeps them in the segment files of the write-ahead log. The steps are:
+ * Reads and removes the layout before format 3, for `../log-migration.ts`. That layout keeps the log's records in a
+ * tree of LMDB, and the commits that the tree does not have yet in the files `journal.0` and `journal.1`.
  *
- *     a tree of LMDB, and later commits in journal.0 and journal.1 ─► the log's segments ─► signposts in place of the tree
- *
- * The *signposts* replace the records that older versions read first. They announce a newer format, so that an older
- * version refuses to start.
+ * The *signposts* mark a migrated directory. They replace the records that programs of formats 1 and 2 read first, and
+ * announce a newer format, so that such a program refuses to start.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,9 +15,9 @@ import { checksum } from '../../../common/util/checksum.ts';
 import { checkFormat } from '../../format.ts';
 import { storageLimits } from '../../limits.ts';
 import { keyOf, ResidentRecords } from '../../wal/records.ts';
-import type { EarlierRecords } from '../lmdb.ts';
-import { keysInSteps } from '../steps.ts';
-import type { LmdbEnvironment } from './lmdb-environment.ts';
+import type { EarlierRecords } from '../../lmdb/lmdb.ts';
+import { keysInSteps } from '../../lmdb/steps.ts';
+import type { LmdbEnvironment } from '../../lmdb/io/lmdb-environment.ts';
 
 /** The format of a directory whose log is in segments. */
 const LAYOUT = 3;
@@ -65,8 +63,8 @@ export class EarlierLayout implements EarlierRecords {
     return records;
   }
 
-  /** Writes the signposts. To be called when all records are on disk in the log's segments. */
-  leave(): void {
+  /** To be called when all records are on disk in the log's segments. */
+  writeSignposts(): void {
     const { data, meta } = this.#lmdb.earlier;
     this.#lmdb.writeNow(() => {
       for (const key of SIGNPOSTS) data.put(key, seal({ format: LAYOUT }));
@@ -80,7 +78,7 @@ export class EarlierLayout implements EarlierRecords {
     return JOURNALS.some((name) => existsSync(join(this.#dir, name)));
   }
 
-  /** Frees the space of the earlier layout. A crash may have come between `leave` and this call. */
+  /** Frees the space of the earlier layout. To be called when the signposts are on disk. */
   clear(): void {
     for (const name of JOURNALS) rmSync(join(this.#dir, name), { force: true });
     const { data } = this.#lmdb.earlier;
