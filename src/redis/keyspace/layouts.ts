@@ -5,6 +5,7 @@
  * The cache key is the document's version, a digest of the text's history (`json/document/record.ts`). So a layout is
  * never stale, whatever is rolled back, copied or restored. A missing layout is simply rebuilt.
  */
+import { LRUCache } from 'lru-cache';
 
 export interface Layout {
   /** The offset of each piece, followed by the length of the text. */
@@ -27,23 +28,30 @@ const EXTENTS_BYTES_MAX = 2 << 20;
 
 const ENTRY_BYTES = 512;
 
-/** A full cache evicts down to this share, since each walk from a `Map`'s start passes the entries deleted before. */
-const KEPT_SHARE = 63 / 64;
-
 const weightOf = ({ starts, outline }: Layout): number =>
   ENTRY_BYTES + starts.byteLength + (outline?.weight ?? 0);
+
+/** A value that is larger than the whole cache counts as filling it, since the library would refuse it. */
+const cacheOf = <Value extends object>(
+  bytesMax: number,
+  weigh: (value: Value, name: string) => number,
+): LRUCache<string, Value> =>
+  new LRUCache({
+    maxSize: bytesMax,
+    sizeCalculation: (value, name) => Math.min(bytesMax, Math.ceil(weigh(value, name))),
+  });
 
 export class LayoutCache {
   /**
    * The extents of short documents after an append (`json/document/extents.ts`). Such documents have no version, so
    * their extents are kept by key, and hold only if the text is still the same.
    */
-  readonly extents = new Recent<{ readonly weight: number }>(
+  readonly extents = cacheOf<{ readonly weight: number }>(
     EXTENTS_BYTES_MAX,
     ({ weight }, name) => ENTRY_BYTES + name.length + weight,
   );
-  readonly #latest = new Recent(LATEST_BYTES_MAX, weightOf);
-  readonly #earlier = new Recent(EARLIER_BYTES_MAX, weightOf);
+  readonly #latest = cacheOf(LATEST_BYTES_MAX, weightOf);
+  readonly #earlier = cacheOf(EARLIER_BYTES_MAX, weightOf);
 
   get(version: string): Layout | undefined {
     return this.#latest.get(version) ?? this.#earlier.get(version);
@@ -54,45 +62,14 @@ export class LayoutCache {
    * documents.
    */
   set(version: string, layout: Layout, replaced?: string): void {
-    const earlier = replaced === undefined ? undefined : this.#latest.take(replaced);
-    if (replaced !== undefined && earlier !== undefined) this.#earlier.set(replaced, earlier);
+    if (replaced !== undefined) this.#supersede(replaced);
     this.#latest.set(version, layout);
   }
-}
 
-class Recent<Value> {
-  /** The values by name, least recently used first. */
-  readonly #values = new Map<string, Value>();
-  readonly #bytesMax: number;
-  readonly #weightOf: (value: Value, name: string) => number;
-  #bytes = 0;
-
-  constructor(bytesMax: number, weigh: (value: Value, name: string) => number) {
-    this.#weightOf = weigh;
-    this.#bytesMax = bytesMax;
-  }
-
-  get(name: string): Value | undefined {
-    const value = this.#values.get(name);
-    if (value !== undefined) this.set(name, value);
-    return value;
-  }
-
-  take(name: string): Value | undefined {
-    const value = this.#values.get(name);
-    if (value !== undefined) this.#bytes -= this.#weightOf(value, name);
-    this.#values.delete(name);
-    return value;
-  }
-
-  set(name: string, value: Value): void {
-    this.take(name);
-    this.#values.set(name, value);
-    this.#bytes += this.#weightOf(value, name);
-    if (this.#bytes <= this.#bytesMax) return;
-    for (const oldest of this.#values.keys()) {
-      if (this.#bytes <= KEPT_SHARE * this.#bytesMax || oldest === name) return;
-      this.take(oldest);
-    }
+  #supersede(version: string): void {
+    const layout = this.#latest.peek(version);
+    if (layout === undefined) return;
+    this.#latest.delete(version);
+    this.#earlier.set(version, layout);
   }
 }

@@ -3,6 +3,8 @@
  * memory of the partition's owner, or of a ring's gateway. So a read either returns rows of that one snapshot, or fails with `Cursor not
  * found`.
  */
+import { LRUCache } from 'lru-cache';
+
 import { fault, shortage } from '../../../common/fault.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { below, type Prng } from '../../../common/util/prng.ts';
@@ -57,7 +59,7 @@ export interface Cursor extends Opening {
    * The rows of each recent read, by the token that identifies the request. A retried read must get the same
    * page again, rather than skip it.
    */
-  readonly spans: Map<string, Span>;
+  readonly spans: LRUCache<string, Span>;
   /** The page that is being built. It outlives a read that is abandoned, so the next read skips nothing. */
   unfinished?: Work<Page> | undefined;
 }
@@ -108,7 +110,7 @@ export class Cursors {
       memory,
       next: opening.count,
       usedAt: this.#clock(),
-      spans: new Map(),
+      spans: new LRUCache({ max: READS_KEPT }),
       ...opening,
     });
     return id;
@@ -149,7 +151,6 @@ export class Cursors {
       cursor.unfinished = undefined;
       cursor.next += value.span.count;
       spans.set(token, value.span);
-      if (spans.size > READS_KEPT) spans.delete(spans.keys().next().value ?? token);
       return value;
     }
     throw searchError('Cursor not found');

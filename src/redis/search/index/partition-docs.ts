@@ -2,6 +2,8 @@
  * The partition of each key of a segment, in a ring. A slave has one index over all its replicas, and a query sees the
  * live docs of the partitions that it was asked for (protocol, Q22).
  */
+import { LRUCache } from 'lru-cache';
+
 import type { Key, Partition } from '../../../common/ids.ts';
 import type { MemoryAccount } from '../../../common/memory/account.ts';
 import { noteProgress } from '../../../common/progress.ts';
@@ -32,8 +34,8 @@ export class PartitionDocs {
   readonly #segment: Docs;
   /** By key id. */
   readonly #partitions: Column<Uint32Array>;
-  /** The selections that were used last, the latest at the end. They are kept up to date. */
-  readonly #selections = new Map<string, Selection>();
+  /** The selections that were used last. They are kept up to date. */
+  readonly #selections = new LRUCache<string, Selection>({ max: SELECTIONS_MAX });
 
   constructor(partitionOf: PartitionOf, segment: Docs) {
     this.#partitionOf = partitionOf;
@@ -68,12 +70,9 @@ export class PartitionDocs {
 
   /** The live docs of these partitions. */
   liveIn(partitions: readonly Partition[]): LiveDocs {
-    const selections = this.#selections;
     const name = partitions.join();
-    const selection = selections.get(name) ?? this.#select(partitions);
-    selections.delete(name);
-    selections.set(name, selection);
-    if (selections.size > SELECTIONS_MAX) selections.delete(selections.keys().next().value ?? name);
+    const selection = this.#selections.get(name) ?? this.#select(partitions);
+    this.#selections.set(name, selection);
     return selection.live;
   }
 
