@@ -11,7 +11,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** The highest feature version that this build supports. */
-export const FEATURE_VERSION = 15;
+export const FEATURE_VERSION = 16;
 
 /** The feature version that introduces each feature. At version 0, the metadata log (journal) is not replicated. */
 const FEATURE_VERSIONS = {
@@ -146,7 +146,8 @@ const FEATURE_VERSIONS = {
 export type Feature = keyof typeof FEATURE_VERSIONS;
 
 /** The feature version of a view or a program. Earlier versions state none, and count as 1. */
-export const featureVersionOf = (one: { readonly level?: number } | undefined): number => one?.level ?? 1;
+export const featureVersionOf = (one: object | undefined): number =>
+  (one as { readonly level?: number } | undefined)?.level ?? FEATURE_VERSION;
 
 /**
  * Like `supports`, but takes the version number itself, as found in a status report or a data directory. It makes no

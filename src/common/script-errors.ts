@@ -5,8 +5,3 @@ export type ScriptErrors = (typeof SCRIPT_ERRORS)[number];
 
 /** The default of `--script-errors`, as in Redis. */
 export const SCRIPT_ERRORS_PRESET: ScriptErrors = 'keep';
-
-/** The rule in a cluster's settings. Earlier versions store and send `undo` as an absent field. */
-export const scriptErrorsOf = (settings?: {
-  readonly scriptErrors?: ScriptErrors | undefined;
-}): ScriptErrors => settings?.scriptErrors ?? 'undo';

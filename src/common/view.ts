@@ -118,7 +118,7 @@ export interface SlaveRecord {
  */
 export interface ClusterSettings {
   readonly partitions: number;
-  /** The slot rules, if there are any. They are final once the cluster is founded. */
+  /** The slot rules, if there are any. They are fixed when the cluster is created. */
   readonly together?: SlotRules | undefined;
   /** How many slaves hold each key, the owner included. 0 means 'all', because `Infinity` cannot be encoded. */
   readonly replicas: number;
@@ -141,22 +141,19 @@ export interface ClusterSettings {
   /** The lease duration (`--lease`). The field's name is fixed by the wire and disk formats. */
   readonly promiseMs: number;
   readonly requestTimeoutMs: number;
-  /** How many databases clients can use. Omitted by old versions that supported only one database. */
-  readonly databases?: number | undefined;
-  /** The number of databases if it is above 256, which earlier versions do not accept in `databases`. */
-  readonly manyDatabases?: number | undefined;
+  /** How many databases clients can use. */
+  readonly databases: number;
   /**
    * The processor time that a script or a transaction may use. By default it is derived from `busy-reply-threshold`.
    */
   readonly scriptTimeLimitMs?: number | undefined;
-  /** Whether a failed script's writes are rolled back. Absent means `undo`: read it with `scriptErrorsOf`. */
-  readonly scriptErrors?: ScriptErrors | undefined;
+  /** Whether a failed script's writes are rolled back. */
+  readonly scriptErrors: ScriptErrors;
 }
 
 /**
  * Whether the cluster is in symmetric mode: three or more `piazza-server`s, where every write requires two replicas
- * (F9). Each host is slave, coordination server and gateway at once, so a host is treated as failing as a whole. On the
- * wire and on disk, the mode is indicated only by the presence of `membersMin`.
+ * (F9). Each host is slave, coordination server and gateway at once, so a host is treated as failing as a whole.
  */
 export const isSymmetric = ({ membersMin }: Pick<ClusterSettings, 'membersMin'>): boolean =>
   membersMin !== undefined;
@@ -174,8 +171,6 @@ export interface View {
   /** The highest epoch that the journal has given out for anything in this view. */
   readonly epoch: Epoch;
   readonly settings: ClusterSettings;
-  /** The feature version that all servers support (`feature-version.ts`). */
-  readonly level?: number;
   readonly slaves: ReadonlyMap<SlaveId, SlaveRecord>;
   /** Indexed by partition. */
   readonly configurations: readonly Configuration[];
@@ -194,7 +189,6 @@ export const ownerOf = (view: View, partition: Partition): Member | undefined =>
 export interface WireView {
   readonly epoch: Epoch;
   readonly settings: ClusterSettings;
-  readonly level?: number;
   readonly slaves: readonly SlaveRecord[];
   readonly configurations: readonly Configuration[];
 }
@@ -205,12 +199,9 @@ export type Redundancy = Pick<ClusterSettings, 'replicas' | 'machinesMin'>;
 /** The differences between a view and a newer one. */
 export interface ViewChange {
   readonly epoch: Epoch;
-  readonly level?: number;
-  /** The only settings of a founded cluster that can change while the leader stays the same. */
+  /** The only settings that can change while the leader stays the same. */
   readonly membersMin?: number | undefined;
   readonly redundancy?: Redundancy | undefined;
-  /** Set if the cluster has given up its slot rules before its founding. */
-  readonly dropsSlotRules?: boolean | undefined;
   readonly slaves: readonly SlaveRecord[];
   readonly gone: readonly SlaveId[];
   readonly configurations: readonly {
@@ -250,16 +241,14 @@ const redundancyChangeOf = (
 export const settingsChangeBetween = (
   before: View,
   after: View,
-): Pick<ViewChange, 'membersMin' | 'redundancy' | 'dropsSlotRules'> => ({
+): Pick<ViewChange, 'membersMin' | 'redundancy'> => ({
   ...redundancyChangeOf(before.settings, after.settings),
   ...(after.settings.membersMin && { membersMin: after.settings.membersMin }),
-  ...(before.settings.together && after.settings.together === undefined && { dropsSlotRules: true }),
 });
 
 /** Compares two views of one cluster. Unchanged parts must be the same object in both. */
 export const changeBetween = (before: View, after: View): ViewChange => ({
   epoch: after.epoch,
-  ...(after.level && { level: after.level }),
   ...settingsChangeBetween(before, after),
   slaves: [...after.slaves.values()].filter((record) => before.slaves.get(record.id) !== record),
   gone: [...before.slaves.keys()].filter((id) => !after.slaves.has(id)),
@@ -276,9 +265,8 @@ export function changeView(view: View, change: ViewChange): View {
   for (const id of change.gone) slaves.delete(id);
   const configurations = [...view.configurations];
   for (const { partition, configuration } of change.configurations) configurations[partition] = configuration;
-  const { epoch, level, membersMin = view.settings.membersMin } = change;
-  const kept = change.dropsSlotRules === true ? withSlotRules(view.settings, undefined) : view.settings;
-  const raised = membersMin === kept.membersMin ? kept : { ...kept, membersMin };
+  const { epoch, membersMin = view.settings.membersMin } = change;
+  const raised = membersMin === view.settings.membersMin ? view.settings : { ...view.settings, membersMin };
   const settings = change.redundancy ? { ...raised, machinesMin: undefined, ...change.redundancy } : raised;
-  return { ...view, epoch, settings, ...(level && { level }), slaves, configurations };
+  return { ...view, epoch, settings, slaves, configurations };
 }

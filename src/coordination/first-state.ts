@@ -8,14 +8,13 @@ import type { Change } from '../common/store/ordered-store.ts';
 import { named, partsOf, type Phrase, phrase, ringText } from '../common/text/phrase.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import { MEMBERS_MAX } from '../common/wire/configuration-check.ts';
-import { isFounded, type Configuration, type SlaveRecord, type Stage } from '../common/view.ts';
+import type { Configuration, SlaveRecord, Stage } from '../common/view.ts';
 import { add, chronicleOf } from './reporting/event-log.ts';
 import { newSum } from './reporting/reported-sum.ts';
 import { QUIET_POLICY, endGrace, newGrace, noteStop, type Policy } from './membership/grace.ts';
 import { init as initTally, step as stepTally } from './health/heartbeat-tally.ts';
 import { holdersOf } from './reconfiguration/holders.ts';
 import { type Journal, slaveGone } from './journal.ts';
-import { configuredIn } from './compat/earlier-declarers.ts';
 import { noNewcomers } from './membership/newcomers.ts';
 import { emptyRing } from './placement/ring.ts';
 import { noSums } from './reporting/sums.ts';
@@ -32,11 +31,11 @@ const epochsIn = (journal: Journal): Pick<State, 'lostEpochs' | 'intentions' | '
 });
 
 export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QUIET_POLICY): State {
-  const { clusterId, settings, configurations, level, lastNumber } = journal;
+  const { clusterId, settings, configurations, lastNumber } = journal;
   invariant(configurations.length === settings.partitions, 'each partition has a configuration');
   // Slaves in the journal may be alive. They get one full failure timeout to send a heartbeat.
   const { slaves, changes } = listed(journal);
-  const view = { clusterId, epoch: lastNumber, settings, level, slaves: unheard(slaves), configurations };
+  const view = { clusterId, epoch: lastNumber, settings, slaves: unheard(slaves), configurations };
   const state: State = {
     now,
     wall,
@@ -45,9 +44,6 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     lastNumber,
     ...epochsIn(journal),
     durableNumber: lastNumber,
-    start: journal.start,
-    level,
-    upgrade: { servers: [], since: isFounded(view) ? now : undefined, isFinishing: false, orders: new Map() },
     absentServers: [],
     failedStores: new Set(journal.failedStores),
     sessions: new Map(),
@@ -146,7 +142,7 @@ function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal)
     maxmemoryOptions,
     move,
     redisVersion,
-    configured: configuredIn(users),
+    configured: users.configured,
     version,
     durable: users,
     orders: new Map(),

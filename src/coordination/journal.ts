@@ -1,12 +1,12 @@
 /**
  * The record format of the metadata log (journal): the cluster state that must be durable before it is announced.
  *
- *     m              the head: format (feature version), cluster id, settings, last assigned epoch, failed stores
+ *     m              the head: format, cluster id, settings, last assigned epoch, failed stores
  *     p │ u16        a partition: its epoch and members, any pending change ("intention", N1), removed members (N6)
  *     s │ id         a slave: its store, its last start, its addresses
  *     e │ u48        an event, by its number; only the newest are kept
- *     b              when the last backup finished; earlier versions copy this record without reading it
- *     a              the progress of `piazza-archive`; earlier versions copy this record, too
+ *     b              when the last backup finished
+ *     a              the progress of `piazza-archive`
  *     h              the secret from which the keys of heartbeats are derived
  *     u              ACL users, function libraries, `maxmemory`, the version of Redis and migration state
  *
@@ -16,17 +16,22 @@ import type { DumpLoad } from '../common/dump-load.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
 import type { ArchiveStatus } from '../common/message/archive.ts';
-import { FEATURE_VERSION, versionHas } from '../common/feature-version.ts';
-import { checkFormat } from '../storage/format.ts';
 import type { Change, OrderedStore } from '../common/store/ordered-store.ts';
 import { seal, unseal } from '../common/store/sealed.ts';
-import type { Stamp } from '../common/time.ts';
-import { type ClusterSettings, type Configuration, type SlaveRecord, withSlotRules } from '../common/view.ts';
+import type { ClusterSettings, Configuration, SlaveRecord } from '../common/view.ts';
 import type { Maxmemory } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
+import {
+  type GivenSettings,
+  hasCurrentFormat,
+  migratedSettings,
+  migratedUsers,
+  type StoredHead,
+  withFormat,
+} from './journal-migration.ts';
 import type { Removals } from './reconfiguration/removals.ts';
 import type { Intention } from './reconfiguration/situation.ts';
-import type { Configured, Declarers } from './settings/machine-files.ts';
+import type { Configured } from './settings/machine-files.ts';
 import type { EpochHistory, LostEpochs } from '../common/journal/forced-quorum.ts';
 import type { ToSlave } from '../common/message/control.ts';
 import type { RedisVersion } from '../common/redis-version.ts';
@@ -40,14 +45,10 @@ export interface Journal {
    */
   readonly lostEpochs?: readonly LostEpochs[] | undefined;
   readonly failedStores: readonly StoreId[];
-  /** When this run of the coordination server started. Only older Piazza versions use the value. */
-  readonly start: number;
   /** This server's name, if there are several. Not stored. */
   readonly server?: string;
   /** The slave in the previous leader's process, if that leader has fallen silent. Not stored. */
   readonly silent?: SlaveId | undefined;
-  /** The feature version that all servers of the cluster support (`common/feature-version.ts`). */
-  readonly level: number;
   readonly slaves: readonly SlaveRecord[];
   readonly configurations: readonly Configuration[];
   readonly intentions: readonly (readonly [Partition, Intention])[];
@@ -84,36 +85,27 @@ export interface UsersRecord {
   readonly redisVersion?: RedisVersion | undefined;
   /** The current or last move: a live migration of data from or to Redis. */
   readonly move?: Move | undefined;
-  /** The cluster's configuration of users, and each server's last file. Read it with `configuredIn`. */
+  /** The cluster's configuration of users, and each server's last file. */
   readonly configured?: Configured | undefined;
-  /** `configured` in the form of versions up to 0.4. Absent once the upgrade is finished. */
-  readonly declarers?: Declarers | undefined;
 }
 
 /** The message that distributes the record. It omits the servers' files, which only the leader needs. */
-export const usersMessageOf = ({ declarers: _, configured: __, ...record }: UsersRecord): ToSlave => ({
+export const usersMessageOf = ({ configured: _, ...record }: UsersRecord): ToSlave => ({
   kind: 'users',
   ...record,
 });
 
-type Head = Pick<
-  Journal,
-  'clusterId' | 'settings' | 'lastNumber' | 'lostEpochs' | 'failedStores' | 'start' | 'level'
->;
+type Head = Pick<Journal, 'clusterId' | 'settings' | 'lastNumber' | 'lostEpochs' | 'failedStores'>;
 
 interface PartitionRecord {
   readonly configuration: Configuration;
   readonly intention?: Intention | undefined;
-  /** Earlier versions drop this field. */
   readonly removals?: Removals | undefined;
 }
 
 /** What to do when the journal in the coordination server's directory cannot be used. */
 export const OTHER_REPLICAS =
   'Start this server with an empty directory, and it recovers the metadata log from the other voters. With piazza-server, move only its folder "coordination" aside, and keep the rest. If too few voters are left, use piazza-client force-quorum; if there are none, restore a backup into a new cluster. Never put an old version of the directory back';
-
-/** The format number rises with the feature version, so that a server that is too old refuses to read the journal. */
-const formatOf = (level: number): number => level + 1;
 
 const HEAD_KEY = Buffer.from('m');
 const partitionKey = (partition: Partition | number): Buffer =>
@@ -142,18 +134,10 @@ export const newJournal = (clusterId: string, settings: ClusterSettings): Journa
   settings,
   lastNumber: epoch(0),
   failedStores: [],
-  start: 0,
-  level: 1,
   slaves: [],
   configurations: Array.from({ length: settings.partitions }, () => UNFOUNDED),
   intentions: [],
   events: [],
-});
-
-/** Sets `start` for this run of the server. Older Piazza versions require the value to rise with every run. */
-export const startedAt = (journal: Journal, wall: Stamp): Journal => ({
-  ...journal,
-  start: Math.max(journal.start + 1, Math.floor(wall)),
 });
 
 /** Far above the number of slaves or events that a journal can hold. */
@@ -162,32 +146,30 @@ const LIMIT = { records: 65_536, bytes: 1 << 28 };
 /** The cluster id in the journal, or undefined if the store is empty. Reads only the head record. */
 export const clusterIn = (store: OrderedStore): string | undefined => headIn(store)?.clusterId;
 
-/** The feature version of the store's cluster. */
-export const featureVersionIn = (store: OrderedStore): number => headIn(store)?.level ?? 1;
+export function formatIn(store: OrderedStore): 'current' | 'earlier' | 'none' {
+  const head = headIn(store);
+  if (head === undefined) return 'none';
+  return hasCurrentFormat(head) ? 'current' : 'earlier';
+}
 
 export function historyIn(store: OrderedStore): EpochHistory | undefined {
   const head = headIn(store);
   return head && { last: head.lastNumber, lost: head.lostEpochs ?? [] };
 }
 
-function headIn(store: OrderedStore): Head | undefined {
+function headIn(store: OrderedStore): (Omit<Head, 'settings'> & StoredHead) | undefined {
   const bytes = store.get(HEAD_KEY);
-  if (bytes === undefined) return undefined;
-  // Old journals lack `start` and `format`.
-  const {
-    start = 0,
-    format = 1,
-    ...head
-  } = unseal(bytes, 'the head of the metadata log') as Omit<Head, 'start' | 'level'> &
-    Partial<Pick<Head, 'start'>> & { format?: number };
-  return { ...head, start, level: format - 1 };
+  return bytes && (unseal(bytes, 'the head of the metadata log') as Omit<Head, 'settings'> & StoredHead);
 }
 
-/** What the store holds; undefined if it is empty. Throws `BrokenStore` if a record does not match its checksum. */
-export function readJournal(store: OrderedStore): Journal | undefined {
+/**
+ * What the store holds, migrated if it has an earlier format; undefined if it is empty. Throws `BrokenStore` if a
+ * record does not match its checksum, and `LaterFormat`.
+ */
+export function readJournal(store: OrderedStore, given: GivenSettings = {}): Journal | undefined {
   const head = headIn(store);
   if (head === undefined) return undefined;
-  checkFormat(formatOf(head.level), formatOf(FEATURE_VERSION));
+  const settings = migratedSettings(head, given);
   const slaves = store
     .range(Buffer.from('s'), Buffer.from('t'), LIMIT)
     .map(({ key, value }) => unseal(value, `slave ${key.toString()} in the metadata log`) as SlaveRecord);
@@ -199,12 +181,12 @@ export function readJournal(store: OrderedStore): Journal | undefined {
   const backup = store.get(BACKUP_KEY);
   const archive = store.get(ARCHIVE_KEY);
   return {
-    ...head,
+    ...headOf({ ...head, settings }),
     slaves,
     ...partitionsIn(store, head.settings.partitions),
     events,
     ...(secret && { heartbeatSecret: unseal(secret, 'the secret for heartbeats') as string }),
-    ...(users && { users: unseal(users, 'the users') as UsersRecord }),
+    ...(users && { users: migratedUsers(unseal(users, 'the users') as UsersRecord) }),
     ...(backup && { lastBackupAt: unseal(backup, 'the time of the last backup') as number }),
     ...(archive && { archive: unseal(archive, 'the status of the archive') as ArchiveStatus }),
   };
@@ -231,19 +213,18 @@ function partitionsIn(
   return { configurations, intentions, ...(removals.length > 0 && { removals }) };
 }
 
+const headOf = ({ clusterId, settings, lastNumber, lostEpochs, failedStores }: Head): Head => ({
+  clusterId,
+  settings,
+  lastNumber,
+  ...(lostEpochs && { lostEpochs }),
+  failedStores,
+});
+
 export const headChange = (head: Head): Change => ({
   kind: 'put',
   key: HEAD_KEY,
-  value: seal({
-    format: formatOf(head.level),
-    clusterId: head.clusterId,
-    // Provisional slot rules are not stored (`settings/slot-rules.ts`).
-    settings: versionHas(head.level, 'slot-rules') ? head.settings : withSlotRules(head.settings, undefined),
-    lastNumber: head.lastNumber,
-    lostEpochs: head.lostEpochs,
-    failedStores: head.failedStores,
-    start: head.start,
-  }),
+  value: seal(withFormat(headOf(head))),
 });
 
 export const secretChange = (secret: string): Change => ({

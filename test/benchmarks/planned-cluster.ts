@@ -76,6 +76,8 @@ export class PlannedCluster {
       heartbeatMs: WINDOW_MS / 3,
       windowMs: WINDOW_MS,
       promiseMs: 500,
+      databases: 16,
+      scriptErrors: 'undo',
       requestTimeoutMs: 3_000,
     };
     this.#countsBytes = countsBytes;

@@ -1,7 +1,6 @@
 /** The journal: what was written is read, and what is not what was written stops whoever reads it. */
 import { expect } from 'chai';
 
-import { stamp } from '../../src/common/time.ts';
 import { epoch, partition, slaveId, storeId } from '../../src/common/ids.ts';
 import { createMemoryStore } from '../../src/storage/memory/memory-store.ts';
 import type { Change } from '../../src/common/store/ordered-store.ts';
@@ -14,7 +13,6 @@ import {
   partitionChange,
   readJournal,
   slaveChange,
-  startedAt,
 } from '../../src/coordination/journal.ts';
 import type { Intention } from '../../src/coordination/reconfiguration/situation.ts';
 import { CLUSTER_ID } from '../support/fakes/coordinator-bench.ts';
@@ -56,16 +54,6 @@ describe('a journal', () => {
   it('of a new cluster is read as it was thought of', () => {
     const journal = newJournal(CLUSTER_ID, SETTING);
     expect(read(headChange(journal))).to.deep.equal(journal);
-  });
-
-  it('numbers each start higher than the one before, also if an old copy is put back or the clock is', () => {
-    const first = startedAt(newJournal(CLUSTER_ID, SETTING), stamp(1_000.5));
-    const second = startedAt(first, stamp(3_000));
-    expect([first.start, second.start, startedAt(first, stamp(5_000)).start]).to.deep.equal([
-      1_000, 3_000, 5_000,
-    ]);
-    expect(startedAt(second, stamp(2_000)).start).to.equal(3_001);
-    expect(read(headChange(second))?.start).to.equal(3_000);
   });
 
   it('gives back slaves, configurations and intentions, each partition its own', () => {

@@ -32,6 +32,8 @@ export function pictureWith(parts: Parts = {}, at = 1_000): ClusterSnapshot {
       heartbeatMs: 200,
       windowMs: 600,
       promiseMs: 500,
+      databases: 16,
+      scriptErrors: 'undo',
     },
     head: { epoch: 1, state, isStarting: false, copiedBytes: 0, bytesPerSecond: 0 },
     slaves,

@@ -4,7 +4,8 @@ import { expect } from 'chai';
 import { createLog } from '../../src/common/io/log.ts';
 import { keepOptions, takeDirectory } from '../../src/common/journal/io/own-directory.ts';
 import { NO_MAXMEMORY } from '../../src/common/maxmemory.ts';
-import { changesOfStart, journalOfStart, markOfOptions } from '../../src/coordination/io/journal-store.ts';
+import { changesOfStart } from '../../src/coordination/io/journal-store.ts';
+import { fingerprintOf } from '../../src/coordination/io/options-fingerprint.ts';
 import { StartJournals } from '../../src/coordination/io/start-journals.ts';
 import type { Journal } from '../../src/coordination/journal.ts';
 import { directivesIn } from '../../src/server/config/directives.ts';
@@ -53,7 +54,7 @@ describe('min-replicas-to-write in a file', () => {
 
   it('has the mark of the last release, so an upgrade changes nothing', () => {
     expect(optionsOf(GUARD).minCopies).to.equal(3);
-    expect(markOfOptions(optionsOf(GUARD), undefined)).to.equal(RELEASED_MARK);
+    expect(fingerprintOf(optionsOf(GUARD), undefined)).to.equal(RELEASED_MARK);
   });
 
   it("holds for the cluster if only the founder's file has it, whoever leads", async () => {
@@ -89,14 +90,6 @@ describe('the earlier default of script-time-limit', () => {
   const LIMIT = 'script-time-limit 5000';
 
   it('is a new option if a line asks for it', () => {
-    expect(markOfOptions(optionsOf(GUARD, LIMIT), undefined)).to.not.equal(RELEASED_MARK);
-  });
-
-  it('goes with an upgrade, but not with a later failover', () => {
-    const deps = { areOptionsNew: false, isForced: false, warn: expect.fail };
-    const founded = journalOfStart(undefined, optionsOf(LIMIT), deps);
-    const limitAt = (level: number): number | undefined =>
-      journalOfStart({ ...founded, level }, optionsOf(), deps).settings.scriptTimeLimitMs;
-    expect([7, 9].map(limitAt)).to.deep.equal([undefined, 5_000]);
+    expect(fingerprintOf(optionsOf(GUARD, LIMIT), undefined)).to.not.equal(RELEASED_MARK);
   });
 });

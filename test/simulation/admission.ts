@@ -1,7 +1,7 @@
-/** Simulated coordination servers have one version and one cluster, and force no quorum, so none may refuse another. */
+/** Simulated coordination servers have one cluster, and force no quorum, so none may refuse another. */
 import { invariant } from '../../src/common/invariant.ts';
 import type { ServerHello } from '../../src/common/message/servers.ts';
-import { clusterIn, featureVersionIn, historyIn } from '../../src/coordination/journal.ts';
+import { clusterIn, historyIn } from '../../src/coordination/journal.ts';
 import { serverRefusalOf } from '../../src/coordination/election/server-admission.ts';
 import type { CoordinationProcess } from './coordination.ts';
 import type { JournalDisk } from './disk.ts';
@@ -10,7 +10,6 @@ export function checkAdmitted(hello: ServerHello, server: CoordinationProcess, {
   const refusal = serverRefusalOf(hello, {
     address: server.name,
     clusterId: clusterIn(disk),
-    level: featureVersionIn(disk),
     history: historyIn(disk),
     isLed: server.isLed,
     isRegistered: (slave) => server.isLeading && server.state.sessions.has(slave),

@@ -9,7 +9,6 @@
  * That a number means one configuration for ever, whoever gives it out, `invariants.ts` checks.
  */
 import { invariant } from '../../src/common/invariant.ts';
-import { featureVersionOf } from '../../src/common/feature-version.ts';
 import type { View } from '../../src/common/view.ts';
 import type { Place } from './weather.ts';
 
@@ -48,11 +47,7 @@ export class LeaderInvariants {
   }
 }
 
-/** The level comes last, as if it were the epoch of one more partition: it never goes back, either. */
-const epochsOf = (view: View): readonly number[] => [
-  ...view.configurations.map(({ epoch }) => epoch),
-  featureVersionOf(view),
-];
+const epochsOf = (view: View): readonly number[] => view.configurations.map(({ epoch }) => epoch);
 
 function checkKnown(before: Reign, { leader, term, first }: Reign): void {
   before.last.forEach((epoch, partition) => {

@@ -6,7 +6,6 @@ import type { Registration } from '../../src/common/message/control.ts';
 import { registrationOf } from '../../src/slave/control/registration.ts';
 import type { State } from '../../src/slave/state.ts';
 import type { Directory } from './disk.ts';
-import { PROGRAM } from './process.ts';
 import { signedBy } from './signatures.ts';
 
 interface Registering {
@@ -32,7 +31,7 @@ export function signedRegistrationOf(slave: Registering, zone: string | undefine
     peerPort: 2,
     pid: 3,
     zone,
-    program: PROGRAM,
+    version: 'simulated',
   });
   const { store, durable: mark } = slave.voter;
   const voter = { store, mark, proof: signedBy(store, voterClaim(store, unsigned)).toString('base64') };

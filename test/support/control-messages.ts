@@ -45,6 +45,8 @@ const settings = fc.record({
   heartbeatMs: ms,
   windowMs: ms,
   promiseMs: ms,
+  databases: fc.integer({ min: 1, max: 16_384 }),
+  scriptErrors: fc.constantFrom('undo', 'keep'),
   requestTimeoutMs: ms,
 });
 const replies = fc.record({
@@ -69,7 +71,7 @@ const registrations: fc.Arbitrary<FromSlave> = fc.record({
   peerPort: ports,
   readPort: fc.option(ports, { nil: undefined }),
   pid: safe,
-  program: fc.option(fc.record({ version: phrases, protocol: safe }), { nil: undefined }),
+  version: phrases,
   isLeaving: fc.boolean(),
   zone: zones,
   epoch: epochs,
@@ -104,7 +106,6 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   fc.record({ ...kind('vetoing'), isOn: fc.boolean() }),
   fc.record({ ...kind('cross-slot'), command: phrases, client: phrases }),
   fc.record(kind('hand-over')),
-  fc.record(kind('format-stored')),
   fc.record({ ...kind('fatal-command'), command: fc.nat() }),
   fc.record(kind('step-down')),
   fc.record(kind('leaving')),
@@ -175,7 +176,6 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   fc.record({ ...kind('diverged'), partition: partitions }),
   fc.record(kind('rebuild')),
   fc.record(kind('buried')),
-  fc.record({ ...kind('store-format'), format: safe }),
   fc.record({ ...kind('clock'), wallMs: fc.integer() }),
   fc.record({ ...kind('busy'), slaves: fc.array(slaves, { maxLength: 5 }) }),
   fc.record({
@@ -203,7 +203,7 @@ export const fromServers: fc.Arbitrary<FromServer> = fc.oneof(
     start: names,
     isLed: fc.boolean(),
     clusterId: fc.option(names, { nil: undefined }),
-    program: fc.record({ version: phrases, protocol: safe }),
+    version: phrases,
     keeper: fc.record({ store: stores, mark: marks, proof: phrases }),
   }),
   fc.record({ ...kind('hears'), isLed: fc.boolean(), users: safe }),

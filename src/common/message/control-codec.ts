@@ -1,25 +1,22 @@
 /**
- * Encodes control messages, which slaves and coordination servers exchange, as frames, and decodes them.
+ * Encodes control messages, which slaves and coordination servers exchange, as frames (`control-frame.ts`),
+ * and decodes them.
  *
- *     u8 type (32: to a server, 33: from a server) │ u8 version 1 │ MessagePack: a map of the message's fields
- *
- * Control messages are infrequent, and their fields change often between releases. So they carry their field names, and
- * each kind is validated against a schema. Unknown fields and kinds from later releases are ignored, so the version
- * byte need not change. A frame with another version is a protocol error, and so is a frame sent in the wrong
- * direction. Authorizing and answering messages is left to the callers.
+ * Control messages are infrequent. They carry their field names, and each kind is validated against a schema. Unknown
+ * fields and kinds are ignored, so a release can add them without changing the protocol. A frame that is sent in the
+ * wrong direction is invalid. Authorizing and answering messages is left to the callers.
  */
 import { dumpLoad } from '../dump-load.ts';
 import { maxmemory } from '../maxmemory.ts';
 import { REQUEST_ARG_BYTES_MAX, USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
-import { type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
+import { DATABASES_MAX, type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
 import { REPLICATIONS } from '../replication.ts';
 import { SCRIPT_ERRORS } from '../script-errors.ts';
 import type { VoterState, Position } from '../journal/votes.ts';
 import { instant } from '../time.ts';
 import { isDatagramText } from '../wire/datagram.ts';
 import { isText, U48_MAX } from '../wire/fields.ts';
-import { pack, unpack } from '../wire/plain-msgpack.ts';
 import {
   flag,
   integer,
@@ -47,7 +44,7 @@ import type {
 } from '../view.ts';
 import { epochHistory, move } from './value-shapes.ts';
 import { writeTimes } from './trace.ts';
-import { databaseCounts, databaseSettings } from './database-count.ts';
+import { databaseCounts } from './database-count.ts';
 import { indexSummary } from './index-summary.ts';
 import { uncertainCounts } from './uncertain-count.ts';
 import { type UsageReport, usageReport } from './usage.ts';
@@ -63,14 +60,14 @@ import type {
   Opening,
   StampedEntry,
   PartitionDigests,
-  Program,
   TableDigest,
   ToSlave,
   MembersRequest,
 } from './control.ts';
 import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer, WrittenUsers } from './servers.ts';
 import { REVISIONS_MAX } from '../users-notes.ts';
-import { FROM_SERVER, TO_SERVER, TYPES } from './control-types.ts';
+import { controlFrameOf, FROM_SERVER, messageIn, TO_SERVER } from './control-frame.ts';
+import { TYPES } from './control-types.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
 import { together } from './slot-rules.ts';
 import { REDIS_VERSIONS } from '../redis-version.ts';
@@ -83,9 +80,6 @@ const REPLY_MAX = 16 * 1024 * 1024;
 
 /** The most sections of INFO, and the most lines in each. */
 const INFO_MAX = 100;
-
-const VERSION = 1;
-const LEAD_BYTES = 2;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 // The codecs of ids check the same ranges as the constructors in `ids.ts`. They do not call the constructors, which
@@ -172,16 +166,14 @@ const settings = record<ClusterSettings>({
   windowMs: ms,
   promiseMs: ms,
   requestTimeoutMs: ms,
-  ...databaseSettings,
+  databases: integer(1, DATABASES_MAX),
   scriptTimeLimitMs: optional(ms),
-  scriptErrors: optional(oneOf(...SCRIPT_ERRORS)),
+  scriptErrors: oneOf(...SCRIPT_ERRORS),
 });
 
-const level = optional(count);
 const view = record<WireView>({
   epoch,
   settings,
-  level,
   slaves: perSlave(slaveRecord),
   configurations: perPartition(configuration),
 });
@@ -203,7 +195,6 @@ const membersRequest = record<MembersRequest>({
   leads: optional(slave),
 });
 
-const program = record<Program>({ version: phrase, protocol: count, level, format: optional(count) });
 const voter = record<VoterClaim>({ store, mark, proof: phrase });
 
 /** The most digests of one partition in a message. */
@@ -232,7 +223,7 @@ const fromServer = union<FromServer>({
     clusterId: optional(name),
     history: optional(epochHistory),
     start: name,
-    program,
+    version: phrase,
     keeper: voter,
     isLed: flag,
     beside: optional(slave),
@@ -249,10 +240,9 @@ const fromServer = union<FromServer>({
     isSaving: optional(flag),
   },
   declares: {
-    isAdopted: optional(flag),
     users: optional(declaredUsers),
-    serial: optional(count),
-    revisions: optional(list(count, REVISIONS_MAX)),
+    serial: count,
+    revisions: list(count, REVISIONS_MAX),
     unsure: optional(lines),
     written: optional(
       record<WrittenUsers>({ id: count, users: optional(declaredUsers), savedAt: optional(count) }),
@@ -275,7 +265,7 @@ const fromSlave = union<FromSlave>({
     peerPort: port,
     readPort: optional(port),
     pid: count,
-    program: optional(program),
+    version: phrase,
     isLeaving: flag,
     isLosingPackets: optional(flag),
     expectsDump: optional(flag),
@@ -328,7 +318,6 @@ const fromSlave = union<FromSlave>({
     isUnanswered: optional(flag),
   },
   vetoing: { isOn: flag },
-  'format-stored': {},
   'fatal-command': { command: count },
   'users-heard': { version: count },
   'login-refused': { who: phrase },
@@ -370,14 +359,11 @@ const toSlave = union<ToSlave>({
     isStale: optional(flag),
     hasOtherHistory: optional(flag),
   },
-  'store-format': { format: count },
   clock: { wallMs: optional(wallMs) },
   view: {
     epoch,
-    level,
     membersMin,
     redundancy: optional(record<Redundancy>({ replicas: integer(0, MEMBERS_MAX), machinesMin: membersMin })),
-    dropsSlotRules: optional(flag),
     slaves: perSlave(slaveRecord),
     gone: perSlave(slave),
     configurations: perPartition(adopted),
@@ -413,10 +399,7 @@ const toSlave = union<ToSlave>({
 
 /** Encodes one frame. A reason that is too long is shortened, since only people read it. */
 export function encodeControl(message: FromSlave | ToSlave | FromServer | ToServer): Buffer {
-  const lead = Buffer.alloc(LEAD_BYTES);
-  lead.writeUInt8(TYPES[message.kind], 0);
-  lead.writeUInt8(VERSION, 1);
-  return Buffer.concat([lead, pack('why' in message ? withShortReason(message) : message)]);
+  return controlFrameOf(TYPES[message.kind], 'why' in message ? withShortReason(message) : message);
 }
 
 const withShortReason = <T extends { readonly why: string }>(message: T): T => ({
@@ -424,14 +407,14 @@ const withShortReason = <T extends { readonly why: string }>(message: T): T => (
   why: message.why.slice(0, CONTROL_TEXT_MAX),
 });
 
-/** Decodes a message from a slave. Undefined if the frame is invalid, or of another version. */
+/** Decodes a message from a slave. Undefined if the frame is invalid, or of another protocol. */
 export const decodeFromSlave = (frame: Buffer): FromSlave | undefined => decode(frame, TO_SERVER, fromSlave);
 
 /** Undefined if the frame is invalid, or not from another coordination server. */
 export const decodeFromServer = (frame: Buffer): FromServer | undefined =>
   decode(frame, TO_SERVER, fromServer);
 
-/** Decodes a message to a slave. Undefined if the frame is invalid, or of another version. */
+/** Decodes a message to a slave. Undefined if the frame is invalid, or of another protocol. */
 export const decodeToSlave = (frame: Buffer): ToSlave | undefined => decode(frame, FROM_SERVER, toSlave);
 
 /** Undefined if the frame is invalid, or of a kind that is meant for slaves. */
@@ -442,17 +425,13 @@ export const decodeToServer = (frame: Buffer): ToServer | undefined => decode(fr
  * it.
  */
 export function isOfLaterKind(frame: Buffer): boolean {
-  const [type, version] = frame;
-  if ((type !== TO_SERVER && type !== FROM_SERVER) || version !== VERSION) return false;
-  const message = anyMessage(unpack(frame.subarray(LEAD_BYTES))?.value);
+  const message = anyMessage(messageIn(frame, TO_SERVER) ?? messageIn(frame, FROM_SERVER));
   return message !== REFUSED && !Object.hasOwn(TYPES, message.kind);
 }
 
 const anyMessage = record<{ readonly kind: string }>({ kind: phrase });
 
 function decode<T>(frame: Buffer, type: number, shape: Shape<T>): T | undefined {
-  if (frame[0] !== type || frame[1] !== VERSION) return undefined;
-  const unpacked = unpack(frame.subarray(LEAD_BYTES));
-  const message = unpacked === undefined ? REFUSED : shape(unpacked.value);
+  const message = shape(messageIn(frame, type));
   return message === REFUSED ? undefined : message;
 }

@@ -1,9 +1,7 @@
 /** The first byte of a control frame, which says in which direction its kind of message goes. */
+import { FROM_SERVER, TO_SERVER } from './control-frame.ts';
 import type { FromSlave, ToSlave } from './control.ts';
 import type { FromServer, ToServer } from './servers.ts';
-
-export const TO_SERVER = 32;
-export const FROM_SERVER = 33;
 
 /** The direction of each kind of message. The compiler checks that none is missing. */
 export const TYPES = {
@@ -61,8 +59,6 @@ export const TYPES = {
   usage: TO_SERVER,
   health: TO_SERVER,
   'other-history': TO_SERVER,
-  'store-format': FROM_SERVER,
-  'format-stored': TO_SERVER,
   clock: FROM_SERVER,
   'fatal-command': TO_SERVER,
 } as const satisfies Record<FromSlave['kind'] | FromServer['kind'], typeof TO_SERVER> &

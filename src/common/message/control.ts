@@ -39,18 +39,6 @@ export interface LogEnd {
   readonly seq: number;
 }
 
-/** The versions of the software that a server runs. */
-export interface Program {
-  /** The version of Piazza, for people. */
-  readonly version: string;
-  /** The version of the protocol between servers (`wire/protocol.ts`). */
-  readonly protocol: number;
-  /** The highest feature version that the server supports (`common/feature-version.ts`). */
-  readonly level?: number;
-  /** The format of the slave's store. Version 0.2.0 leaves it out, and does not answer `store-format`. */
-  readonly format?: number | undefined;
-}
-
 /** Reports that a slave's tables are corrupt, while its write-ahead log is still readable (K2). */
 export interface DamageReport {
   /**
@@ -89,8 +77,8 @@ export interface Registration {
   /** Undefined if the slave has no read port, as in earlier versions. */
   readonly readPort?: number | undefined;
   readonly pid: number;
-  /** Omitted by earlier versions. */
-  readonly program?: Program | undefined;
+  /** The version of Piazza, for people. */
+  readonly version: string;
   /** The slave is to leave the cluster and has not handed over everything yet. */
   readonly isLeaving: boolean;
   /**
@@ -284,8 +272,6 @@ export type FromSlave =
   | ({ readonly kind: 'cross-slot' } & CrossSlot)
   /** The slave has applied this version of the users and functions. */
   | { readonly kind: 'users-heard'; readonly version: number }
-  /** The reply to `store-format`: the format is durable. */
-  | { readonly kind: 'format-stored' }
   /** The slave's last process has died of the command with this fingerprint (B4). */
   | { readonly kind: 'fatal-command'; readonly command: number }
   /** The slave is going to stop, and asks to hand over its partitions first. */
@@ -337,8 +323,6 @@ export type ToSlave =
    * returns to its own clock (U7).
    */
   | { readonly kind: 'clock'; readonly wallMs?: number | undefined }
-  /** The feature version is about to rise, so the slave is to mark its directory with this format. */
-  | { readonly kind: 'store-format'; readonly format: number }
   | ({ readonly kind: 'view' } & ViewChange)
   | { readonly kind: 'fence'; readonly epoch: Epoch; readonly partitions: readonly Partition[] }
   /**

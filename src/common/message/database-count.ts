@@ -1,11 +1,6 @@
-/** Message schemas for the number of databases, and for a slave's key counts in databases other than 0. */
-import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../ids.ts';
-import { integer, list, optional, record } from '../wire/shape.ts';
-
-export const databaseSettings = {
-  databases: optional(integer(1, EARLIER_DATABASES_MAX)),
-  manyDatabases: optional(integer(1, DATABASES_MAX)),
-};
+/** The message schema of a slave's key counts in databases other than 0. */
+import { DATABASES_MAX } from '../ids.ts';
+import { integer, list, record } from '../wire/shape.ts';
 
 export interface DatabaseCount {
   readonly database: number;

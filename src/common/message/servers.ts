@@ -12,7 +12,7 @@ import type { Address } from '../address.ts';
 import type { EpochHistory } from '../journal/forced-quorum.ts';
 import type { Partition, SlaveId, StoreId } from '../ids.ts';
 import type { WireView } from '../view.ts';
-import type { VoterClaim, Program } from './control.ts';
+import type { VoterClaim } from './control.ts';
 import type { UsageReport } from './usage.ts';
 
 /**
@@ -39,11 +39,12 @@ export interface ServerHello extends ServerPorts {
   readonly kind: 'attend';
   /** Undefined if the sender's directory belongs to no cluster. */
   readonly clusterId: string | undefined;
-  /** The epochs of the sender's metadata log. Omitted if it has no log, and by version 0.1.0. */
+  /** The epochs of the sender's metadata log. Omitted if it has no log. */
   readonly history?: EpochHistory | undefined;
   /** Identifies this run of the server. It changes with each restart. */
   readonly start: string;
-  readonly program: Program;
+  /** The version of Piazza, for people. */
+  readonly version: string;
   /** The sender's replica of the metadata log. */
   readonly keeper: VoterClaim;
   /**
@@ -102,18 +103,16 @@ export type FromServer =
   | {
       readonly kind: 'declares';
       readonly users?: DeclaredUsers | undefined;
-      /** Rises with each declaration since the sender's start. Versions up to 0.4 send only `users` and `isAdopted`. */
-      readonly serial?: number | undefined;
+      /** Rises with each declaration since the sender's start. */
+      readonly serial: number;
       /**
        * The ids of the sender's latest files, of which the last is `users`. A sender that lacks the id of its recorded
        * file was put back to a snapshot.
        */
-      readonly revisions?: readonly number[] | undefined;
+      readonly revisions: readonly number[];
       readonly written?: WrittenUsers | undefined;
       /** Passwords, as `NAME HASH`, that Piazza was writing when it crashed. They are no edit if the file has them. */
       readonly unsure?: readonly string[] | undefined;
-      /** Set if Piazza itself wrote `users`. */
-      readonly isAdopted?: boolean | undefined;
     }
   /**
    * A heartbeat. `isLed`: see `ServerHello.isLed`, which this message updates (J9). `users`: the version of the ACL

@@ -4,13 +4,13 @@
  *     u8 type 1 │ u32 magic "PZZP" │ u16 protocol │ text cluster │ text slave │ 16 store │ text nonce │ u8 urgent │ 96 proof
  *
  * The hello identifies the sender of all later frames (protocol N3), and its protocol version. These fields keep their
- * positions in all future versions, and anything appended is ignored. So a slave with an unsupported version, or from
+ * positions in all future versions, and anything appended is ignored. So a slave of another protocol, or from
  * another cluster, can be distinguished from an unrelated program, and the log can name the operator's mistake. The
  * caller must check the sender's identity and proof.
  */
 import type { SlaveId, StoreId } from '../ids.ts';
 import { FieldReader, FieldWriter, PROOF_BYTES, STORE_BYTES, textBytes } from './fields.ts';
-import { haveCommon, PROTOCOL } from './protocol.ts';
+import { PROTOCOL } from './protocol.ts';
 
 export interface Hello {
   readonly clusterId: string;
@@ -56,7 +56,7 @@ export function decodeHello(frame: Buffer, clusterId: string): DecodedHello | un
   const reader = new FieldReader(frame);
   if (reader.u8() !== HELLO_TYPE || reader.u32() !== MAGIC || reader.left < 2) return undefined;
   const protocol = reader.u16();
-  if (!haveCommon(protocol, PROTOCOL)) return { kind: 'other-protocol', protocol };
+  if (protocol !== PROTOCOL) return { kind: 'other-protocol', protocol };
   const hello = {
     clusterId: reader.word(),
     slave: reader.slave(),

@@ -1,13 +1,9 @@
 /**
- * The version of the wire protocol between servers.
+ * The version of the protocol between the programs of a cluster. All of them speak the same one.
  *
- * Each build speaks its own version and the previous one, which allows rolling upgrades. A slave states its version
- * when it registers and when it connects to another slave, and both ends then use the lower of their versions. These
- * handshake messages have the same format in all versions, except for fields appended at the end.
- *
- * Raise the version only if an earlier build would misread a new message. CONTRIBUTING.md describes the alternatives.
+ * Each handshake states the version, and a program that meets another version refuses it and changes nothing. So no
+ * code behind a handshake needs to know a version. CONTRIBUTING.md says when to raise it.
  */
-export const PROTOCOL = 2;
 
-/** Whether two builds with these protocol versions can talk to each other. */
-export const haveCommon = (one: number, other: number): boolean => Math.abs(one - other) <= 1;
+/** Piazza 0.5 and earlier state 1 or 2, and would take 3 for their own. */
+export const PROTOCOL = 4;

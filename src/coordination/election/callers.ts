@@ -4,7 +4,7 @@
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
-import type { VoterClaim, Program, Registration } from '../../common/message/control.ts';
+import type { VoterClaim, Registration } from '../../common/message/control.ts';
 import type { Instant } from '../../common/time.ts';
 import type { LinkId } from '../state.ts';
 
@@ -12,7 +12,7 @@ export interface Caller {
   /** The name in messages for operators. */
   readonly name: string;
   readonly clusterId: string | undefined;
-  /** The id and state of the caller's journal replica. Undefined for a slave without a disk, or of an older version. */
+  /** The id and state of the caller's journal replica. Undefined for a slave without a disk. */
   readonly voter: VoterClaim | undefined;
   /** The machine on which the caller runs. */
   readonly machine: string;
@@ -21,8 +21,6 @@ export interface Caller {
   readonly registration: Registration | undefined;
   /** The slave that runs in the same process as this coordination server, if there is one. */
   readonly beside?: SlaveId | undefined;
-  /** The caller's program version. Undefined for a slave of an earlier version. */
-  readonly program: Program | undefined;
   readonly since: Instant;
   /**
    * Whether the caller is in contact with a leader, and so would vote for nobody else (J9). Always false for slaves.

@@ -17,7 +17,6 @@
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { VoterReply, Voter, Question } from '../../common/journal/voter.ts';
 import { votersOf } from '../../common/journal/votes.ts';
-import { FEATURE_VERSION, versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { serverName } from '../../status/text/quorum-text.ts';
 import type { QuorumStatus } from '../../common/message/admin.ts';
 import type { Registration } from '../../common/message/control.ts';
@@ -105,6 +104,8 @@ export interface LeadershipOptions extends ElectionTiming {
   readonly chance: number;
   /** Whether an admin command is waiting, which justifies founding a cluster before any slave has registered. */
   readonly isWanted: () => boolean;
+  /** Why this server must not begin to lead at present, if that is so (`migration-wait.ts`). */
+  readonly obstacle?: () => string | undefined;
   readonly ask: (link: LinkId, question: Question) => void;
   readonly callbacks: Omit<LeadingCallbacks, 'isLed' | 'slackMs'> & {
     /** Tells all other servers whether this server is the leader or is in contact with the leader. */
@@ -181,7 +182,8 @@ export class Leadership {
 
   /** Starts a campaign if one is due. On the leader, advances any change of voters instead. */
   #go(now: Instant): void {
-    const mayStand = (): boolean => now >= this.#standsAt(now) && !this.#defers(now);
+    const mayStand = (): boolean =>
+      now >= this.#standsAt(now) && !this.#defers(now) && this.#obstacle === undefined;
     if (this.#isLooking && (this.#election.isLeading || mayStand())) this.#election.tick(now);
     const hasLeader = this.#election.isLeading || this.#timer.leader(now) !== undefined;
     this.#timer.noteTerm(this.#options.own.mark.term, hasLeader);
@@ -226,6 +228,10 @@ export class Leadership {
     return !this.#options.own.mark.isWhole && this.#callers.servers.some(([, one]) => hasJustCome(one));
   }
 
+  get #obstacle(): string | undefined {
+    return this.#election.isLeading ? undefined : this.#options.obstacle?.();
+  }
+
   get #hasOthers(): boolean {
     return !isAlone(this.#options.serverPosition()) || this.#callers.servers.length > 0;
   }
@@ -237,7 +243,8 @@ export class Leadership {
   get #mayFound(): boolean {
     const { place, servers } = this.#options.serverPosition();
     const ignorant = this.#callers.servers.filter(([, { clusterId }]) => clusterId === undefined);
-    return this.#options.hasLostJournal !== true && place === 0 && (1 + ignorant.length) * 2 > servers;
+    const isFree = this.#options.hasLostJournal !== true && this.#obstacle === undefined;
+    return isFree && place === 0 && (1 + ignorant.length) * 2 > servers;
   }
 
   /**
@@ -326,16 +333,20 @@ export class Leadership {
   get trouble(): string | undefined {
     if (this.#election.isSettled) return undefined;
     const { place, servers } = this.#options.serverPosition();
-    return troubleOf({
-      lists: this.#election.lists,
-      isHere: (voter) => voter === this.#options.own.store || this.#greeted.has(voter),
-      members: this.#callers.members,
-      servers: { all: servers, here: Number(place < servers) + this.#callers.servers.length },
-    });
+    return (
+      this.#obstacle ??
+      troubleOf({
+        lists: this.#election.lists,
+        isHere: (voter) => voter === this.#options.own.store || this.#greeted.has(voter),
+        members: this.#callers.members,
+        servers: { all: servers, here: Number(place < servers) + this.#callers.servers.length },
+      })
+    );
   }
 
   /** Forces a quorum (J13). Returns the reason if that is refused. */
   rescue(now: Instant): string | undefined {
+    if (this.#obstacle !== undefined) return this.#obstacle;
     if (this.trouble === undefined) return 'the metadata log has a quorum, so none needs to be forced';
     if (!this.#options.own.mark.isWhole && this.#greeted.size === 0)
       return 'no reachable server has a metadata log';
@@ -348,7 +359,7 @@ export class Leadership {
     { registration, machine }: { readonly registration: Registration; readonly machine: string },
     now: Instant,
   ): void {
-    const { slave: name, clusterId, keeper: voter, program, zone } = registration;
+    const { slave: name, clusterId, keeper: voter, zone } = registration;
     const caller = {
       name,
       clusterId,
@@ -356,7 +367,6 @@ export class Leadership {
       machine,
       zone,
       registration,
-      program,
       since: now,
       isLed: false,
     };
@@ -372,26 +382,18 @@ export class Leadership {
     }: { readonly serverHello: ServerHello; readonly machine: string; readonly name: string },
     now: Instant,
   ): void {
-    const { clusterId, keeper: voter, isLed, program, beside, zone } = serverHello;
+    const { clusterId, keeper: voter, isLed, beside, zone } = serverHello;
     const caller = {
       ...where,
       clusterId,
       voter,
       isLed,
-      program,
       beside,
       zone,
       registration: undefined,
       since: now,
     };
     this.#called(link, caller, now);
-  }
-
-  /** The names of the other coordination servers that run an earlier version. */
-  get earlierServers(): readonly string[] {
-    return this.#callers.servers.flatMap(([, { name, program }]) =>
-      featureVersionOf(program) < FEATURE_VERSION ? [name] : [],
-    );
   }
 
   #called(link: LinkId, caller: Caller, now: Instant): void {
@@ -559,12 +561,7 @@ export class Leadership {
     const listed = this.#options.serverPosition().servers;
     const kept = this.#absent.keptCandidatesOf({ lists, candidates, servers, listed });
     const { windowMs: failureTimeoutMs } = view.settings;
-    const isReplicated = versionHas(featureVersionOf(view), 'replicated-journal');
-    this.#election.nominate({
-      candidates: [...candidates, ...kept],
-      most: isReplicated ? most : 1,
-      failureTimeoutMs,
-    });
+    this.#election.nominate({ candidates: [...candidates, ...kept], most, failureTimeoutMs });
   }
 
   get #beside(): ReadonlySet<SlaveId | undefined> {

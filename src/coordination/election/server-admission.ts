@@ -1,8 +1,7 @@
 /**
- * Decides whether another coordination server may connect. It may not if it is too old, if it belongs to another
- * cluster, or if its metadata log has diverged from ours because an operator ran `force-quorum` on one side (J13).
+ * Decides whether another coordination server may connect. It may not if it belongs to another cluster,
+ * or if its metadata log has diverged from ours because an operator ran `force-quorum` on one side (J13).
  */
-import { featureVersionOf } from '../../common/feature-version.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import {
   type EpochHistory,
@@ -11,14 +10,11 @@ import {
   supersedes,
 } from '../../common/journal/forced-quorum.ts';
 import type { ServerHello } from '../../common/message/servers.ts';
-import { TOO_OLD } from '../membership/versions.ts';
 
 /** What the server that decides knows of itself. */
 export interface AdmittingServer {
   readonly address: string;
   readonly clusterId: string | undefined;
-  /** The cluster's feature version. */
-  readonly level: number;
   readonly history: EpochHistory | undefined;
   /** Whether this server leads, or is in contact with a leader. */
   readonly isLed: boolean;
@@ -52,16 +48,14 @@ const prevails = ({ isLed, history }: Side, { history: other }: Side): boolean =
   isLed && history !== undefined && other !== undefined && supersedes(history, other);
 
 function mismatchOf(
-  { clusterId, program }: ServerHello,
-  { clusterId: ours, level, address }: AdmittingServer,
+  { clusterId }: ServerHello,
+  { clusterId: ours, address }: AdmittingServer,
 ): string | undefined {
-  if (ours === undefined) return undefined;
-  if (clusterId !== undefined && clusterId !== ours)
-    return (
-      `belongs to another cluster (${clusterId}), but ${address} belongs to ${ours}: ` +
-      'correct --coordination, or start the one that is wrong with an empty --dir. Keep the directory that has your keys'
-    );
-  return featureVersionOf(program) < level ? TOO_OLD : undefined;
+  if (ours === undefined || clusterId === undefined || clusterId === ours) return undefined;
+  return (
+    `belongs to another cluster (${clusterId}), but ${address} belongs to ${ours}: ` +
+    'correct --coordination, or start the one that is wrong with an empty --dir. Keep the directory that has your keys'
+  );
 }
 
 /**

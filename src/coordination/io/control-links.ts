@@ -32,6 +32,7 @@ import {
   encodeControl,
   isOfLaterKind,
 } from '../../common/message/control-codec.ts';
+import { type ProtocolRefusal, protocolRefusalOf } from '../../common/message/control-frame.ts';
 import type { FromSlave, Registration, ToSlave, Welcome } from '../../common/message/control.ts';
 import { type FromServer, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
@@ -57,6 +58,8 @@ export interface LinkEvents {
   onServer(link: LinkId, message: FromServer): void;
   /** A reply from a voter (a replica of the metadata log). */
   answer(link: LinkId, reply: VoterReply): void;
+  /** A slave or server of another protocol has called, and was refused. */
+  otherProtocol(): void;
   closed(link: LinkId): void;
 }
 
@@ -225,6 +228,8 @@ export class ControlLinks {
     for (const frame of frames) {
       // An earlier message may have closed the link.
       if (!known.link.isOpen) return;
+      const refusal = protocolRefusalOf(frame);
+      if (refusal !== undefined) return this.#onOtherProtocol(known, refusal);
       if (isVoterMessage(frame)) {
         const reply = decodeVoterReply(frame);
         if (reply === undefined) return this.#onMalformed(known);
@@ -269,6 +274,14 @@ export class ControlLinks {
     known.link.send(encodeControl({ kind: 'refused', why, isFinal: true }));
     known.link.close();
     return false;
+  }
+
+  #onOtherProtocol({ link }: Known, { why, frame }: ProtocolRefusal): void {
+    this.#turnedAway += 1;
+    this.#complaints.warn(`the server at ${link.remoteAddress ?? link.remote} ${why}`);
+    link.send(frame);
+    link.close();
+    this.#events.otherProtocol();
   }
 
   #onMalformed({ link }: Known): void {

@@ -9,8 +9,7 @@
  *
  * Journal commits are always fsynced, whatever the slaves' `--durability`. The record format is in `journal.ts`.
  */
-import { EARLIER_DATABASES_MAX } from '../../common/ids.ts';
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 
 import type { CoordinationConfig } from '../../common/config/schema.ts';
@@ -34,18 +33,8 @@ import { SCRIPT_ERRORS_PRESET } from '../../common/script-errors.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { replicasFor, wantsTwoMachines } from '../../common/config/redundancy-settings.ts';
 import { type ClusterSettings, isSymmetric, withSlotRules } from '../../common/view.ts';
-import { FEATURE_VERSION } from '../../common/feature-version.ts';
-import {
-  isSameMaxmemory,
-  type Maxmemory,
-  type MaxmemoryEdit,
-  maxmemoryOf,
-  NO_MAXMEMORY,
-} from '../../common/maxmemory.ts';
-import { optionsAt, withMaxmemoryOptions } from '../settings/maxmemory.ts';
-import type { DeclaredUsers } from '../../common/message/servers.ts';
-import { linesOf, openUsers } from '../../redis/acl/users.ts';
-import { usersBy } from '../settings/merged-users.ts';
+import { type MaxmemoryEdit, maxmemoryOf } from '../../common/maxmemory.ts';
+import { withMaxmemoryOptions } from '../settings/maxmemory.ts';
 import {
   headChange,
   type Journal,
@@ -53,10 +42,10 @@ import {
   OTHER_REPLICAS,
   readJournal,
   secretChange,
-  startedAt,
   usersChange,
   type UsersRecord,
 } from '../journal.ts';
+import type { GivenSettings } from '../journal-migration.ts';
 import { beyondAllVersions, beyondLostEpochs } from '../election/forced-journal.ts';
 import { withMembersMin } from '../membership/members-minimum.ts';
 import { slotRulesOfStart } from '../settings/slot-rules.ts';
@@ -141,20 +130,17 @@ export type StartJournal = Journal & { readonly heartbeatSecret: string };
 export function journalOfStart(
   known: Journal | undefined,
   config: CoordinationConfig & VersionOptions,
-  { areOptionsNew, edit, isForced, warn }: JournalStoreDeps,
+  deps: JournalStoreDeps,
 ): StartJournal {
+  const { areOptionsNew, isForced, warn } = deps;
   const wanted = clusterSettingsOf(config);
   const current =
     known === undefined
       ? newJournal(randomBytes(CLUSTER_ID_BYTES).toString('hex'), wanted)
       : areOptionsNew
         ? withSettings(known, wanted, warn)
-        : withoutEarlierLimit(known, wanted);
-  // A new cluster always takes `maxmemory` from the options. An existing cluster does so only if they were edited.
-  const asked = known === undefined ? maxmemoryOf(config) : edit;
-  const start = { isNewCluster: known === undefined, areOptionsNew };
-  const kept = withRedisVersion(recordOfStart(known, asked, warn), config, start);
-  const users = isForced ? beyondAllVersions(kept, wallNow()) : kept;
+        : known;
+  const users = recordOfStart(known, config, deps);
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
   // Normally the options override the stored settings only if they were edited. But when a single-server cluster has
@@ -162,15 +148,27 @@ export function journalOfStart(
   // never edited (J14).
   const hasGrown = current.settings.replicas === 1 && isSymmetric(config);
   const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
-  const ruled = withSlotRules(current.settings, slotRulesOfStart(current, config, warn));
+  const ruled = withSlotRules(current.settings, slotRulesOfStart(known?.settings, config, warn));
   const redundant = withRedundancy({ ...ruled, replicas }, known?.settings, {
     config,
     areOptionsNew,
     isForced,
   });
-  const settings = withMembersMin(withScriptErrors(redundant, wanted), { wanted: config.membersMin, isMet });
-  const started = startedAt(isForced ? beyondLostEpochs(current, wallNow()) : current, wallNow());
+  const settings = withMembersMin(redundant, { wanted: config.membersMin, isMet });
+  const started = isForced ? beyondLostEpochs(current, wallNow()) : current;
   return { ...started, settings, heartbeatSecret, ...(users && { users }) };
+}
+
+function recordOfStart(
+  known: Journal | undefined,
+  config: CoordinationConfig & VersionOptions,
+  { areOptionsNew, edit, isForced }: JournalStoreDeps,
+): UsersRecord | undefined {
+  // A new cluster always takes `maxmemory` from the options. An existing cluster does so only if they were edited.
+  const asked = known === undefined ? maxmemoryOf(config) : edit;
+  const bounded = asked === undefined ? known?.users : withMaxmemoryOptions(known?.users, asked);
+  const kept = withRedisVersion(bounded, config, { isNewCluster: known === undefined, areOptionsNew });
+  return isForced ? beyondAllVersions(kept, wallNow()) : kept;
 }
 
 /** Keeps what the machines have raised (F12), unless edited options (J14) or a forced quorum (F9) say otherwise. */
@@ -201,70 +199,8 @@ function withDefaultReplicas(
   return { ...settings, replicas, ...(stored.followsMachines === true && { followsMachines: true }) };
 }
 
-/** Earlier versions store no `scriptErrors` unless it is `keep`, so the first leader of an upgrade fills in its own. */
-const withScriptErrors = (settings: ClusterSettings, wanted: ClusterSettings): ClusterSettings => ({
-  ...settings,
-  scriptErrors: settings.scriptErrors ?? wanted.scriptErrors,
-});
-
-/** The old default of `--script-time-limit`, and the feature version that changed the default. */
-const EARLIER_LIMIT = { ms: 5_000, beforeLevel: 9 };
-
-/**
- * Replaces the earlier default script time limit by the current one on an upgrade, although the options are unchanged.
- */
-function withoutEarlierLimit(journal: Journal, wanted: ClusterSettings): Journal {
-  const { scriptTimeLimitMs, ...settings } = journal.settings;
-  const isEarlier = journal.level < EARLIER_LIMIT.beforeLevel && scriptTimeLimitMs === EARLIER_LIMIT.ms;
-  return isEarlier && wanted.scriptTimeLimitMs === undefined ? { ...journal, settings } : journal;
-}
-
-function recordOfStart(
-  known: Journal | undefined,
-  edit: MaxmemoryEdit | undefined,
-  warn: JournalStoreDeps['warn'],
-): UsersRecord | undefined {
-  if (edit === undefined) return known?.users;
-  return withMaxmemoryOptions(known?.users, optionsAt(known?.level ?? FEATURE_VERSION, edit, warn));
-}
-
 const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>
   known === undefined || (isSymmetric(known.settings) && !isForced);
-
-/** A hash of this server's cluster-wide options, used to detect that the operator has edited them. */
-export function markOfOptions(config: CoordinationConfig, declared: DeclaredUsers | undefined): string {
-  // Earlier versions did not hash redundant ACL rules, such as `+get` after `+@all`. Omit them (`fullLines`) here too,
-  // or an upgrade would look like an edit.
-  const marked = declared?.kind === 'replace' ? { ...declared, fullLines: undefined } : declared;
-  const lines = marked && linesOf(usersBy(marked, openUsers, []));
-  // Existing hashes were computed with the old default script time limit, so that value stands for "not set". Setting
-  // the same value explicitly must still change the hash.
-  const { scriptTimeLimitMs = EARLIER_LIMIT.ms } = config;
-  const asked = config.scriptTimeLimitMs === EARLIER_LIMIT.ms ? [EARLIER_LIMIT.ms] : [];
-  // Stored hashes have `--script-errors` only if `keep` was given.
-  const scriptErrors = config.scriptErrors === 'keep' ? config.scriptErrors : undefined;
-  const settings = { ...clusterSettingsOf({ ...config, scriptTimeLimitMs }), scriptErrors };
-  const options = [settings, lines, ...boundOf(config), ...asked];
-  const version = config.redisVersion === undefined ? [] : [config.redisVersion];
-  return createHash('sha256')
-    .update(JSON.stringify([...options, ...version]))
-    .digest('hex');
-}
-
-/**
- * The given ones among the options that can have the same hash as their absence: `--replicas 2`, `--min-replicas 1` and
- * `--script-errors undo`. Adding or removing one is an edit too, but stored hashes must stay valid across an upgrade.
- */
-export const givenOptionsOf = ({ replicas, minCopies, scriptErrors }: CoordinationConfig): string =>
-  [
-    ...(replicas === 0 ? [] : ['replicas']),
-    ...(minCopies === 0 ? [] : ['min-replicas']),
-    ...(scriptErrors === undefined ? [] : ['script-errors']),
-  ].join(' ');
-
-/** The `maxmemory` options, only if set, so that the hash otherwise matches that of versions without these options. */
-const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
-  [maxmemoryOf(config)].filter((options) => !isSameMaxmemory(options, NO_MAXMEMORY));
 
 interface JournalStoreDeps {
   /**
@@ -315,9 +251,9 @@ function openStore(
 }
 
 /** Reads the journal. Returns undefined if the store has none yet. */
-export function journalIn(store: OrderedStore, dir: string): Journal | undefined {
+export function journalIn(store: OrderedStore, dir: string, given?: GivenSettings): Journal | undefined {
   try {
-    const journal = readJournal(store);
+    const journal = readJournal(store, given);
     if (journal === undefined && !isEmpty(store)) {
       throw new JournalError(
         `${dir} holds something other than the metadata log of a cluster: choose another directory with --dir`,
@@ -371,8 +307,7 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   windowMs: config.windowMs,
   promiseMs: config.promiseMs,
   requestTimeoutMs: config.requestTimeoutMs,
-  databases: Math.min(config.databases, EARLIER_DATABASES_MAX),
-  ...(config.databases > EARLIER_DATABASES_MAX && { manyDatabases: config.databases }),
+  databases: config.databases,
   ...(config.scriptTimeLimitMs !== undefined && { scriptTimeLimitMs: config.scriptTimeLimitMs }),
   scriptErrors: config.scriptErrors ?? SCRIPT_ERRORS_PRESET,
 });

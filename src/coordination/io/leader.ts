@@ -22,10 +22,11 @@ import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.t
 import type { View } from '../../common/view.ts';
 import type { Partition } from '../../common/ids.ts';
 import { requestChange } from '../../gateway/io/leader-requests.ts';
-import { clusterIn, featureVersionIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
+import { clusterIn, formatIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
 import { isInContact } from '../election/contact-tracker.ts';
 import { ownHistoryOf, withoutDivergedVoter } from '../election/divergence.ts';
 import { Leadership } from '../election/leadership.ts';
+import { MigrationWait } from '../election/migration-wait.ts';
 import type { Source } from '../election/election.ts';
 import { RESIGN_MS } from '../election/resignation.ts';
 import { redirectSlaves, sendToSlave } from '../election/slave-messages.ts';
@@ -64,6 +65,7 @@ export class Leader {
   #keyOf: KeyOf;
   readonly #journals: StartJournals;
   readonly #storedHistory = new Memo(() => historyIn(this.#options.directory.store));
+  readonly #migration = new MigrationWait(() => formatIn(this.#options.directory.store));
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
   #lookedAt = NEVER;
@@ -94,6 +96,7 @@ export class Leader {
       slackMs,
       hasLostJournal: directory.hasLostJournal,
       isWanted: () => this.#runner?.hasOrders === true,
+      obstacle: () => this.#migration.obstacleAt(now()),
       ask: (link, question) => links().ask(link, question),
       callbacks: {
         leads: (source) => this.#lead(source),
@@ -121,7 +124,6 @@ export class Leader {
       running: options.running,
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
-      level: () => featureVersionIn(directory.store),
       history: () => this.#history,
       isRegistered: (slave) => this.isLeading && this.#runner?.state.sessions.has(slave) === true,
       asked: () => {
@@ -283,6 +285,7 @@ export class Leader {
   /** Connects to the other servers, and joins the election. */
   begin(runner: CoordinatorRunner): void {
     this.#runner = runner;
+    this.#migration.begin(now());
     this.#peers.begin();
     this.#look();
   }
@@ -348,6 +351,10 @@ export class Leader {
     this.#runner?.feed({ kind: 'message', link, message });
   }
 
+  onOtherProtocol(): void {
+    this.#migration.onOtherProtocol(now());
+  }
+
   answered(link: LinkId, reply: VoterReply): void {
     this.roster.answered(link, reply);
     this.#leadership.answered(link, reply, now());
@@ -358,11 +365,6 @@ export class Leader {
     if (message.kind === 'hears' && message.report !== undefined) this.roster.reported(link, message.report);
     if (message.kind !== 'attend') return;
     this.roster.onServer(link, message);
-    this.#noteServers();
-  }
-
-  #noteServers(): void {
-    this.#runner?.feed({ kind: 'earlier-servers', names: this.#leadership.earlierServers });
     this.#options.changed();
   }
 
@@ -374,7 +376,7 @@ export class Leader {
     this.#leadership.closed(link, now());
     this.#peers.closed(link);
     this.roster.closed(link);
-    this.#noteServers();
+    this.#options.changed();
     this.#runner?.feed({ kind: 'link-closed', link });
   }
 
@@ -490,7 +492,7 @@ export class Leader {
     begun();
     runner.feed({ kind: 'declarations', declarations: this.#journals.declarations.all });
     this.#noteAbsent();
-    this.#noteServers();
+    this.#options.changed();
     for (const [link, message] of this.#leadership.registrations)
       runner.feed({ kind: 'message', link, message, source: this.#options.links().machineOf(link) });
   }

@@ -14,7 +14,6 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
-import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { serverName } from '../../status/text/quorum-text.ts';
 import { proverOf } from '../../common/io/store-key.ts';
 import { packageVersion } from '../../common/io/version.ts';
@@ -24,7 +23,6 @@ import { areMajority } from '../../common/journal/votes.ts';
 import { serverHelloClaim } from '../../common/message/claims.ts';
 import type { ServerHello, FromServer, ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
-import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { MEMBERS_MAX } from '../../common/wire/configuration-check.ts';
 import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
 import { ServerHistories } from '../election/divergence.ts';
@@ -57,7 +55,6 @@ export interface PeersOptions {
   readonly links: () => ControlLinks;
   readonly leadership: () => Leadership;
   readonly clusterId: () => string | undefined;
-  readonly level: () => number;
   readonly history: () => EpochHistory | undefined;
   readonly isRegistered: (slave: SlaveId) => boolean;
   readonly ports: () => ServerPorts;
@@ -316,17 +313,8 @@ export class Peers {
   }
 
   #isRefused(link: LinkId, serverHello: ServerHello): boolean {
-    const {
-      address,
-      clusterId,
-      level,
-      history,
-      isRegistered,
-      leadership,
-      links: linksNow,
-      log,
-    } = this.#options;
-    const stored = { clusterId: clusterId(), level: level(), history: history() };
+    const { address, clusterId, history, isRegistered, leadership, links: linksNow, log } = this.#options;
+    const stored = { clusterId: clusterId(), history: history() };
     const refusal = serverRefusalOf(serverHello, { address, isRegistered, isLed: this.#isLed, ...stored });
     if (refusal === undefined) return false;
     const { why, resigns } = refusal;
@@ -364,7 +352,7 @@ export class Peers {
       start: `${start}`,
       isLed: this.#isLed,
       ...ports(),
-      program: { version: packageVersion(), protocol: PROTOCOL, level: FEATURE_VERSION },
+      version: packageVersion(),
       keeper: { store, mark: voter.durable, proof: '' },
       beside,
       zone,

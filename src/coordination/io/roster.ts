@@ -2,7 +2,7 @@
  * Lists all coordination servers and slaves for the status and the probes: where they run, and whether they respond.
  *
  * To learn which processes respond right now, the leader sends each a leadership check: a request to confirm the
- * leader's term (J8). Older versions of Piazza answer that request, too.
+ * leader's term (J8).
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
@@ -70,13 +70,13 @@ export class Roster {
     return this.#options.own;
   }
 
-  onServer(link: LinkId, { keeper: { store }, peerPort, beside, zone, program }: ServerHello): void {
+  onServer(link: LinkId, { keeper: { store }, peerPort, beside, zone, version }: ServerHello): void {
     if (store === this.own) return;
     const links = this.#options.links();
     const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });
     this.#seen.delete(store);
     const host = this.#hostAt(links.machineOf(link));
-    this.#seen.set(store, { address, host, beside, zone, version: program.version });
+    this.#seen.set(store, { address, host, beside, zone, version });
     const [oldest] = this.#seen.keys();
     if (oldest !== undefined && this.#seen.size > REMEMBERED_MAX) this.#seen.delete(oldest);
   }

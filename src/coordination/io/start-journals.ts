@@ -21,19 +21,13 @@ import {
 } from '../../common/maxmemory.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import { clusterIn, type Journal, type UsersRecord } from '../journal.ts';
-import {
-  givenOptionsOf,
-  journalIn,
-  journalOfStart,
-  markOfOptions,
-  type StartJournal,
-} from './journal-store.ts';
+import { journalIn, journalOfStart, type StartJournal } from './journal-store.ts';
+import { fingerprintOf, givenOptionsOf } from './options-fingerprint.ts';
 import { isOpen, linesOf, type Users, usersFrom } from '../../redis/acl/users.ts';
 import { type Declared, settled } from '../settings/declared-users.ts';
 import { newsOfUsers } from '../settings/users-log.ts';
 import { HeardDeclarations } from '../settings/io/declarations.ts';
 import { declaredUsersOf, type Declarer } from '../settings/io/users-files.ts';
-import { configuredIn, storedFormOf } from '../compat/earlier-declarers.ts';
 import { withoutAbsent } from '../settings/machine-files.ts';
 import { usersOfFile } from '../settings/merged-users.ts';
 import { OwnFile } from '../settings/own-file.ts';
@@ -54,7 +48,7 @@ const NOBODY = 'no user can log in: enable a user in the configuration, and rest
 
 const declaredIn = ({ users }: Journal): Declared => ({
   all: usersFrom(users?.lines ?? []),
-  configured: configuredIn(users),
+  configured: users?.configured,
 });
 
 const nextVersionOf = ({ users }: Journal): number => (users?.version ?? 0) + 1;
@@ -72,7 +66,7 @@ export class StartJournals {
   /** The `givenOptionsOf` the options that have already been applied. */
   #given: string;
   /**
-   * The `maxmemory` options that were last applied. Undefined if unknown: older Piazza versions stored only a hash,
+   * The `maxmemory` options that were last applied. Undefined if the directory has only their fingerprint,
    * which no longer matches once the options are edited.
    */
   #settled: SettledOptions | undefined;
@@ -120,7 +114,7 @@ export class StartJournals {
   /** The journal in our own directory. */
   stored(): Journal | undefined {
     const { directory, config } = this.#options;
-    return journalIn(directory.store, resolve(config.dir));
+    return journalIn(directory.store, resolve(config.dir), config);
   }
 
   /** The stored journal, with this server's options applied. */
@@ -164,8 +158,7 @@ export class StartJournals {
     for (const { level, text } of next ? newsOfUsers(before, next) : [])
       this.#options.log[level](ringText(text));
     const left = this.#isForced ? configured && withoutAbsent(configured, declarations) : configured;
-    const stored = { declarers: undefined, ...storedFormOf(left, journal.level) };
-    return { ...journal, users: { ...journal.users, version, lines: linesOf(all), ...stored } };
+    return { ...journal, users: { ...journal.users, version, lines: linesOf(all), configured: left } };
   }
 
   /** Follows the changes of the users in this server's file, and has `peers` declare them. */
@@ -206,8 +199,8 @@ export class StartJournals {
 
   /**
    * On a standby, submits a pending `maxmemory` edit to the leader, which has just sent its settings in `record`.
-   * `order` sends the edit, and resolves with whether the leader accepted it. If the leader dies or is too old to
-   * accept, the edit is retried when the next record arrives.
+   * `order` sends the edit, and resolves with whether the leader accepted it. If the leader dies, the edit is
+   * retried when the next record arrives.
    */
   async handOver(record: UsersRecord, order: (edit: MaxmemoryEdit) => Promise<boolean>): Promise<void> {
     this.#first ??= record.maxmemory ?? NO_MAXMEMORY;
@@ -247,7 +240,7 @@ export class StartJournals {
 
   #markWith({ bytes, policy }: Maxmemory): string {
     const config = { ...this.#options.config, maxmemoryBytes: bytes, maxmemoryPolicy: policy };
-    return markOfOptions(config, this.declarations.own.users);
+    return fingerprintOf(config, this.declarations.own.users);
   }
 
   #keep(): Promise<void> {

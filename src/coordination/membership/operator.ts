@@ -5,7 +5,7 @@
  *     forget    it is dead, and no data depends on it ─► durable ─► removed
  *     veto      see `veto.ts`
  *     forfeit   lost ─► a new, empty configuration ─► durable ─► announced
- *     upgrade   see `upgrade.ts`
+ *     upgrade   nothing is left to do, since the first leader of a release migrates the metadata log
  *     transfer  see `transfer.ts`
  *
  * "Durable" means that the change is committed to the cluster's metadata log (journal). A partition is lost if no live
@@ -39,7 +39,6 @@ import {
 } from '../state.ts';
 import { lowerRedundancy } from './redundancy.ts';
 import { orderTransfer } from './transfer.ts';
-import { finishUpgrade } from './upgrade.ts';
 import { noteRefusedLogin } from '../settings/users.ts';
 import type { ArchiveReport } from '../../common/message/archive.ts';
 import { noteArchive, noteBackup } from '../reporting/backups.ts';
@@ -65,7 +64,6 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
   const isVoid = order.kind === 'dump' && loadAfter(state.users.dump, order.change) === undefined;
   if (by !== undefined && !isVoid) note(state, 'ordered', phrase`${named(by)}: ${textOf(order)}`);
   if ('change' in order) return orderSetting(state, request, order);
-  if (order.kind === 'upgrade') return finishUpgrade(state, request);
   const refusal = order.kind === 'veto' ? orderVeto(state, request, order) : carryOut(state, order);
   // A veto command is answered later, when the slave has confirmed it.
   if (order.kind === 'veto' && refusal === undefined) return;
@@ -109,7 +107,7 @@ function textOf(order: AdminCommand): Phrase {
 
 function carryOut(
   state: State,
-  order: Exclude<AdminCommand, SharedCommand | { kind: 'veto' | 'upgrade' }>,
+  order: Exclude<AdminCommand, SharedCommand | { kind: 'veto' }>,
 ): Phrase | undefined {
   switch (order.kind) {
     case 'drain':
@@ -124,6 +122,8 @@ function carryOut(
       return noteArchive(state, order.report);
     case 'forfeit':
       return forfeitLost(state, order.partitions);
+    case 'upgrade':
+      return undefined;
     default:
       return unreachable(order);
   }

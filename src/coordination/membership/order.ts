@@ -20,7 +20,7 @@ export type AdminCommand =
   | { readonly kind: 'veto'; readonly slave: SlaveId; readonly isOn: boolean }
   /** Lost partitions start again, empty. */
   | { readonly kind: 'forfeit'; readonly partitions: readonly Partition[] }
-  /** Finishes an upgrade, after which no downgrade is possible. */
+  /** Succeeds at once: a cluster that serves has finished its upgrade. */
   | { readonly kind: 'upgrade' }
   /** Moves a single-partition cluster to another owner (`SENTINEL FAILOVER`). */
   | { readonly kind: 'transfer' }

@@ -41,7 +41,6 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   usage: none,
   health: none,
   vetoing: none,
-  'format-stored': none,
   'fatal-command': none,
   'users-heard': none,
   'login-refused': none,

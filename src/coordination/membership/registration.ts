@@ -12,7 +12,6 @@
  *     same store, already running    a copy of a directory that is in use: refused
  *     a diverged history             refused, and its directory is kept (`other-history.ts`)
  *     another store, id free         a new slave without data
- *     a program two versions away    refused until the others are upgraded
  *
  * If a slave is not known to be reachable at its address, this server first connects to it as a test (`newcomers.ts`).
  *
@@ -44,7 +43,6 @@ import { machineNameOf, originOf } from './machine-names.ts';
 import { expectBeat, type HeardRegistration, isMute, isNews, isUnreached } from './newcomers.ts';
 import { transferLeadership } from './operator.ts';
 import { tellSettings } from '../settings/shared-record.ts';
-import { strangenessOf } from './versions.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import {
   configurationAt,
@@ -275,8 +273,6 @@ function gather(state: State, slave: SlaveId): void {
 
 function refusalOf(state: State, message: Registration): RegistrationRefusal | undefined {
   const store = message.store as StoreId; // Validated by the codec.
-  const strangeness = strangenessOf(state, message);
-  if (strangeness !== undefined) return { why: strangeness, isFinal: false, needsHelp: true };
   if (state.parting.has(message.slave)) return { why: 'it is still leaving the cluster', isFinal: false };
   if (message.clusterId !== undefined && message.clusterId !== state.view.clusterId) {
     const brief = `its data belongs to another cluster (${message.clusterId})`;
@@ -377,7 +373,7 @@ const nextArrival = ({ view }: State): number =>
   1 + Math.max(0, ...[...view.slaves.values()].map(({ arrival = 0 }) => arrival));
 
 function open(state: State, link: LinkId, message: HeardRegistration, isStart: boolean): void {
-  const { slave, store, boot, program } = message;
+  const { slave, store, boot, version } = message;
   const before = state.sessions.get(slave);
   if (before?.link !== undefined && before.link !== link) {
     state.effects.push({ kind: 'close-link', link: before.link });
@@ -389,7 +385,7 @@ function open(state: State, link: LinkId, message: HeardRegistration, isStart: b
     store: store as StoreId, // Validated by the codec.
     nonce: boot.nonce,
     origin: originOf(message),
-    program,
+    version,
     claims: [...message.adopted, ...(message.former ?? [])],
     keepsAll: message.durability === 'fsync' && message.isSalvaged !== true,
     since: before?.nonce === boot.nonce ? before.since : state.now,

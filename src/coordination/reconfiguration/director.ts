@@ -207,8 +207,6 @@ const liveMember = (state: State, slave: SlaveId): Member | undefined => {
 };
 
 function found(state: State, steps: readonly (Step & { kind: 'found' })[]): void {
-  // Wait until a slave has registered. Before that, it is unknown which features the first owners' Piazza version
-  // supports (`membership/upgrade.ts`).
   if (steps.length === 0 || state.sessions.size === 0) return;
   const number = nextNumber(state);
   conclude(

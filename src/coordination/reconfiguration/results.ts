@@ -35,8 +35,6 @@ export const headChangeOf = (state: State): ReturnType<typeof headChange> =>
     lastNumber: state.lastNumber,
     lostEpochs: state.lostEpochs,
     failedStores: [...state.failedStores],
-    start: state.start,
-    level: state.level,
   });
 
 /**

@@ -15,14 +15,12 @@ import type {
   Where,
 } from '../../common/message/admin.ts';
 import { holdsOf } from '../reconfiguration/fence-holds.ts';
-import { FEATURE_VERSION, featureVersionOf } from '../../common/feature-version.ts';
 import type { SlaveReport } from '../../common/message/control.ts';
 import { key, partition as partitionAt } from '../../common/ids.ts';
 import { partitionOf, slotOfKey } from '../../common/slot.ts';
 import {
   type Configuration,
   replicasMinOf,
-  isFounded,
   type Member,
   type SlaveRecord,
   type View,
@@ -36,7 +34,6 @@ import { isRead } from './outages.ts';
 import { perSecond } from './reported-sum.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
 import { ringOf } from '../placement/ring.ts';
-import { upgradeStatusOf } from '../membership/upgrade.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
 import { rejoinLeftMs } from '../membership/grace.ts';
 import { usersStatusOf } from '../settings/declared-users.ts';
@@ -134,7 +131,6 @@ export function statusOf(state: State): Status {
     ...holdsStatusOf(state),
     ...withoutWritesOf(state),
     ...lossyLinksOf(state),
-    level: featureVersionOf(view),
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
     ...(state.archive && { archive: state.archive }),
@@ -142,7 +138,6 @@ export function statusOf(state: State): Status {
     ...dumpStatusOf(dump),
     ...(isUnderWay(move) && { move }),
     ...(users && { users }),
-    ...(featureVersionOf(view) < FEATURE_VERSION && isFounded(view) && upgradeStatusOf(state)),
     ...(state.diverged.size > 0 && {
       diverged: [...state.diverged].map(([partition, slaves]) => ({ partition, slaves })),
     }),
@@ -234,7 +229,7 @@ function keysOf({ view, sessions }: State, held: ReadonlyMap<SlaveId, Held>): nu
 
 function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, previous: 0 }): SlaveStatus {
   const { id, pid, host, port, peerPort, stage, zone, sick } = record;
-  const { report, program, damaged } = state.sessions.get(id) ?? {};
+  const { report, version, damaged } = state.sessions.get(id) ?? {};
   return {
     id,
     pid,
@@ -246,7 +241,7 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
     ...(record.hasOtherHistory === true && { hasOtherHistory: true }),
     ...(stage !== 'dead' && signsOf(state.sicknesses, record).isHung && { isHung: true }),
     ...(zone === undefined ? {} : { zone }),
-    ...(program && { version: program.version }),
+    ...(version !== undefined && { version }),
     ...tablesOf(held, report),
     ...(report === undefined ? {} : reported(report)),
     ...(damaged && { damage: { why: damaged.why, partitions: [...damaged.partitions] } }),

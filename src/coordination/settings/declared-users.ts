@@ -112,15 +112,12 @@ export function usersStatusOf({ all, configured = NOTHING }: Declared): UsersSta
 }
 
 /** The first configuration is merged from the files of the servers that are there. */
-function founded(all: Users, { present, hasEarlier = false }: Declarations): Declared | undefined {
+function founded(all: Users, { present }: Declarations): Declared {
   let configured = NOTHING;
   for (const one of present) configured = withMachine(configured, one, { predatesCommand: false, lacks: [] });
   const saved = merged(configured.files.map(({ declared }) => declared));
   const state = { all, configured: { ...withSaved(configured, saved, 0), savedAt: undefined } };
-  if (!hasEarlier) return lapsed(state);
-  // Versions without declarations do not record whether a command has changed the users, so those users are kept.
-  const users = closed(state).all;
-  return users === all ? undefined : { all: users, configured: undefined };
+  return lapsed(state);
 }
 
 function afterDeclaration(before: Known, one: Declaration, version: number): Known {

@@ -1,5 +1,4 @@
 /** Applies changes to the cluster's function libraries (L9). */
-import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { Failure } from '../../common/reply.ts';
 import {
   changedLibraries,
@@ -8,10 +7,9 @@ import {
 } from '../../redis/frontend/scripting/libraries.ts';
 import type { State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
-import { tooEarly } from './too-early.ts';
 
 export function withLibraries(
-  { users, view }: State,
+  { users }: State,
   shared: Shared,
   change: LibrariesChange,
 ): Shared | string | undefined {
@@ -20,8 +18,7 @@ export function withLibraries(
   if (changed instanceof Failure) return changed.text.replace(/^ERR /, '');
   const isInForce = users.orders.size === 0 && users.durable.version === users.version;
   if (changed === libraries && isInForce) return undefined;
-  const isTooEarly = changed.all.size > 0 && !versionHas(featureVersionOf(view), 'functions');
-  return isTooEarly ? tooEarly('functions need') : { ...shared, libraries: changed };
+  return { ...shared, libraries: changed };
 }
 
 export function librariesText(change: LibrariesChange): string {

@@ -11,7 +11,7 @@ interface Machine {
   readonly name: string;
   /** A number that rises with each start of the server. */
   readonly start: string;
-  /** The number of the declaration within this start. Earlier versions send none. */
+  /** The number of the declaration within this start. A migrated record has none. */
   readonly serial?: number | undefined;
   /** The hash of what the server declares. Undefined if its config files say nothing about users. */
   readonly digest?: string | undefined;
@@ -19,11 +19,10 @@ interface Machine {
 
 export interface Declaration extends Machine {
   readonly declared: DeclaredUsers | undefined;
-  readonly revisions?: readonly number[] | undefined;
+  readonly serial: number;
+  readonly revisions: readonly number[];
   readonly written?: WrittenUsers | undefined;
   readonly unsure?: readonly string[] | undefined;
-  /** Whether Piazza itself wrote the declared users. Earlier versions send only this flag, and no `written`. */
-  readonly isAdopted?: boolean | undefined;
 }
 
 export interface Declarations {
@@ -31,8 +30,6 @@ export interface Declarations {
   readonly present: readonly Declaration[];
   /** The number of configured coordination servers. */
   readonly listed: number;
-  /** Whether a server is connected whose version sends no declaration. */
-  readonly hasEarlier?: boolean;
 }
 
 export interface KnownMachine extends Machine {
@@ -85,18 +82,6 @@ export interface Configured {
   readonly files: readonly UsersFile[];
 }
 
-/** What versions up to 0.4 record instead of `Configured` (`compat/earlier-declarers.ts`). */
-export interface Declarers {
-  readonly servers: readonly (Machine & { readonly isOverridden: boolean })[];
-  readonly configurations: readonly UsersFile[];
-  readonly named: readonly string[];
-  /** Passwords that do not count, although a file has them. */
-  readonly retired: readonly string[];
-  readonly outvoted?: readonly string[];
-  /** The digests of the files at the time of the last command. */
-  readonly overridden: readonly string[];
-}
-
 export const machineOf = ({ machines }: Configured, { store }: Machine): KnownMachine | undefined =>
   machines.find((one) => one.store === store);
 
@@ -110,12 +95,12 @@ export const fileOf = ({ files }: Configured, { digest }: Machine): DeclaredUser
 export function isNews(known: KnownMachine | undefined, one: Declaration): boolean {
   if (known === undefined) return true;
   if (known.start !== one.start) return Number(one.start) > Number(known.start);
-  return one.serial === undefined ? one.digest !== known.digest : one.serial > (known.serial ?? -1);
+  return one.serial > (known.serial ?? -1);
 }
 
 /** Whether the server's directory and file were put back to a snapshot. Such a file is old, and no edit. */
 export const isPutBack = ({ revision }: KnownMachine, { revisions }: Declaration): boolean =>
-  revision !== undefined && revisions !== undefined && !revisions.includes(revision);
+  revision !== undefined && !revisions.includes(revision);
 
 export function withMachine(
   before: Configured,
@@ -128,7 +113,7 @@ export function withMachine(
     start,
     serial,
     digest,
-    revision: revisions?.at(-1),
+    revision: revisions.at(-1),
     writtenId: written?.id,
     ...rest,
   };

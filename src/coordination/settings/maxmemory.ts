@@ -5,10 +5,8 @@
  * edited since its last run (M8): a standby sends them to the leader, and a server that becomes the leader journals
  * them itself. The journal remembers these edits, so the same edit in every server's config file is applied only once.
  */
-import { featureVersionOf, supports, versionHas } from '../../common/feature-version.ts';
 import {
   changedMaxmemory,
-  isLrm,
   type Maxmemory,
   type MaxmemoryChange,
   type MaxmemoryEdit,
@@ -18,15 +16,12 @@ import {
 import { linesOf, openUsers } from '../../redis/acl/users.ts';
 import type { AskedMaxmemory, UsersRecord } from '../journal.ts';
 import type { Shared } from '../membership/order.ts';
-import { note, type State } from '../state.ts';
-import { tooEarly } from './too-early.ts';
+import type { State } from '../state.ts';
 
-export function withMaxmemory({ view }: State, shared: Shared, change: MaxmemoryChange): Shared | string {
-  const changed = changedMaxmemory(shared.maxmemory ?? NO_MAXMEMORY, change);
-  if (!supports(view, 'eviction')) return tooEarly('maxmemory needs');
-  if (isLrm(changed.policy) && !supports(view, 'lrm-policies')) return tooEarly(`${changed.policy} needs`);
-  return { ...shared, maxmemory: changed };
-}
+export const withMaxmemory = (shared: Shared, change: MaxmemoryChange): Shared => ({
+  ...shared,
+  maxmemory: changedMaxmemory(shared.maxmemory ?? NO_MAXMEMORY, change),
+});
 
 const NAMES = ['bytes', 'policy'] as const;
 
@@ -78,10 +73,8 @@ function afterEdit(before: Bounded | undefined, edit: MaxmemoryEdit, version: nu
 }
 
 /** Applies the edit that a standby has sent. Returns undefined if it was applied before, and is durable. */
-export function withEdit(state: State, shared: Shared, edit: MaxmemoryEdit): Shared | undefined {
-  const { view, users } = state;
-  const warn = (text: string): void => note(state, 'ordered', text, { level: 'warn' });
-  const changed = afterEdit(shared, optionsAt(featureVersionOf(view), edit, warn), users.version + 1);
+export function withEdit({ users }: State, shared: Shared, edit: MaxmemoryEdit): Shared | undefined {
+  const changed = afterEdit(shared, edit, users.version + 1);
   if (changed === undefined && users.durable.version === users.version) return undefined;
   return { ...shared, ...changed };
 }
@@ -94,24 +87,6 @@ export function withMaxmemoryOptions(
   const version = (record?.version ?? 0) + 1;
   const changed = afterEdit(record, edit, version);
   return changed === undefined ? record : { lines: linesOf(openUsers), ...record, version, ...changed };
-}
-
-/**
- * Replaces an LRM (least recently modified) policy with the matching LRU policy, if an unfinished upgrade means that
- * some servers may not support LRM.
- */
-export function optionsAt(
-  level: number,
-  options: MaxmemoryEdit,
-  warn: (text: string) => void,
-): MaxmemoryEdit {
-  if (options.policy === undefined || !isLrm(options.policy) || versionHas(level, 'lrm-policies'))
-    return options;
-  const policy = options.policy === 'allkeys-lrm' ? 'allkeys-lru' : 'volatile-lru';
-  warn(
-    `the policy is ${policy}: when the upgrade is finished, run CONFIG SET maxmemory-policy ${options.policy}`,
-  );
-  return { ...options, policy };
 }
 
 export function maxmemoryText({ bytes, policy }: MaxmemoryChange): string {

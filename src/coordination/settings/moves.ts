@@ -1,16 +1,12 @@
 /** Applies the admin commands that advance a move (a data migration into or out of the cluster) (T1). */
-import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { moveAfter, type MoveChange } from '../../common/move.ts';
-import type { State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
-import { tooEarly } from './too-early.ts';
 
 /**
  * Applies one step of a move. A repeated step is stored and sent to all servers again, since some may not have
  * confirmed the first attempt.
  */
-export function withMove({ view }: State, shared: Shared, change: MoveChange): Shared | string {
-  if (!versionHas(featureVersionOf(view), 'moves')) return tooEarly('a move needs');
+export function withMove(shared: Shared, change: MoveChange): Shared | string {
   const move = moveAfter(shared.move, change);
   return typeof move === 'string' ? move : { ...shared, move };
 }

@@ -58,11 +58,11 @@ function changedBy(state: State, order: SharedCommand): Shared | string | undefi
         order.isRepeatable ? repeatable(shared.libraries, order.change) : order.change,
       );
     case 'maxmemory':
-      return withMaxmemory(state, shared, order.change);
+      return withMaxmemory(shared, order.change);
     case 'options':
       return withEdit(state, shared, order.change);
     case 'move':
-      return withMove(state, shared, order.change);
+      return withMove(shared, order.change);
     case 'dump':
       return withDump(state, shared, order.change);
   }

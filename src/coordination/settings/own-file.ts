@@ -82,9 +82,8 @@ export class OwnFile {
     };
     const note = this.#notes.written;
     if (note === undefined) return told;
-    const isAdopted = isOf(note, this.#users);
-    const written: WrittenUsers = { ...note, users: isAdopted ? undefined : note.users };
-    return { ...told, written, isAdopted };
+    const written: WrittenUsers = { ...note, users: isOf(note, this.#users) ? undefined : note.users };
+    return { ...told, written };
   }
 
   /** Follows a change of the file. Returns whether there is a new declaration. */

@@ -2,7 +2,7 @@
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { isOpen, type Users } from '../../redis/acl/users.ts';
 import { type Configured, type Declaration, fileOf, type KnownMachine, machineOf } from './machine-files.ts';
-import { declaredOf, isInForce, usersOfFile } from './merged-users.ts';
+import { declaredOf, usersOfFile } from './merged-users.ts';
 import {
   areAlike,
   gainedBy,
@@ -29,21 +29,14 @@ interface Write {
 
 /** What Piazza itself has written into the server's file since the server's last recorded declaration. */
 export function newWriteOf(state: Known, one: Declaration, version: number): Write | undefined {
-  if (one.written === undefined) return earlierWriteOf(state, one, version);
+  if (one.written === undefined) return undefined;
   const { id, users = one.declared, savedAt } = one.written;
   const { serial, writtenId = 0 } = machineOf(state.configured, one) ?? {};
-  // Leaders of earlier versions record no ids, so they may have handled a write that an edit has followed.
+  // A migrated record has no ids, although its leader may have handled a write that an edit has followed.
   const isHandled = id <= writtenId || (serial === undefined && users !== one.declared);
   if (isHandled || users === undefined) return undefined;
   // After a forced quorum, the version may be one that the cluster has lost.
   return { users, savedAt: savedAt === undefined ? undefined : Math.min(savedAt, version) };
-}
-
-/** Earlier versions do not say who asked for a write, so it saves the users if it has those in force. */
-function earlierWriteOf({ all, configured }: Known, one: Declaration, version: number): Write | undefined {
-  const { declared, digest, isAdopted = false } = one;
-  if (!isAdopted || declared === undefined || machineOf(configured, one)?.digest === digest) return undefined;
-  return { users: declared, savedAt: isInForce(declared, all) ? version - 1 : undefined };
 }
 
 /**

@@ -10,7 +10,6 @@ import type { SlaveId } from '../../common/ids.ts';
 import { usersChange, usersMessageOf, type UsersRecord } from '../journal.ts';
 import { sendTo, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
-import { storedFormOf } from '../compat/earlier-declarers.ts';
 
 export const sharedOf = ({
   users: { all, libraries, dump, maxmemory, maxmemoryOptions, move, redisVersion },
@@ -30,7 +29,7 @@ export function publish(state: State, changed: Shared, then?: (record: UsersReco
   // Apply the change in memory now, so that the next change builds on it. Changes become durable in the same order.
   Object.assign(users, changed);
   users.version += 1;
-  const record = { ...recordOf(users), ...storedFormOf(users.configured, state.level) };
+  const record = recordOf(users);
   state.changes.push(usersChange(record));
   state.continuations.push(() => {
     users.durable = record;
@@ -45,10 +44,7 @@ export function publish(state: State, changed: Shared, then?: (record: UsersReco
 export const tellSettings = (state: State, slave: SlaveId): void =>
   sendTo(state, slave, usersMessageOf(state.users.durable));
 
-/**
- * The record as stored in the metadata log. A Piazza version that does not know one of these fields would drop the
- * field, and so must not be allowed to lead or serve.
- */
+/** The record as stored in the metadata log. */
 const recordOf = ({
   version,
   all,
@@ -58,6 +54,7 @@ const recordOf = ({
   move,
   maxmemoryOptions,
   redisVersion,
+  configured,
 }: State['users']): UsersRecord => ({
   version,
   lines: linesOf(all),
@@ -67,4 +64,5 @@ const recordOf = ({
   ...(move && { move }),
   ...(maxmemoryOptions && { maxmemoryOptions }),
   ...(redisVersion && { redisVersion }),
+  ...(configured && { configured }),
 });

@@ -1,15 +1,12 @@
 /** Applies changes to the cluster's users, from ACL commands or from the servers' config files (S1, S4). */
 import { changedUsers, type UsersChange } from '../../redis/acl/change.ts';
 import { RuleProblem } from '../../redis/acl/rules.ts';
-import type { Users } from '../../redis/acl/users.ts';
-import { supports } from '../../common/feature-version.ts';
 import { note, noteRateLimited, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
 import { afterCommand, loaded, settled } from './declared-users.ts';
 import type { Declarations } from './machine-files.ts';
 import { newsOfUsers } from './users-log.ts';
 import { publish, sharedOf } from './shared-record.ts';
-import { tooEarly } from './too-early.ts';
 import { decoded } from '../../common/text/decoded.ts';
 import { named, phrase } from '../../common/text/phrase.ts';
 import { growthFailureOf } from '../../redis/acl/users-memory.ts';
@@ -19,7 +16,7 @@ import { growthFailureOf } from '../../redis/acl/users-memory.ts';
  * servers, even absent ones, so that no server is left with a file that is not in force.
  */
 export function withUsers(
-  { users: { configured }, view }: State,
+  { users: { configured } }: State,
   shared: Shared,
   change: UsersChange,
 ): Shared | string {
@@ -30,22 +27,10 @@ export function withUsers(
     );
     return `${others.map(({ name }) => name).join(', ')} cannot read this users file now: bring all servers back, or use ACL SETUSER. Nothing was changed`;
   }
-  if (
-    change.kind === 'set' &&
-    change.words.some((arg) => arg.startsWith('(')) &&
-    !supports(view, 'selectors')
-  )
-    return tooEarly('selectors need');
   const changed = changedUsers(shared.all, change);
   if (changed instanceof RuleProblem) return changed.text;
-  if (namesDatabases(changed, change) && !supports(view, 'database-rules'))
-    return tooEarly('rules about databases need');
   return growthFailureOf(shared.all, changed)?.text ?? { ...shared, all: changed };
 }
-
-const namesDatabases = (users: Users, change: UsersChange): boolean =>
-  change.kind === 'set' &&
-  users.get(change.name)?.grants.some(({ databases }) => databases !== undefined) === true;
 
 /** Records that a command has changed the users (S5). ACL LOAD instead ends the changes of all earlier commands. */
 export function withConfigured({ users }: State, changed: Shared, change: UsersChange): Shared {

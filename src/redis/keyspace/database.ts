@@ -11,10 +11,7 @@ const outOfRange = new Failure('ERR DB index is out of range');
 const tooFar = new Failure('ERR value is out of range, value must between -2147483648 and 2147483647');
 
 /** How many databases clients can use. */
-export function databasesOf(view: View): number {
-  const { databases = DATABASES_PRESET, manyDatabases } = view.settings;
-  return manyDatabases ?? databases;
-}
+export const databasesOf = (view: View): number => view.settings.databases;
 
 /** Parses a database index. `count` is the number of databases, or undefined if that is not known yet. */
 export function databaseFrom(argument: Buffer, count: number | undefined): number | Failure {

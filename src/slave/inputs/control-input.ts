@@ -82,7 +82,6 @@ const handlers: Handlers = {
   // Handled by the clock that gives this state machine its time (`common/clocks/cluster-clock.ts`).
   clock: () => undefined,
   // Handled by the I/O layer, which records the format with the store's identity (`io/store-identity.ts`).
-  'store-format': () => undefined,
 
   // The remaining messages concern this slave's membership in the cluster.
   refused(state, message) {

@@ -20,13 +20,15 @@ import { Redial } from '../../common/io/redial.ts';
 import type { VoterReply, Question } from '../../common/journal/voter.ts';
 import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/journal/voter-codec.ts';
 import { decodeToSlave, encodeControl, isOfLaterKind } from '../../common/message/control-codec.ts';
+import { ONE_PROTOCOL } from '../../common/message/control-frame.ts';
 import type { FromSlave, Registration, ToSlave } from '../../common/message/control.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { after, type Instant, NEVER } from '../../common/time.ts';
 import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
-/** A hint for the log. A server that has a cluster secret requires TLS, and hangs up on a slave that has no secret. */
-const ANY_SECRET = ' without an answer; if it has a --secret-file, this slave needs the same one';
+/** Hints for the log, on why a server hangs up without an answer. One that has a cluster secret requires TLS. */
+const ANY_SECRET = '; if it has a --secret-file, this slave needs the same one';
+const ANY_RELEASE = `; if it runs Piazza 0.5 or earlier, ${ONE_PROTOCOL}`;
 
 export interface ControlEvents {
   /** Builds an up-to-date registration message. */
@@ -109,6 +111,7 @@ export class ControlLink {
   #lost: { readonly server: Address | undefined; readonly at: Instant } | undefined;
   #isClosed = false;
   #isWaitTold = false;
+  #hasHinted = false;
   /** Why the last registration was refused. */
   #refusal: string | undefined;
   #turn = 0;
@@ -315,10 +318,17 @@ export class ControlLink {
         for (const frame of frames) this.#onFrame(link, frame);
       },
       closed: (_, why) => {
-        const hint = isAnswered || this.#secret !== undefined ? '' : ANY_SECRET;
-        if (this.#link === link) this.#onClosed(why + hint);
+        if (this.#link === link) this.#onClosed(isAnswered ? why : this.#withHints(why));
       },
     };
+  }
+
+  /** Explains a hang-up without an answer. The first one is logged even if another failure was logged before. */
+  #withHints(why: string): string {
+    const isFirstContact = this.#registeredAt === NEVER;
+    if (isFirstContact && !this.#hasHinted) this.#isWaitTold = false;
+    this.#hasHinted = true;
+    return `${why} without an answer${this.#secret === undefined ? ANY_SECRET : ''}${isFirstContact ? ANY_RELEASE : ''}`;
   }
 
   #onFrame(link: Link, frame: Buffer): void {

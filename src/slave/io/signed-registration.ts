@@ -1,9 +1,7 @@
-/** Builds and signs a slave's registration message, from its state, store identity, ports and program version. */
-import { FEATURE_VERSION } from '../../common/feature-version.ts';
+/** Builds and signs a slave's registration message, from its state, store identity, ports and version. */
 import type { Prove } from '../../common/io/store-key.ts';
 import { registrationClaim } from '../../common/message/claims.ts';
 import type { Registration } from '../../common/message/control.ts';
-import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { registrationOf } from '../control/registration.ts';
 import type { State } from '../state.ts';
 import type { JournalCopy } from './journal-copy.ts';
@@ -32,7 +30,7 @@ export function signedRegistrationOf(
     host: config.advertise,
     ...ports,
     pid: process.pid,
-    program: { version, protocol: PROTOCOL, level: FEATURE_VERSION, format: identity.format ?? 1 },
+    version,
     zone: config.zone,
   });
   const registration = { ...unsigned, expectsDump, keeper: journal?.claimFor(unsigned) };

@@ -15,7 +15,6 @@ import { randomBytes } from 'node:crypto';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { slaveId, type SlaveId, type StoreId } from '../../common/ids.ts';
-import { FEATURE_VERSION } from '../../common/feature-version.ts';
 import { mapBytesMax } from '../../common/io/resources.ts';
 import { kernelBootId } from '../../common/io/clock.ts';
 import { newStoreKey } from '../../common/io/store-key.ts';
@@ -23,7 +22,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import type { DurableStore } from '../../storage/io/durable-store.ts';
 import { type DiskStoreOptions, openDiskStore } from '../../storage/io/disk-store.ts';
 import { FAILED_FILE } from '../../storage/integrity/io/set-aside.ts';
-import { checkFormat } from '../../storage/format.ts';
+import { checkFormat, FORMAT } from '../../storage/format.ts';
 import { type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore, seal, unseal } from '../../common/store/sealed.ts';
 import { IDENTITY_KEY, LOG_LETTER } from '../log/store-layout.ts';
@@ -34,7 +33,7 @@ import { seedMemtables } from '../tables/memtable.ts';
 import { syncDirectory } from '../../storage/io/node-files.ts';
 
 export interface Identity {
-  /** The feature version of the store's cluster. Undefined in stores written before this field existed. */
+  /** Undefined in format 1, and until the store belongs to a cluster. */
   readonly format?: number | undefined;
   readonly store: StoreId;
   /** The private key of which the store's id is the fingerprint. Undefined in stores of earlier versions. */
@@ -170,7 +169,7 @@ export async function takeIdentity(
 function ownIdentityIn(store: DurableStore, config: SlaveConfig): Identity | undefined {
   const found = readIdentity(store);
   try {
-    checkFormat(found?.format, FEATURE_VERSION);
+    checkFormat(found?.format);
   } catch (error) {
     throw new Error(`the data in ${config.dir} ${messageOf(error)}`, { cause: error });
   }
@@ -179,18 +178,14 @@ function ownIdentityIn(store: DurableStore, config: SlaveConfig): Identity | und
 }
 
 /**
- * Records the store's cluster and feature version. They become durable before any of the cluster's data, and before
- * anything that needs this feature version, so that earlier versions leave the store alone.
+ * Records the store's cluster, and raises its format, once a leader has accepted the slave. Both become durable before
+ * any later entry, so an earlier release refuses the directory before it can hold anything new. Until then, that
+ * release can still use the directory.
  */
-export function belonging(
-  store: OrderedStore,
-  taken: Taken,
-  { clusterId, level }: { readonly clusterId: string; readonly level: number },
-): Taken {
+export function belonging(store: OrderedStore, taken: Taken, clusterId: string): Taken {
   const { identity } = taken;
-  const format = Math.max(level, identity.format ?? 1);
-  if (identity.clusterId === clusterId && (identity.format ?? 1) === format) return taken;
-  const updated = { ...identity, clusterId, format };
+  if (identity.clusterId === clusterId && identity.format === FORMAT) return taken;
+  const updated = { ...identity, clusterId, format: FORMAT };
   writeIdentity(store, updated);
   return { ...taken, identity: updated };
 }

@@ -27,7 +27,7 @@ const hellos: fc.Arbitrary<Hello> = fc.record({
 describe('the hello between slaves', () => {
   it('keeps its layout', () => {
     expect(encodeHello(hello).toString('hex')).to.equal(
-      `01 505a5a50 0002 026331 027331 000102030405060708090a0b0c0d0e0f 026e31 01 ${'07'.repeat(96)}`.replaceAll(
+      `01 505a5a50 0004 026331 027331 000102030405060708090a0b0c0d0e0f 026e31 01 ${'07'.repeat(96)}`.replaceAll(
         ' ',
         '',
       ),
@@ -46,13 +46,12 @@ describe('the hello between slaves', () => {
     expect(decodeHello(encodeHello(hello), 'c2')).to.deep.equal({ kind: 'other-cluster', hello });
   });
 
-  it('understands the versions beside its own, and leaves behind what they add', () => {
+  it('leaves behind what a later release adds, and refuses the protocols beside its own', () => {
+    const frame = Buffer.concat([encodeHello(hello), Buffer.of(7)]);
+    expect(decodeHello(frame, 'c1')).to.deep.equal({ kind: 'hello', hello });
     for (const protocol of [PROTOCOL - 1, PROTOCOL + 1]) {
-      const frame = Buffer.concat([encodeHello(hello), Buffer.of(7)]);
       frame.writeUInt16BE(protocol, 5);
-      expect(decodeHello(frame, 'c1')).to.deep.equal({ kind: 'hello', hello });
-      frame.writeUInt16BE(2 * protocol - PROTOCOL, 5);
-      expect(decodeHello(frame, 'c1')?.kind).to.equal('other-protocol');
+      expect(decodeHello(frame, 'c1')).to.deep.equal({ kind: 'other-protocol', protocol });
     }
   });
 

@@ -54,6 +54,7 @@ class Bench {
       startedAt: instant(0),
       serverPosition: () => ALONE,
       chance: 0,
+      obstacle: () => this.obstacle,
       isWanted: () => false,
       ask: (link, question) => this.#ask(link, question),
       callbacks: {
@@ -106,15 +107,14 @@ class Bench {
     this.leadership.closed(link, instant(now));
   }
 
-  level = 1;
+  obstacle: string | undefined;
 
   /** What the coordinator says of its slaves. */
   follow(...names: readonly string[]): void {
     const record = { stage: 'alive' } as SlaveRecord;
     for (const name of names) this.#slaves.set(name, { ...record, id: slaveId(name), store: store(name) });
     const [clusterId, slaves] = [OURS, this.#slaves];
-    const { level } = this;
-    this.leadership.follow({ clusterId, level, slaves, settings: { windowMs: 500 } } as unknown as View);
+    this.leadership.follow({ clusterId, slaves, settings: { windowMs: 500 } } as unknown as View);
   }
 
   /** Looks every 200 ms until then. */
@@ -280,16 +280,16 @@ it('gives its journal more voters', () => {
   expect(bench.keepers).to.equal('PPa');
 });
 
-it('keeps a journal alone as long as one may go back to a version that knows no other voters', () => {
+it('does not campaign while there is an obstacle, and names it as its trouble', () => {
   const bench = new Bench(markOf(0, 'P'));
-  bench.level = 0;
-  bench.register('a', { clusterId: OURS });
-  bench.look(0, 0);
-  bench.follow('a');
-  bench.look(200, 1_000);
-  expect(bench.keepers).to.equal('P');
-  bench.level = 1;
-  bench.follow('a');
-  bench.look(1_200, 2_000);
-  expect(bench.keepers).to.equal('PPa');
+  bench.obstacle = 'servers of another protocol are running';
+  bench.look(0, 2_000);
+  expect(bench.leadership.election.isLeading).to.equal(false);
+  expect([bench.leadership.trouble, bench.leadership.rescue(instant(2_000))]).to.deep.equal([
+    bench.obstacle,
+    bench.obstacle,
+  ]);
+  bench.obstacle = undefined;
+  bench.look(2_200, 3_000);
+  expect(bench.leadership.election.isLeading).to.equal(true);
 });

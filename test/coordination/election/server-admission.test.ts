@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 
 import { serverRefusalOf } from '../../../src/coordination/election/server-admission.ts';
-import { TOO_OLD } from '../../../src/coordination/membership/versions.ts';
 
 const FORCED = { history: { last: 1_001, lost: [{ after: 10, before: 1_000 }] } };
 const ABANDONED = { history: { last: 11, lost: [] } };
@@ -9,17 +8,13 @@ const BOTH = { clusterId: 'ours', isLed: true, history: { last: 10, lost: [] } }
 
 const refusalOf = (hello: object, own: object = {}) =>
   serverRefusalOf(
-    { ...BOTH, program: { level: 2 }, beside: 's2', ...hello },
-    { ...BOTH, address: 'here:1', level: 2, isRegistered: () => false, ...own },
+    { ...BOTH, beside: 's2', ...hello },
+    { ...BOTH, address: 'here:1', isRegistered: () => false, ...own },
   );
 
 describe('the admission of another coordination server', () => {
   it('lets in a server of the same cluster, or of none', () => {
     expect([refusalOf({}), refusalOf({ clusterId: undefined })]).to.deep.equal([undefined, undefined]);
-  });
-
-  it('refuses a server that is too old', () => {
-    expect(refusalOf({}, { level: 3 })?.why).to.equal(TOO_OLD);
   });
 
   it('refuses a server of another cluster, and lets neither resign', () => {

@@ -3,7 +3,6 @@ import { expect } from 'chai';
 import { resolve } from '../../../src/common/config/resolve.ts';
 import { createLog } from '../../../src/common/io/log.ts';
 import { keepOptions, takeDirectory } from '../../../src/common/journal/io/own-directory.ts';
-import type { ScriptErrors } from '../../../src/common/script-errors.ts';
 import { type ClusterSettings, lossEpochOf } from '../../../src/common/view.ts';
 import { changesOfStart, journalOfStart } from '../../../src/coordination/io/journal-store.ts';
 import { StartJournals } from '../../../src/coordination/io/start-journals.ts';
@@ -68,16 +67,6 @@ describe('a server that takes over', () => {
     for (const unedited of [{ replicas: 1 }, { replicas: 2 }, { minCopies: 1 }])
       expect(after(unedited)).to.deep.equal([3, true, 2]);
     expect(after({}, { isForced: true })).to.deep.equal([3, true, undefined]);
-  });
-
-  it('fills in its own --script-errors if an earlier version has stored none', () => {
-    const created = journalOfStart(undefined, config, TAKEOVER);
-    const after = (stored?: ScriptErrors, own?: ScriptErrors) => {
-      const known = { ...created, settings: { ...created.settings, scriptErrors: stored } };
-      return journalOfStart(known, { ...config, scriptErrors: own }, TAKEOVER).settings.scriptErrors;
-    };
-    expect([after(), after(undefined, 'undo')]).to.deep.equal(['keep', 'undo']);
-    expect([after('undo'), after('keep', 'undo')]).to.deep.equal(['undo', 'keep']);
   });
 
   it('changes no other number of replicas', () => {

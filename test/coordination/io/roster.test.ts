@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { Roster } from '../../../src/coordination/io/roster.ts';
 import { Callers } from '../../../src/coordination/election/callers.ts';
 
-const serverHello = { keeper: { store: 'other' }, peerPort: 16_379, program: { version: '1' } };
+const serverHello = { keeper: { store: 'other' }, peerPort: 16_379, version: '1' };
 const state = { view: { slaves: new Map() }, sessions: new Map() };
 
 describe('the roster', () => {

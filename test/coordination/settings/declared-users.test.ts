@@ -3,12 +3,12 @@ import fc from 'fast-check';
 
 import { decodeFromServer, encodeControl } from '../../../src/common/message/control-codec.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../../src/common/message/servers.ts';
-import { loaded, settled, usersStatusOf } from '../../../src/coordination/settings/declared-users.ts';
-import { configuredIn, storedFormOf } from '../../../src/coordination/compat/earlier-declarers.ts';
+import { loaded, usersStatusOf } from '../../../src/coordination/settings/declared-users.ts';
+import { migratedUsers } from '../../../src/coordination/journal-migration.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import { withoutAbsent } from '../../../src/coordination/settings/machine-files.ts';
 import { changedUsers } from '../../../src/redis/acl/change.ts';
-import { HASHED, isOpen, linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/acl/users.ts';
+import { HASHED, isOpen, linesOf, openUsers, type Users } from '../../../src/redis/acl/users.ts';
 import { directivesIn, type Directive } from '../../../src/server/config/directives.ts';
 import { usersChangeOf } from '../../../src/server/config/users.ts';
 import { ADMIN, APP, type File, hashed, lines, Machines, password, stepsOf, three } from './machines.ts';
@@ -117,15 +117,6 @@ describe('the users of the configurations', () => {
     expect(machine.logins).to.equal('app:c default:a own:d');
     machine.save(0, lines(ADMIN, APP, 'own on >d'));
     expect(usersStatusOf(machine.state)).to.equal(undefined);
-  });
-
-  it('only close the cluster while a server runs that declares nothing', () => {
-    const declarations = { ...three(password('>a')).declarations, hasEarlier: true };
-    const all = usersFrom([`user default on ${hashed('>b')}`]);
-    expect(settled({ all, configured: undefined }, declarations, 1)).to.equal(undefined);
-    expect(
-      isOpen(settled({ all: openUsers, configured: undefined }, declarations, 1)?.all ?? openUsers),
-    ).to.equal(false);
   });
 
   it('keep for good what one machine has saved', () => {
@@ -297,11 +288,20 @@ describe('the users of the configurations', () => {
     });
   });
 
-  describe('until the upgrade from 0.4 is finished', () => {
-    const stored = ({ state, version }: Machines, level: number) => ({
-      version,
-      lines: linesOf(state.all),
-      ...storedFormOf(state.configured, level),
+  describe('in a metadata log of 0.4, or of an unfinished upgrade from it', () => {
+    /** The stored form after a command has changed the users. `retired`: the files' passwords that do not count. */
+    const declarersOf = ({ state: { configured } }: Machines, retired: readonly string[]) => ({
+      servers: configured.machines.map(({ store, name, start, digest, predatesCommand }) => ({
+        store,
+        name,
+        start,
+        digest,
+        isOverridden: predatesCommand,
+      })),
+      configurations: configured.files,
+      named: configured.named,
+      retired: retired.map((one) => `default ${hashed(one).slice(1)}`),
+      overridden: configured.files.map(({ digest }) => digest),
     });
     const changed = (): Machines =>
       three(password('>a'))
@@ -309,25 +309,23 @@ describe('the users of the configurations', () => {
         .save(0, password('>b'))
         .setUser('default resetpass >c');
 
-    it('are also stored in the earlier form, which keeps them', () => {
+    it('are migrated with their passwords', () => {
       const machines = changed();
-      expect(stored(machines, 13)).not.to.have.property('declarers');
-      expect(configuredIn(stored(machines, 12))).to.equal(machines.state.configured);
-      machines.state = {
-        ...machines.state,
-        configured: configuredIn({ ...stored(machines, 12), configured: undefined }),
-      };
-      expect([machines.elect().logins, ...stepsOf(machines)]).to.deep.equal([
-        'default:c',
-        'default:c',
-        'default:c',
-        'default:b',
-      ]);
+      const migrated = migratedUsers({ version: machines.version, declarers: declarersOf(machines, ['>a']) });
+      expect(migrated).not.to.have.property('declarers');
+      machines.state = { ...machines.state, configured: migrated.configured };
+      expect([machines.elect().logins, ...stepsOf(machines)].join()).to.equal(
+        'default:c,default:c,default:c,default:b',
+      );
     });
 
-    it('follow the earlier form if an earlier leader has changed it', () => {
-      const { declarers } = stored(three(password('>d')), 12);
-      expect(configuredIn({ ...stored(changed(), 12), declarers })?.saved).to.deep.equal(password('>d'));
+    it('keep the later form, unless a leader of 0.4 has changed the earlier one', () => {
+      const machines = changed();
+      const { configured } = machines.state;
+      const after = (declarers) =>
+        migratedUsers({ version: machines.version, configured, declarers }).configured;
+      expect(after(declarersOf(machines, ['>a']))).to.equal(configured);
+      expect(after(declarersOf(three(password('>d')), []))?.saved).to.deep.equal(password('>d'));
     });
   });
 
@@ -431,7 +429,9 @@ describe('a configuration with rules that change nothing', () => {
   it('has the digest that it had in 0.2, and other servers hear those rules', () => {
     const users = declaredBy(IDLE);
     expect(digestOf(users)).to.equal('baa7af22aaab9b2db45c35d37f7145909a7c4af551f15ff1dfd8c4df1bb0efa6');
-    expect(decodeFromServer(encodeControl({ kind: 'declares', users }))).to.deep.include({ users });
+    expect(
+      decodeFromServer(encodeControl({ kind: 'declares', users, serial: 0, revisions: [] })),
+    ).to.deep.include({ users });
   });
 
   it('keeps the users of run time through an upgrade, until all machines have restarted', () => {

@@ -1,10 +1,8 @@
 /** The options and `CONFIG SET`: the later change wins. */
 import { expect } from 'chai';
 
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { NO_MAXMEMORY } from '../../../src/common/maxmemory.ts';
-import { headChange } from '../../../src/coordination/journal.ts';
-import { editOf, optionsAt, withMaxmemoryOptions } from '../../../src/coordination/settings/maxmemory.ts';
+import { editOf, withMaxmemoryOptions } from '../../../src/coordination/settings/maxmemory.ts';
 import { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
 
 describe('maxmemory at a start', () => {
@@ -20,13 +18,6 @@ describe('maxmemory at a start', () => {
   it('is that of the options in a new cluster, and nothing is journaled without them', () => {
     expect(founded?.maxmemory).to.deep.equal(options);
     expect(withMaxmemoryOptions(undefined, NO_MAXMEMORY)).to.equal(undefined);
-  });
-
-  it('has the nearest policy that all servers can read, until the upgrade is finished', () => {
-    const warnings: string[] = [];
-    const policyAt = (level: number) =>
-      optionsAt(level, { bytes: 1, policy: 'volatile-lrm' }, (text) => warnings.push(text)).policy;
-    expect([policyAt(5), policyAt(6), warnings.length]).to.deep.equal(['volatile-lru', 'volatile-lrm', 1]);
   });
 
   it('stays as a client has set it while the options do', () => {
@@ -51,10 +42,7 @@ describe('the edit that a standby hands to the leader', () => {
   const edit = { kind: 'options', change: { bytes: 500, writtenAt: 0 } } as const;
 
   it('counts once, also if it comes again to the next leader', () => {
-    const { disk, journal } = new CoordinatorBench();
-    disk.commit([headChange({ ...journal, level: FEATURE_VERSION })], () => undefined);
-    disk.completeNext();
-    const bench = new CoordinatorBench({ disk });
+    const bench = new CoordinatorBench();
     bench.order(edit);
     bench.persist();
     expect(bench.journal.users?.maxmemory?.bytes).to.equal(500);

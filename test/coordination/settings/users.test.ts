@@ -5,10 +5,8 @@
 import { expect } from 'chai';
 
 import type { DumpLoad } from '../../../src/common/dump-load.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import type { MoveChange } from '../../../src/common/move.ts';
 import type { ClusterSettings } from '../../../src/common/view.ts';
-import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import type { LibrariesChange } from '../../../src/redis/frontend/scripting/libraries.ts';
 import type { UsersChange } from '../../../src/redis/acl/change.ts';
 import type { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
@@ -38,17 +36,8 @@ const load = (name: string, isReplacing = false): LibrariesChange => ({
 const orderFunctions = (bench: CoordinatorBench, change: LibrariesChange, request = 1): void =>
   void bench.feed({ kind: 'order', request, order: { kind: 'functions', change, isRepeatable: false } });
 
-const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: FEATURE_VERSION } };
-
-/** All slaves can do what is new, and the upgrade is finished. */
-function upgraded(settings?: ClusterSettings): CoordinatorBench {
+function founded(settings?: ClusterSettings): CoordinatorBench {
   const { bench } = cast('abc', settings);
-  for (const name of 'abc') {
-    bench.reboot(name);
-    bench.register(name, NEW);
-    bench.wait(100);
-  }
-  bench.order({ kind: 'upgrade' });
   bench.persist();
   bench.effects = [];
   return bench;
@@ -143,7 +132,9 @@ describe('a change of the users', () => {
       start: '1',
       digest,
       declared: { kind: 'replace', lines: [`user ${digest} on`] } as const,
-      isAdopted: true,
+      serial: digest === 'old' ? 0 : 1,
+      revisions: [],
+      written: { id: digest === 'old' ? 1 : 2 },
     });
     for (const present of [[declaring('1', 'old'), declaring('2', 'old')], [declaring('1', 'new')]])
       bench.feed({ kind: 'declarations', declarations: { present, listed: 2 } });
@@ -166,7 +157,7 @@ describe('a change of the users', () => {
 
 describe('a library that is loaded', () => {
   it('is told to nobody before it is durable, and is answered when all slaves have confirmed it', () => {
-    const bench = upgraded();
+    const bench = founded();
     orderFunctions(bench, load('one'));
     expect([bench.of('users-changed'), bench.sent('a', 'users'), answers(bench)]).to.deep.equal([[], [], []]);
     bench.persist();
@@ -181,7 +172,7 @@ describe('a library that is loaded', () => {
   });
 
   it('is answered after two seconds with those who have not confirmed it', () => {
-    const bench = upgraded();
+    const bench = founded();
     orderFunctions(bench, load('one'));
     bench.persist();
     hears(bench, 'a');
@@ -192,7 +183,7 @@ describe('a library that is loaded', () => {
   });
 
   it('stays when the users change, and they stay when it goes', () => {
-    const bench = upgraded();
+    const bench = founded();
     orderFunctions(bench, load('one'));
     const change = { kind: 'set', name: 'app', words: ['on'] } as const;
     bench.feed({ kind: 'order', request: 2, order: { kind: 'users', change } });
@@ -207,41 +198,21 @@ describe('a library that is loaded', () => {
   });
 
   it('is there for slaves that come later, and after a restart', () => {
-    const bench = upgraded();
+    const bench = founded();
     orderFunctions(bench, load('one'));
     bench.persist();
     const again = bench.restart();
-    again.register('a', NEW);
+    again.register('a');
     again.persist();
     expect(again.lastSent('a', 'users').libraries).to.deep.equal([textOf('one')]);
     orderFunctions(again, load('one'), 2);
     expect(answers(again)).to.deep.equal(["2 Library 'one' already exists"]);
   });
-
-  it('needs all servers to be upgraded, and no journal has any trace of libraries before', () => {
-    const { bench } = cast();
-    orderFunctions(bench, { kind: 'flush' });
-    orderFunctions(bench, load('one'), 2);
-    bench.persist();
-    expect(answers(bench)).to.deep.equal([
-      '1 done',
-      '2 functions need all servers of the cluster to be of this version: upgrade the others first, and finish the upgrade',
-    ]);
-    expect(bench.of('users-changed')).to.deep.equal([]);
-  });
-});
-
-describe('a selector', () => {
-  it('needs all servers to be upgraded', () => {
-    const { bench } = cast();
-    order(bench, { kind: 'set', name: 'app', words: ['(+get', '~a)'] });
-    expect(answers(bench).join()).to.match(/^1 selectors need all servers/);
-  });
 });
 
 describe('an order that changes no library', () => {
   it('is answered at once, but not before an earlier change is in force', () => {
-    const bench = upgraded();
+    const bench = founded();
     orderFunctions(bench, load('one'));
     bench.persist();
     orderFunctions(bench, load('one', true), 2);
@@ -306,14 +277,8 @@ describe('a step of a move', () => {
     bench.persist();
   }
 
-  it('needs a finished upgrade', () => {
-    const { bench } = cast();
-    step(bench, 'begin');
-    expect(answers(bench).join()).to.include('finish the upgrade');
-  });
-
   it('is confirmed again when it is repeated, and stays when the users change', () => {
-    const bench = upgraded();
+    const bench = founded();
     step(bench, 'fence');
     bench.wait(2_100);
     step(bench, 'fence');
@@ -330,7 +295,7 @@ describe('a step of a move', () => {
   });
 
   it('waits for a dead member that could be elected, but only at the start (T1)', () => {
-    const bench = upgraded({ ...SETTINGS, partitions: 1, replicas: 3, replication: 'raft' });
+    const bench = founded({ ...SETTINGS, partitions: 1, replicas: 3, replication: 'raft' });
     bench.kill('c');
     bench.persist();
     for (const name of ['fence', 'end'] as const) {

@@ -12,7 +12,7 @@ describe('swapped databases', () => {
   let dispatcher: SlaveDispatcher;
 
   beforeEach(() => {
-    dispatcher = new SlaveDispatcher({ manyDatabases: LAST + 1 });
+    dispatcher = new SlaveDispatcher({ databases: LAST + 1 });
   });
 
   const last = (...lines: readonly string[]): string | undefined =>

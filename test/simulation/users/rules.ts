@@ -4,7 +4,6 @@ import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
 import type { UsersNotes, UsersStep } from '../../../src/common/users-notes.ts';
 import type { UsersRecord } from '../../../src/coordination/journal.ts';
 import { afterCommand, settled } from '../../../src/coordination/settings/declared-users.ts';
-import { configuredIn, storedFormOf } from '../../../src/coordination/compat/earlier-declarers.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import type { Declaration } from '../../../src/coordination/settings/machine-files.ts';
 import { usersOfFile } from '../../../src/coordination/settings/merged-users.ts';
@@ -17,36 +16,27 @@ export type { Declaration };
 
 /** The settings record of the metadata log. It is read anew for each change, as by a new leader. */
 export class Log {
-  readonly #level: number;
   #record: UsersRecord = { version: 0, lines: [] };
   users: Users = usersFrom([]);
-
-  constructor(level: number) {
-    this.#level = level;
-  }
 
   get version(): number {
     return this.#record.version;
   }
 
   get saved(): Users {
-    return usersOfFile(configuredIn(this.#record)?.saved);
+    return usersOfFile(this.#record.configured?.saved);
   }
 
   hear(present: readonly Declaration[], listed: number): void {
-    const before = { all: this.users, configured: configuredIn(this.#record) };
+    const before = { all: this.users, configured: this.#record.configured };
     const next = settled(before, { present, listed }, this.version + 1);
-    if (next !== undefined) this.#write(next.all, storedFormOf(next.configured, this.#level));
+    if (next !== undefined) this.#write(next.all, { configured: next.configured });
   }
 
   command(all: Users): void {
-    this.#write(
-      all,
-      storedFormOf(
-        afterCommand({ all: this.users, configured: configuredIn(this.#record) }, all),
-        this.#level,
-      ),
-    );
+    this.#write(all, {
+      configured: afterCommand({ all: this.users, configured: this.#record.configured }, all),
+    });
   }
 
   #write(all: Users, files: Partial<UsersRecord>): void {

@@ -4,7 +4,6 @@
  * declarations are late or lost. A `redis.conf` may name no user.
  * `last-word.ts` is checked after every event. In the end one file is rolled out, and exactly its passwords must work.
  */
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import type { UsersNote } from '../../../src/common/users-notes.ts';
 import { areAlike, gainedBy } from '../../../src/coordination/settings/users-edit.ts';
 import type { UsersChange } from '../../../src/redis/acl/change.ts';
@@ -74,7 +73,9 @@ export class UsersTrial {
     this.#dice = new Dice(seed);
     this.#style = this.#dice.pick(STYLES);
     this.#hasLines = this.#style !== 'requirepass';
-    this.#log = new Log(this.#dice.pick([12, FEATURE_VERSION]));
+    // A seed keeps its story only if the draws keep their number.
+    this.#dice.pick([0, 1]);
+    this.#log = new Log();
     this.#image = File.of(this.#style, changed(openUsers, this.#rotation('default')));
     this.#machines = Array.from({ length: MACHINES }, (_, at) => ({
       at,

@@ -177,6 +177,7 @@ export class CoordinatorBench {
       peerPort: 2,
       isLeaving: false,
       pid: 3,
+      version: 'of a test',
       epoch: epoch(0),
       adopted: [],
       ...more,

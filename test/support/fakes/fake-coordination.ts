@@ -29,6 +29,8 @@ const settings: ClusterSettings = {
   heartbeatMs: 100,
   windowMs: 600,
   promiseMs: 500,
+  databases: 16,
+  scriptErrors: 'undo',
   requestTimeoutMs: 1_500,
 };
 

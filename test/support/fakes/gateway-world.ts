@@ -33,6 +33,8 @@ export const settings: ClusterSettings = {
   heartbeatMs: 200,
   windowMs: 600,
   promiseMs: 500,
+  databases: 16,
+  scriptErrors: 'undo',
   requestTimeoutMs: 3000,
 };
 

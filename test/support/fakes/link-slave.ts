@@ -15,8 +15,6 @@ import {
   type StoreId,
   storeId,
 } from '../../../src/common/ids.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
-import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import { dialLink, type Link, type LinkListener, listenLinks } from '../../../src/common/io/link.ts';
 import { signed } from '../../../src/common/io/signed-datagram.ts';
 import { isVoterMessage } from '../../../src/common/journal/voter-codec.ts';
@@ -121,7 +119,7 @@ export class LinkSlave {
   #registration(): Registration {
     return {
       kind: 'register',
-      program: { version: 'of a test', protocol: PROTOCOL, level: FEATURE_VERSION },
+      version: 'of a test',
       clusterId: this.clusterId,
       slave: this.id,
       store: this.store,

@@ -43,6 +43,8 @@ export const SETTINGS: ClusterSettings = {
   heartbeatMs: 200,
   windowMs: 600,
   promiseMs: 500,
+  databases: 16,
+  scriptErrors: 'undo',
   requestTimeoutMs: 3_000,
 };
 

@@ -14,7 +14,7 @@ interface Options {
   readonly minCopies?: number;
   readonly membersMin?: number;
   readonly together?: SlotRules;
-  readonly manyDatabases?: number;
+  readonly databases?: number;
   readonly scriptTimeLimitMs?: number;
 }
 

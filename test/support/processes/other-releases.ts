@@ -1,17 +1,16 @@
 /**
- * Later releases, built from the present sources (`earlier-builds.ts` has the real earlier ones). In such a release the version of
- * the protocol is higher, and all that has the same form in every version has grown: there are more fields at the end, and kinds
- * of messages that nobody knows yet.
+ * Later releases, built from the present sources (`earlier-builds.ts` has the real earlier one). Such a release has grown
+ * wherever a protocol may: there are more fields at the end, and kinds of messages that nobody knows yet.
  */
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { buildPrograms } from '../../../build/programs.ts';
-import { pack } from '../../../src/common/wire/plain-msgpack.ts';
+import { controlFrameOf } from '../../../src/common/message/control-frame.ts';
 import { type Edit, planted } from '../../planted/bug.ts';
 
 const laterKind = (type: number): string =>
-  `Buffer.from('${Buffer.concat([Buffer.of(type, 1), pack({ kind: 'later' })]).toString('hex')}', 'hex')`;
+  `Buffer.from('${controlFrameOf(type, { kind: 'later' }).toString('hex')}', 'hex')`;
 
 const LONGER = 'return Buffer.concat([writer.take(), Buffer.of(7)]);';
 
@@ -35,7 +34,7 @@ const additions = (ahead: number): readonly (readonly [file: string, after: stri
   ],
 ];
 
-/** Makes it in `dir`, so many versions `ahead`. Resolves with the place of its programs, as `TEST_DIST` names it. */
+/** Makes it in `dir`, so many protocols `ahead`. Resolves with the place of its programs, as `TEST_DIST` names it. */
 export const laterRelease = (dir: string, ahead: number): Promise<string> =>
   release(
     dir,

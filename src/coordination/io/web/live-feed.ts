@@ -148,7 +148,7 @@ export class LiveFeed {
   #picture(at: number): Message {
     const state = this.#watched.state();
     const picture = pictureOf(state, at);
-    const databases = state.view.settings.manyDatabases ?? state.view.settings.databases;
+    const databases = state.view.settings.databases;
     const settings = { ...picture.settings, databases, peerPort: this.#watched.peerPort };
     return messageOf({ kind: 'picture', ...picture, settings });
   }

@@ -9,9 +9,9 @@ import type { LinkId } from '../../state.ts';
 type Server = Pick<Declaration, 'store' | 'name' | 'start'>;
 
 const declarationOf = ({ store, name, start }: Server, told: Told): Declaration => {
-  const { users, serial, revisions, written, unsure, isAdopted } = told;
+  const { users, serial, revisions, written, unsure } = told;
   const digest = users && digestOf(users);
-  return { store, name, start, declared: users, digest, serial, revisions, written, unsure, isAdopted };
+  return { store, name, start, declared: users, digest, serial, revisions, written, unsure };
 };
 
 /** A hash of the declared users that does not depend on the order of lines or passwords. */
@@ -23,7 +23,7 @@ export function digestOf(declared: DeclaredUsers): string {
 export class HeardDeclarations {
   readonly #listed: number;
   #own: Declaration;
-  /** All connected servers, including those of earlier versions, which declare nothing. */
+  /** All connected servers, including those that have declared nothing yet. */
   readonly #connected = new Map<LinkId, Server>();
   readonly #heard = new Map<LinkId, Declaration>();
 
@@ -33,8 +33,8 @@ export class HeardDeclarations {
   }
 
   get own(): Told {
-    const { declared, serial, revisions, written, unsure, isAdopted } = this.#own;
-    return { users: declared, serial, revisions, written, unsure, isAdopted };
+    const { declared, serial, revisions, written, unsure } = this.#own;
+    return { users: declared, serial, revisions, written, unsure };
   }
 
   /**
@@ -43,8 +43,7 @@ export class HeardDeclarations {
    */
   get all(): Declarations {
     const others = new Map([...this.#heard.values()].map((one) => [one.store, one]));
-    const hasEarlier = this.#connected.size > this.#heard.size;
-    return { present: [this.#own, ...others.values()], listed: this.#listed, hasEarlier };
+    return { present: [this.#own, ...others.values()], listed: this.#listed };
   }
 
   declare(told: Told): void {

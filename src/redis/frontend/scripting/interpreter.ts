@@ -15,7 +15,7 @@ import type { Meter } from '../../../common/memory/meter.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import { type ScriptErrors, scriptErrorsOf } from '../../../common/script-errors.ts';
+import type { ScriptErrors } from '../../../common/script-errors.ts';
 import type { ClusterSettings } from '../../../common/view.ts';
 import { below } from '../../../common/util/prng.ts';
 import { oom } from '../../resp/errors.ts';
@@ -74,7 +74,8 @@ interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'onWrite' | '
 }
 
 /** The cluster's settings, as far as a trial run needs them. */
-export type TrialSettings = Pick<ClusterSettings, 'partitions' | 'scriptErrors'>;
+export type TrialSettings = Pick<ClusterSettings, 'partitions'> &
+  Partial<Pick<ClusterSettings, 'scriptErrors'>>;
 
 /** A command whose script has been found, and whose timer has started. */
 interface Timed {
@@ -262,7 +263,7 @@ export class Interpreter {
         onKeys,
         onEnd,
         onWriter,
-        errors: settings && scriptErrorsOf(settings),
+        errors: settings?.scriptErrors,
         timeMs: BEGIN_MS,
       };
       const reply = apart(true, () => this.#run(args, writeSet, options));

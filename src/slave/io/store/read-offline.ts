@@ -1,8 +1,8 @@
 /** Reads the data directory of a stopped slave, without adding any data, or recording this as a start of the slave. */
-import { FEATURE_VERSION } from '../../../common/feature-version.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
 import { Interpreter } from '../../../redis/frontend/scripting/interpreter.ts';
+import { FORMAT } from '../../../storage/format.ts';
 import { openDiskStore } from '../../../storage/io/disk-store.ts';
 import type { TableStore } from '../../../storage/table-store.ts';
 import { LOG_LETTER } from '../../log/store-layout.ts';
@@ -30,8 +30,7 @@ export async function readOffline<Result>(
   try {
     const identity = readIdentity(store);
     if (identity === undefined) throw new BrokenStore('it has no data of a slave');
-    if ((identity.format ?? 1) > FEATURE_VERSION)
-      throw new BrokenStore('it was written by a later version of Piazza');
+    if ((identity.format ?? 1) > FORMAT) throw new BrokenStore('it was written by a later version of Piazza');
     const scripts = new Interpreter({ clock: now, log: () => undefined });
     const config = { self: identity, nonce: '', logKeepBytes: 0, copyRate: 0, scripts };
     const state = init(config, store.tables, { now: now(), wall: wallNow() });

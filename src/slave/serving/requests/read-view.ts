@@ -21,7 +21,6 @@ import { isHidden, type Key, databaseOf, INDEXES } from '../../../common/ids.ts'
 import { noteProgress } from '../../../common/progress.ts';
 import type { Prng } from '../../../common/util/prng.ts';
 import type { Failure, Reply } from '../../../common/reply.ts';
-import { scriptErrorsOf } from '../../../common/script-errors.ts';
 import { UNSHARDED, partitionOfKey } from '../../../common/slot.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { typeOfRecord } from '../../../redis/datatypes/table.ts';
@@ -148,7 +147,7 @@ export class PartitionReadView implements ReadView {
 
   get scripts(): Scripts {
     const { config, view } = this.#state;
-    return config.scripts.within(this.#timeLimitMs, this.refusalToGrow, scriptErrorsOf(view?.settings));
+    return config.scripts.within(this.#timeLimitMs, this.refusalToGrow, view?.settings.scriptErrors);
   }
 
   search(args: readonly Buffer[], writeSet: WriteSet): Reply {

@@ -18,8 +18,8 @@ const recordsOf = ({ tables }: SlaveBench): readonly number[] =>
     .map(dataSpan)
     .map(({ from, to }) => tables.range(from, to, { records: 1e6, bytes: 1e9 }).length);
 
-function checkpointed(manyDatabases?: number): SlaveDispatcher {
-  const dispatcher = new SlaveDispatcher({ manyDatabases });
+function checkpointed(databases = 16): SlaveDispatcher {
+  const dispatcher = new SlaveDispatcher({ databases });
   dispatcher.say(MANY);
   dispatcher.bench.fill();
   return dispatcher;

@@ -94,7 +94,7 @@ describe('a discarded database', () => {
   });
 
   it('is not made where clients can select every database', () => {
-    const dispatcher = filled({ manyDatabases: DATABASES_MAX });
+    const dispatcher = filled({ databases: DATABASES_MAX });
     expect(dispatcher.say('FLUSHDB', 'DBSIZE')).to.deep.equal(['+OK', ':0']);
     expect(dispatcher.bench.replica.table.databaseMap.isSwapped).to.equal(false);
   });
