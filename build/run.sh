@@ -2,7 +2,7 @@
 # Runs the scripts of package.json whose first argument chooses a task. It builds what the task needs, and then becomes the
 # task, so that signals and the exit status are the task's own.
 #
-#   npm run bench -- failover --kills 5    test/benchmarks/failover.ts; without a name, the comparison with Redis and etcd
+#   npm run bench -- failover --kills 5    test/benchmarks/failover.ts; without a name, everyday.ts
 #   npm run demo -- queue                  test/demos/queue.ts
 #   npm run nemesis -- damages             test/nemesis/trials/damages.ts; without a name, test/nemesis/run.ts
 #   npm run build -- sim                   only bundles the simulator, into dist/.simulation
@@ -11,10 +11,9 @@
 # With npm's --ignore-scripts nothing is built first.
 set -eu
 
-BENCHMARKS='adding applications archive busy churn copying costs elastic everyday failover growth healing holding json
-  judge large large-values latency majority master-failover moves moving-in peers planning replication scaling scripts
-  scrub search secret simulation throughput transactions watching'
-DEMOS='counting damage machines move-by-scan move-in moving queue sentinel streams two-phase'
+BENCHMARKS='adding applications archive copying costs everyday failover holding json large latency master-failover moves
+  moving-in scaling search transactions'
+DEMOS='damage move-in moving queue sentinel two-phase'
 TRIALS='archive archive-bases console damages memory scenarios sick'
 
 # Both versions of TypeScript bring a `tsc`, and npm links only one of them.
@@ -32,7 +31,7 @@ build_programs() {
 bundle() { esbuild "$@" --bundle --platform=node --format=esm --packages=external --log-level=warning; }
 
 build_simulator() {
-  bundle test/simulation/run.ts test/benchmarks/simulation.ts --sourcemap --outbase=test --outdir=dist/.simulation
+  bundle test/simulation/run.ts --sourcemap --outbase=test --outdir=dist/.simulation
 }
 
 first() { [ "${npm_config_ignore_scripts:-}" = true ] || "$@"; }
@@ -113,21 +112,11 @@ case $task in
     build_and_run "test/demos/$name.ts" "$@"
     ;;
   bench)
-    name=${name:-peers}
+    name=${name:-everyday}
     expect_among "$BENCHMARKS"
     case $name in
-      simulation)
-        first build_simulator
-        exec node --enable-source-maps --max-semi-space-size=64 dist/.simulation/benchmarks/simulation.js "$@"
-        ;;
-      scripts)
-        first build_programs
-        first bundle test/benchmarks/scripts.ts --outdir=dist/.benchmarks
-        exec node dist/.benchmarks/scripts.js "$@"
-        ;;
-      throughput) build_and_run test/benchmarks/peers.ts --only throughput "$@" ;;
-      # These start no program.
-      judge | moves | planning | watching) run "test/benchmarks/$name.ts" "$@" ;;
+      # This one starts no program.
+      moves) run test/benchmarks/moves.ts "$@" ;;
       *) build_and_run "test/benchmarks/$name.ts" "$@" ;;
     esac
     ;;

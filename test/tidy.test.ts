@@ -329,6 +329,19 @@ describe('the house', () => {
         expect(names.split(/\s+/)).to.have.members([...new Set(namesFor(task, folder))]);
       });
     }
+
+    // Nothing runs these by itself, so one that no page names breaks unnoticed.
+    for (const [task, folder] of [
+      ['bench', 'test/benchmarks'],
+      ['demo', 'test/demos'],
+    ] as const) {
+      it(`of ${folder} are each named by a page, in a command or a table`, () => {
+        const texts = prose.map(textOf).filter((text) => text.includes(`npm run ${task} -- `));
+        const isNamed = (name: string): boolean =>
+          texts.some((text) => new RegExp(`(npm run ${task} -- |\\| \`)${name}[ \`]`).test(text));
+        expect(namesFor(task, folder).filter((name) => !isNamed(name))).to.deep.equal([]);
+      });
+    }
   });
 
   describe('comments', () => {

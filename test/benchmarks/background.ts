@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { HOST } from '../support/processes/cluster-processes.ts';
 import { freePort } from '../support/processes/free-port.ts';
 import { until } from '../support/processes/program.ts';
-import { guardGroup } from '../support/processes/session.ts';
 import { runTool } from '../support/processes/tools.ts';
 import { giveEqualPriority } from './equal-priority.ts';
 
@@ -16,19 +15,9 @@ export interface Background {
   stop(): Promise<void>;
 }
 
-/** `detached`: in a session of its own, as from another terminal. */
-export interface Place {
-  readonly detached?: boolean;
-}
-
-export function inBackground(
-  program: string,
-  args: readonly string[],
-  { detached = false }: Place = {},
-): Background {
-  const child = spawn(program, args, { stdio: 'ignore', detached });
-  if (detached) guardGroup(child);
-  giveEqualPriority(child.pid, { detached });
+export function inBackground(program: string, args: readonly string[]): Background {
+  const child = spawn(program, args, { stdio: 'ignore' });
+  giveEqualPriority(child.pid);
   const ended = new Promise((resolve) => child.once('close', resolve));
   const kill = (): void => {
     child.kill('SIGKILL');
@@ -49,13 +38,11 @@ export interface RunningRedis extends Background {
 }
 
 /** A redis-server with these options beside its defaults, and without snapshots. */
-export const startRedis = (...options: readonly string[]): Promise<RunningRedis> => startRedisIn({}, options);
-
-export async function startRedisIn(place: Place, options: readonly string[]): Promise<RunningRedis> {
+export async function startRedis(...options: readonly string[]): Promise<RunningRedis> {
   const port = await freePort();
   const dir = mkdtempSync(join(tmpdir(), 'piazza-bench-redis-'));
   const own = ['--port', `${port}`, '--bind', HOST, '--save', '', '--dir', dir];
-  const server = inBackground('redis-server', [...own, ...options], place);
+  const server = inBackground('redis-server', [...own, ...options]);
   await until('redis-server answers', async () => {
     const { status } = await runTool('redis-cli', ['-p', `${port}`, 'PING']);
     return status === 0;

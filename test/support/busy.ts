@@ -102,9 +102,6 @@ function argOf(error: unknown): string {
   return /^[A-Z]+(?= )/.exec(text)?.[0] ?? text;
 }
 
-export const failedOf = ({ failures }: Writes): number =>
-  [...failures.values()].reduce((sum, count) => sum + count, 0);
-
 /** `12 CLUSTERDOWN, 3 UNCERTAIN`, or `0`. */
 export const failureWords = ({ failures }: Writes): string =>
   [...failures].map(([arg, count]) => `${count} ${arg}`).join(', ') || '0';

@@ -29,7 +29,7 @@ export interface Trial {
   readonly tell: (line: string) => void;
 }
 
-export const STANDSTILL_MS_MAX = 3_000;
+const STANDSTILL_MS_MAX = 3_000;
 
 export const runClient = (port: number, ...args: readonly string[]): Promise<ToolEnd> =>
   runTool(process.execPath, [programFile('piazza-client'), '-p', `${port}`, ...args]);
@@ -84,7 +84,7 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
   }
 }
 
-export async function disturb(
+async function disturb(
   { old, cluster, quietMs, tell, links = ['TYPE', 'replica'] }: Trial,
   starts: readonly Program[],
   start: () => Program,

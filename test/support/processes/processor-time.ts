@@ -15,15 +15,3 @@ export function processorMsOf(pid: number): number {
 /** In milliseconds, since the process began. The scheduler counts nanoseconds, so this also suits short spans. */
 export const mainThreadMsOf = (pid: number): number =>
   Number.parseInt(readFileSync(`/proc/${pid}/schedstat`, 'latin1')) / 1e6;
-
-/** How much of one processor each took while this was done, in percent. */
-export async function sharesDuring(
-  pids: readonly number[],
-  work: () => Promise<unknown>,
-): Promise<ReadonlyMap<number, number>> {
-  const began = performance.now();
-  const before = pids.map(processorMsOf);
-  await work();
-  const tookMs = performance.now() - began;
-  return new Map(pids.map((pid, at) => [pid, ((processorMsOf(pid) - (before[at] ?? 0)) / tookMs) * 100]));
-}
