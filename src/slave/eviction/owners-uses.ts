@@ -11,8 +11,8 @@ import { Lookups } from '../../redis/keyspace/lookups.ts';
 import { isOpen, type Replica } from '../replication/replica.ts';
 import { interestIn } from '../serving/notifications/command-notifications.ts';
 import type { State } from '../state.ts';
-import { KeyUses } from './key-uses.ts';
-import { UseTable } from './use-table.ts';
+import { KeyUses } from '../owner-state/key-uses.ts';
+import { UseTable } from '../owner-state/use-table.ts';
 
 /**
  * The memory limit for all partitions together, enough for three million keys. Beyond it, the idlest keys are

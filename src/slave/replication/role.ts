@@ -16,14 +16,14 @@ import { unreachable } from '../../common/invariant.ts';
 import type { Opening } from '../../common/message/control.ts';
 import { type Instant, NEVER } from '../../common/time.ts';
 import type { Member } from '../../common/view.ts';
-import type { KeyUses } from '../eviction/key-uses.ts';
+import type { KeyUses } from '../owner-state/key-uses.ts';
 import { DedupTable } from '../log/dedup-table.ts';
 import type { Position } from '../log/position.ts';
 import type { CopyMode, Vote } from '../peers/messages.ts';
 import type { Progress } from './progress.ts';
-import type { Waiters } from '../serving/blocking/waiters.ts';
+import type { Waiters } from '../owner-state/waiters.ts';
 import type { DumpedKeys } from '../../redis/keyspace/dumped-keys.ts';
-import type { WatchedKeys } from '../serving/transactions/watched-keys.ts';
+import type { WatchedKeys } from '../owner-state/watched-keys.ts';
 import type { TableScrub } from '../tables/table-scrub.ts';
 import type { Drain } from './drain.ts';
 

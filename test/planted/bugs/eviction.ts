@@ -47,10 +47,10 @@ export const eviction: readonly Bug[] = [
     name: 'forgotten-uses-make-keys-idle',
     rule: 'C4',
     leavesOut: 'A key whose last use was dropped seems idle since its owner began.',
-    test: 'test/slave/eviction/key-uses.test.ts',
+    test: 'test/slave/owner-state/key-uses.test.ts',
     edits: [
       {
-        file: 'src/slave/eviction/key-uses.ts',
+        file: 'src/slave/owner-state/key-uses.ts',
         find: 'Math.max(this.#since, table.droppedAt)',
         replace: 'this.#since',
       },

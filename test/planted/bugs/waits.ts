@@ -62,7 +62,7 @@ export const waits: readonly Bug[] = [
     test: WATCHING,
     edits: [
       {
-        file: 'src/slave/serving/transactions/watched-keys.ts',
+        file: 'src/slave/owner-state/watched-keys.ts',
         find: 'counter.writes === writes && ',
         replace: '',
       },

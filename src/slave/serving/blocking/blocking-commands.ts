@@ -18,7 +18,7 @@ import { keysOf } from '../../../redis/commands/check.ts';
 import type { Client } from '../links/client.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import { noteReady } from '../writes/write-batch.ts';
-import type { GatewayLink, Waiter } from './waiters.ts';
+import type { GatewayLink, Waiter } from '../../owner-state/waiters.ts';
 
 /** The source of a blocking command, with callbacks for the outcome. */
 export interface Caller {

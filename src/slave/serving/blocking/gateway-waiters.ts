@@ -20,7 +20,7 @@ import type { Sender } from '../links/link-order.ts';
 import { partitionWrite } from '../requests/request.ts';
 import { dedupTableOf } from '../writes/write-batch.ts';
 import type { BlockingCommands, Caller } from './blocking-commands.ts';
-import type { Delivery, GatewayLink, Waiter } from './waiters.ts';
+import type { Delivery, GatewayLink, Waiter } from '../../owner-state/waiters.ts';
 
 /**
  * The timeout of a liveness probe to a gateway. Writes that would wake its clients wait for the probe. On timeout, the

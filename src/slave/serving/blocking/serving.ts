@@ -29,7 +29,13 @@ import type { State } from '../../state.ts';
 import { answerWhenCommitted } from '../requests/committed-replies.ts';
 import { duringMove, evaluate } from '../requests/evaluation.ts';
 import { dedupTableOf, noteReady, type PendingEntry, type WriteBatch } from '../writes/write-batch.ts';
-import { type BlockedCommand, type GatewayLink, type WaiterQueue, type Waiter, Waiters } from './waiters.ts';
+import {
+  type BlockedCommand,
+  type GatewayLink,
+  type WaiterQueue,
+  type Waiter,
+  Waiters,
+} from '../../owner-state/waiters.ts';
 
 /** A gateway that sent a command within this time before a write counts as alive, so busy gateways delay no writes. */
 const HEARD_MS_MAX = 10;

@@ -38,7 +38,7 @@ import type { Once } from '../../log/dedup-table.ts';
 import type { TicketReply, Published } from '../../replication/outbox.ts';
 import { hasLapsed, isFenced } from '../../replication/replica.ts';
 import { ReplyParts } from '../reads/reply-parts.ts';
-import type { Waiter } from '../blocking/waiters.ts';
+import type { Waiter } from '../../owner-state/waiters.ts';
 import {
   type Own,
   type KeyLocation,

@@ -20,7 +20,7 @@ import { type CommandStats, placeOf } from '../../../redis/frontend/info/command
 import { putBytes } from '../../../common/util/short-copy.ts';
 import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../../common/time.ts';
-import type { KeyUses } from '../../eviction/key-uses.ts';
+import type { KeyUses } from '../../owner-state/key-uses.ts';
 import { usesOf } from '../../eviction/owners-uses.ts';
 import { mayHaveLocks } from '../../replication/locks.ts';
 import { isAuthority, type Replica } from '../../replication/replica.ts';

@@ -9,7 +9,7 @@ import type { Once } from '../../log/dedup-table.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import type { Write } from '../../../redis/keyspace/write-set.ts';
 import type { View } from '../../../common/view.ts';
-import type { Waiter } from '../blocking/waiters.ts';
+import type { Waiter } from '../../owner-state/waiters.ts';
 import type { Sender } from '../links/link-order.ts';
 import type { Trace } from '../../replication/tracing.ts';
 import type { Instant, Stamp } from '../../../common/time.ts';

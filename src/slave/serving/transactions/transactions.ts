@@ -31,7 +31,7 @@ import type { KeyLocation, ClientCommand } from '../requests/request.ts';
 import { isRefusal } from '../links/link-order.ts';
 import { needingReplicas } from '../writes/replicas-to-write.ts';
 import { transactionOf } from './transaction.ts';
-import { WatchedKeys } from './watched-keys.ts';
+import { WatchedKeys } from '../../owner-state/watched-keys.ts';
 import { isStepped, interimIn } from '../../../redis/search/steps.ts';
 import { awaitingBuilds } from './awaiting-builds.ts';
 

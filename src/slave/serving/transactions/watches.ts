@@ -1,7 +1,7 @@
 /** The active WATCHes of one connection, or of all clients behind a gateway's link, indexed by watch number. */
 import { noteProgress } from '../../../common/progress.ts';
 import { watchedBytesMax, watchWeightOf } from '../../../redis/frontend/transactions/client-watches.ts';
-import type { Watch } from './watched-keys.ts';
+import type { Watch } from '../../owner-state/watched-keys.ts';
 
 /** A link's memory limit for watches, as a multiple of one client's limit. */
 const CLIENTS_MAX = 2;

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { key } from '../../../../src/common/ids.ts';
 import { merge } from '../../../../src/slave/replication/history.ts';
-import { type Watch, WatchedKeys } from '../../../../src/slave/serving/transactions/watched-keys.ts';
+import { type Watch, WatchedKeys } from '../../../../src/slave/owner-state/watched-keys.ts';
 import { Watches } from '../../../../src/slave/serving/transactions/watches.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { K1 } from '../../../support/fakes/slave-bench.ts';

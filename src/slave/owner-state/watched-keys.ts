@@ -8,11 +8,11 @@
  * Invariant: no write escapes the count, because this owner has itself executed every write since a key was watched. If
  * the partition's log changes in any other way, the `WatchedKeys` is replaced, which invalidates all watches.
  */
-import { databaseOf, type Key } from '../../../common/ids.ts';
-import { isModification, type KeyChange } from '../../../common/key-change.ts';
-import { noteProgress } from '../../../common/progress.ts';
-import { KeyMap } from '../../../common/util/key-map.ts';
-import { type DatabaseMap, isSwap } from '../../../redis/keyspace/database-map.ts';
+import { databaseOf, type Key } from '../../common/ids.ts';
+import { isModification, type KeyChange } from '../../common/key-change.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { type DatabaseMap, isSwap } from '../../redis/keyspace/database-map.ts';
 
 interface Counter {
   /** The key, with the database number that clients select. */

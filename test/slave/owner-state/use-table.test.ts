@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { key } from '../../../src/common/ids.ts';
-import { ABSENT, UseTable } from '../../../src/slave/eviction/use-table.ts';
+import { ABSENT, UseTable } from '../../../src/slave/owner-state/use-table.ts';
 
 const bytesOf = (number: number): Buffer => Buffer.from(`k\xff${number}`, 'latin1');
 
