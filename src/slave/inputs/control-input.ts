@@ -24,7 +24,7 @@ import { fence } from '../replication/hard-state.ts';
 import { protocols } from '../replication/protocols.ts';
 import { growOf, isFenced, isMember, isOpen, type Replica, whenDurable } from '../replication/replica.ts';
 import { isPartition, replicaAt, replicasOf, type State } from '../state.ts';
-import { noteView, reportHealth } from '../health/probing.ts';
+import { noteView, reportHealth } from '../control/probing.ts';
 import { type Drain, isAnswering } from '../replication/drain.ts';
 
 export function onControl(state: State, message: ToSlave): void {

@@ -115,7 +115,7 @@ export const busy: readonly Bug[] = [
     name: 'fatal-document-is-indexed',
     rule: 'B6',
     leavesOut: 'A slave indexes the document that it has died of.',
-    test: 'test/slave/quarantine/review.test.ts',
+    test: 'test/slave/housekeeping/quarantine-review.test.ts',
     edits: [
       { file: 'src/slave/search/index-source.ts', find: 'quarantine.documents.has(name)', replace: 'false' },
     ],
@@ -124,10 +124,10 @@ export const busy: readonly Bug[] = [
     name: 'uncommitted-document-counts-as-deleted',
     rule: 'B6',
     leavesOut: 'A start releases a fatal document that is still in the end of its log.',
-    test: 'test/slave/quarantine/review.test.ts',
+    test: 'test/slave/housekeeping/quarantine-review.test.ts',
     edits: [
       {
-        file: 'src/slave/quarantine/review.ts',
+        file: 'src/slave/housekeeping/quarantine-review.ts',
         find: 'if (!isRecovered(state, replica)) return false;',
         replace: '',
       },

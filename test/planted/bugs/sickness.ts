@@ -3,7 +3,7 @@ import type { Bug } from '../bug.ts';
 
 const VERDICTS = 'test/coordination/health/verdicts.test.ts';
 const MEMBERS = 'test/coordination/membership/members-minimum.test.ts';
-const PROBING = 'test/slave/health/probing.test.ts';
+const PROBING = 'test/slave/control/probing.test.ts';
 const HOLDS = 'src/coordination/reconfiguration/fence-holds.ts';
 
 export const sickness: readonly Bug[] = [
@@ -12,7 +12,7 @@ export const sickness: readonly Bug[] = [
     rule: 'U1',
     leavesOut: 'Probes fit into one packet, so a link that drops large ones looks sound.',
     test: PROBING,
-    edits: [{ file: 'src/slave/health/probing.ts', find: 'items: PADDING', replace: 'items: []' }],
+    edits: [{ file: 'src/slave/control/probing.ts', find: 'items: PADDING', replace: 'items: []' }],
   },
   {
     name: 'slow-without-comparison',
@@ -166,7 +166,7 @@ export const sickness: readonly Bug[] = [
     test: PROBING,
     edits: [
       {
-        file: 'src/slave/health/deadlines.ts',
+        file: 'src/slave/control/deadlines.ts',
         find: 'now < after(health.troubleSince, requestTimeoutMs)',
         replace: 'true',
       },

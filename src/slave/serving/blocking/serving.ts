@@ -19,7 +19,7 @@ import { KeyMap } from '../../../common/util/key-map.ts';
 import { WriteSet } from '../../../redis/keyspace/write-set.ts';
 import { encodeReply, weightOf } from '../../../redis/resp/writer.ts';
 import { typeOf } from '../../../redis/datatypes/collection.ts';
-import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
+import { countLookups, lookupsFor } from '../eviction/owners-uses.ts';
 import { deliveriesOf } from '../../log/dedup-table.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
 import type { Replica, Waiting } from '../../replication/replica.ts';

@@ -7,7 +7,7 @@ import type { Key } from '../../../common/ids.ts';
 import type { Instant, Stamp } from '../../../common/time.ts';
 import type { GetStep, Outcome, Step } from '../../../redis/keyspace/locks/steps.ts';
 import { isPast, NEVER } from '../../../redis/keyspace/time.ts';
-import { usesOf } from '../../eviction/owners-uses.ts';
+import { usesOf } from '../eviction/owners-uses.ts';
 import { isAuthority, type Replica } from '../../replication/replica.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
 import type { State } from '../../state.ts';

@@ -21,7 +21,7 @@ import { putBytes } from '../../../common/util/short-copy.ts';
 import { partitionOf, slotOfKey, UNSHARDED } from '../../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../../common/time.ts';
 import type { KeyUses } from '../../owner-state/key-uses.ts';
-import { usesOf } from '../../eviction/owners-uses.ts';
+import { usesOf } from '../eviction/owners-uses.ts';
 import { mayHaveLocks } from '../../replication/locks.ts';
 import { isAuthority, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';

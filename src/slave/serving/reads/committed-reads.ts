@@ -13,7 +13,7 @@ import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { keepsExpired } from '../../../common/move.ts';
-import { countLookups, lookupsFor } from '../../eviction/owners-uses.ts';
+import { countLookups, lookupsFor } from '../eviction/owners-uses.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
 import { mayBeLocked } from '../../replication/locks.ts';
 import { clockOf, type Replica } from '../../replication/replica.ts';

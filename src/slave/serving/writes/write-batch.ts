@@ -21,7 +21,7 @@ import { flat } from '../../../common/util/add-to.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { keepsExpired } from '../../../common/move.ts';
-import { usesOf } from '../../eviction/owners-uses.ts';
+import { usesOf } from '../eviction/owners-uses.ts';
 import type { DedupTable } from '../../log/dedup-table.ts';
 import { type Proposal, effectBytes, encodeProposals } from '../../log/entry.ts';
 import { isWorthPatching, withPatches } from '../../log/patch.ts';

@@ -2,17 +2,17 @@
  * Keeps a partition's key usage statistics (`key-uses.ts`) in the owner role, so that they are dropped when the role
  * ends.
  */
-import { isLfu } from '../../common/maxmemory.ts';
-import { scaledToMemory } from '../../common/memory/limits.ts';
-import type { Instant } from '../../common/time.ts';
-import { fnv1a } from '../../common/util/hash.ts';
-import type { Extras } from '../../redis/commands/piazza/in-database.ts';
-import { Lookups } from '../../redis/keyspace/lookups.ts';
-import { isOpen, type Replica } from '../replication/replica.ts';
-import { interestIn } from '../serving/notifications/command-notifications.ts';
-import type { State } from '../state.ts';
-import { KeyUses } from '../owner-state/key-uses.ts';
-import { UseTable } from '../owner-state/use-table.ts';
+import { isLfu } from '../../../common/maxmemory.ts';
+import { scaledToMemory } from '../../../common/memory/limits.ts';
+import type { Instant } from '../../../common/time.ts';
+import { fnv1a } from '../../../common/util/hash.ts';
+import type { Extras } from '../../../redis/commands/piazza/in-database.ts';
+import { Lookups } from '../../../redis/keyspace/lookups.ts';
+import { isOpen, type Replica } from '../../replication/replica.ts';
+import { interestIn } from '../notifications/command-notifications.ts';
+import type { State } from '../../state.ts';
+import { KeyUses } from '../../owner-state/key-uses.ts';
+import { UseTable } from '../../owner-state/use-table.ts';
 
 /**
  * The memory limit for all partitions together, enough for three million keys. Beyond it, the idlest keys are

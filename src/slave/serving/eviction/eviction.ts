@@ -15,24 +15,24 @@
  * Invariant: a write that needs space begins only while usage is within the share plus
  * `MaxmemoryShare.backlogSizeBytes`.
  */
-import { invariant } from '../../common/invariant.ts';
-import { noteProgress } from '../../common/progress.ts';
-import { evicted } from '../../redis/commands/events.ts';
-import { KEY_BYTES } from '../../redis/keyspace/weight.ts';
-import { WriteSet } from '../../redis/keyspace/write-set.ts';
-import { clearDiscarded } from '../serving/writes/discarded.ts';
-import { mayHaveDiscarded } from '../replication/discarded-databases.ts';
-import { isHeldBack } from '../migration/sender.ts';
-import { unlessBroken } from '../replication/table-damage.ts';
-import { isFull } from '../replication/history.ts';
-import { isAuthority, isOpen, type Replica } from '../replication/replica.ts';
-import { isPaused } from '../serving/backup/pause.ts';
-import { WriteBatch } from '../serving/writes/write-batch.ts';
-import type { State } from '../state.ts';
+import { invariant } from '../../../common/invariant.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { evicted } from '../../../redis/commands/events.ts';
+import { KEY_BYTES } from '../../../redis/keyspace/weight.ts';
+import { WriteSet } from '../../../redis/keyspace/write-set.ts';
+import { clearDiscarded } from '../writes/discarded.ts';
+import { mayHaveDiscarded } from '../../replication/discarded-databases.ts';
+import { isHeldBack } from '../../migration/sender.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
+import { isFull } from '../../replication/history.ts';
+import { isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
+import { isPaused } from '../backup/pause.ts';
+import { WriteBatch } from '../writes/write-batch.ts';
+import type { State } from '../../state.ts';
 import { usesOf } from './owners-uses.ts';
-import { MaxmemoryShare } from './share.ts';
-import { SizeTally } from './tally.ts';
-import type { Budget, Victim } from './victims.ts';
+import { MaxmemoryShare } from '../../eviction/share.ts';
+import { SizeTally } from '../../eviction/tally.ts';
+import type { Budget, Victim } from '../../eviction/victims.ts';
 
 /** The maximum number of records that one step reads for eviction, which takes a few milliseconds. */
 const BUDGET = 16_384;

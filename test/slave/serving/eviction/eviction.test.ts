@@ -1,11 +1,11 @@
 /** An owner keeps to `maxmemory`, by each policy. */
 import { expect } from 'chai';
 
-import type { Policy } from '../../../src/common/maxmemory.ts';
-import { checkTallies } from '../../../src/slave/eviction/eviction.ts';
-import { recoverTable } from '../../../src/slave/tables/table-recovery.ts';
-import { cluster, configuration, exchange, P, type SlaveBench } from '../../support/fakes/slave-bench.ts';
-import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
+import type { Policy } from '../../../../src/common/maxmemory.ts';
+import { checkTallies } from '../../../../src/slave/serving/eviction/eviction.ts';
+import { recoverTable } from '../../../../src/slave/tables/table-recovery.ts';
+import { cluster, configuration, exchange, P, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 const OOM = "-OOM command not allowed when used memory > 'maxmemory'.";
 

@@ -14,7 +14,7 @@ import { after, FOREVER, type Instant, later, NEVER, stamp } from '../../common/
 import { type View, isSymmetric } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';
 import { markedOf, type State } from '../state.ts';
-import { LinkProbes } from './link-probes.ts';
+import { LinkProbes } from '../health/link-probes.ts';
 import { extendDeadlines, hasRoomElsewhere } from './deadlines.ts';
 
 /** How long probing continues after the last client activity. */
