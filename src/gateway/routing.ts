@@ -207,7 +207,7 @@ export function routeStep(
   encode: (args: readonly (Buffer | string)[]) => Buffer,
 ): Routed {
   const args =
-    step.kind === 'watch' ? ['PIAZZA', 'WATCH', `${step.watch}`, ...step.keys] : transactArgs(step, true);
+    step.kind === 'watch' ? ['PIAZZA', 'WATCH', `${step.watch}`, ...step.keys] : transactArgs(step);
   const partition = partitionOf(step.slot, partitions);
   const isWatch = step.kind === 'watch';
   return {

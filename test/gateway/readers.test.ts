@@ -121,7 +121,7 @@ describe('reads from any', () => {
       const question = commandOf({ kind: 'databases', partition: partition(0) });
       world.commands(4, get(10, 0));
       world.commands(4, { kind: 'single', request: 11, ...question });
-      expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'get10', 'PIAZZA DATABASES 0 COUNTS']);
+      expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'get10', 'PIAZZA DATABASES 0']);
     });
 
     it('when a page of the whole ring is asked for', () => {

@@ -47,13 +47,10 @@ export class AllKeysCommands<C extends Client> {
       return role.batchTaken(client);
     }
     const { partitions, allowFlush: isAllowed } = options;
-    const database = flushedBy(spec, connection.database, role.dispatcher.databases);
+    const database = flushedBy(spec, connection.database);
     const scatterGather =
-      role.dispatcher.scatterGatherOf(client, spec, args, {
-        partitions,
-        hasStringsOnly: false,
-        asksOwners: true,
-      }) ?? flushOf(args, { partitions, database, isAllowed });
+      role.dispatcher.scatterGatherOf(client, spec, args, partitions) ??
+      flushOf(args, { partitions, database, isAllowed });
     if (scatterGather instanceof Failure) return connection.reply(scatterGather);
     this.run(connection, scatterGather, isFlush(spec));
   }

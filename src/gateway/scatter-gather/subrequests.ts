@@ -22,7 +22,7 @@ interface Flushing {
 
 /** The scatter-gather command for FLUSHALL or FLUSHDB on the whole ring. */
 export const flushOf = (args: readonly Buffer[], flushing: Flushing): ScatterGather | Failure =>
-  flushRefusal(args, flushing.isAllowed) ?? flush(flushing.partitions, flushing.database, () => true);
+  flushRefusal(args, flushing.isAllowed) ?? flush(flushing.partitions, flushing.database);
 
 const aboutRing = { write: false, isForOwner: true };
 
@@ -33,7 +33,7 @@ export function commandOf(
   if (question.kind === 'databases')
     return {
       partition,
-      bytes: encodeCommand(['PIAZZA', 'DATABASES', `${partition}`, 'COUNTS']),
+      bytes: encodeCommand(['PIAZZA', 'DATABASES', `${partition}`]),
       ...aboutRing,
     };
   if (question.kind === 'indexes')

@@ -22,21 +22,15 @@ import {
   TOGETHER,
 } from './scatter-gather.ts';
 
-/** The facts about the cluster that key listing depends on. */
-export interface Listed {
+export interface ScatterGatherDeps {
   readonly partitions: number;
-  /** Whether older servers, which support only strings, may hold the data. */
-  readonly hasStringsOnly: boolean;
-  /**
-   * Whether the partitions' owners remember the position behind each SCAN cursor. Otherwise the server that the client
-   * is connected to does, in its `CursorTable`.
-   */
-  readonly asksOwners: boolean;
-}
-
-export interface ScatterGatherDeps extends Listed {
   readonly database: number;
   readonly cursorTable: CursorTable;
+  /**
+   * Whether the positions behind SCAN's cursors are asked of the partitions' owners. A SCAN in a transaction or script
+   * runs at the owner, and so uses `cursorTable` itself.
+   */
+  readonly asksOwners: boolean;
   /** A random number, 0 ≤ random < 1. */
   readonly random: number;
   /** Undefined if the client may see every key. */
@@ -54,7 +48,7 @@ export function scatterGatherOf(
   if (name !== 'scan') return undefined;
   const options = scanOptionsOf(args, TYPE_NAMES);
   if (options instanceof Failure) return options;
-  return deps.hasStringsOnly ? scanOfStrings(options, deps) : scan(options, deps);
+  return scan(options, deps);
 }
 
 export const tooManyKeys = new Failure(`ERR too many keys for one reply of 512 MiB ${OR_LESS}: use SCAN`);
@@ -93,12 +87,6 @@ function* scan({ cursor: first, count, match, type }: ScanOptions, deps: Scatter
     cursor = step.cursor ?? nextPartition(cursor, deps.partitions);
   }
   return [Buffer.from(`${cursor ?? BEGIN_OR_END}`), found];
-}
-
-/** SCAN for older servers that support only strings, which must not be sent a TYPE option. */
-function* scanOfStrings(options: ScanOptions, deps: ScatterGatherDeps): ScatterGather {
-  if ((options.type ?? 'string') !== 'string') return [Buffer.from(`${BEGIN_OR_END}`), []];
-  return yield* scan({ ...options, type: undefined }, deps);
 }
 
 function* lookByCursorTable(

@@ -13,7 +13,7 @@
  */
 import { addAll, addTo } from '../../common/util/add-to.ts';
 import { type Key, key, type Partition } from '../../common/ids.ts';
-import { Failure, type Reply } from '../../common/reply.ts';
+import { Failure, isList, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotsOf, nearestSlotIn } from '../../common/slot.ts';
 import { type ScanPosition, slotOfCursor } from '../keyspace/cursor-table.ts';
 
@@ -103,15 +103,12 @@ export function* populated(partitions: number, only?: number): Asking<readonly P
     for (const [index, place] of places.entries()) {
       const reply = replies[index];
       if (reply instanceof Failure) return reply;
-      if (!Array.isArray(reply)) return invalidReply;
-      for (const one of reply as readonly Reply[]) addTo(found, databaseOf(one), place);
+      if (!isList(reply) || !reply.every(isList)) return invalidReply;
+      for (const [database] of reply) addTo(found, Number(database), place);
     }
   }
   return Array.from(found, ([database, places]) => ({ database, places }));
 }
-
-/** Extracts the database from `[database, keys]`. Older slaves send only the database. */
-const databaseOf = (one: Reply): number => Number(Array.isArray(one) ? one[0] : one);
 
 /** The beginning of each partition. */
 export const startsOf = (partitions: number): ScanPosition[] =>

@@ -44,7 +44,3 @@ export const unsupported = (feature: string): CommandError => searchError(`ERR $
 export const NEEDS_GATEWAY = new CommandError(
   new Failure('ERR a search covers all partitions: send it to the gateway of this ring', 'unsupported'),
 );
-
-export const RING_TOO_EARLY = new CommandError(
-  new Failure('ERR search is not available in a ring until its upgrade is finished'),
-);

@@ -174,7 +174,7 @@ describe('commands at the gateway', () => {
     it('wait until it is known whether a transaction has selected one', () => {
       client.say('WATCH a', 'MULTI', 'SET a 1', 'SELECT 3', 'SET a 3', 'EXEC', 'GET a');
       const ask = (): string | undefined => sent().at(-1)?.replaceAll('\r\n', ' ');
-      expect(ask()).to.match(/^PIAZZA TRANSACT .* PACKED /);
+      expect(ask()).to.match(/^PIAZZA TRANSACT /);
       answer(0, '+OK\r\n');
       answer(1, '*2\r\n+OK\r\n+OK\r\n');
       expect(client.heard().at(-1)).to.equal('*3 +OK +OK +OK');
@@ -189,7 +189,7 @@ describe('commands at the gateway', () => {
     it('go packed in a transaction', () => {
       const members = ' m'.repeat(70_000);
       client.say(`SADD a${members}`, 'MULTI', 'SELECT 3', `SADD a${members}`, 'EXEC');
-      expect(sent().map((text) => text.split('\r\n').length)).to.deep.equal([70_002, 6]);
+      expect(sent().map((text) => text.split('\r\n').length)).to.deep.equal([70_002, 5]);
     });
 
     it('are refused in PIAZZA IN unless they are on keys', () => {
@@ -316,8 +316,8 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal([`-${text}`, `-${withCause(text)}`]);
   });
 
-  it('are reported if FLUSHALL deletes only some keys', () => {
-    client.say('FLUSHALL');
+  it('are reported if FLUSHDB deletes only some keys', () => {
+    client.say('FLUSHDB');
     for (const [request, key] of ['a', 'b'].entries())
       answer(request, `*3\r\n$-1\r\n:0\r\n*1\r\n$1\r\n${key}\r\n`);
     answer(2, ':1\r\n');
@@ -326,8 +326,8 @@ describe('commands at the gateway', () => {
     expect(doubts).to.deep.equal([{ cause: 'partial', partition: undefined, epoch: undefined }]);
   });
 
-  it('wait behind FLUSHALL until it is done', () => {
-    expect(client.say('SET a 1', 'FLUSHALL', 'GET a')).to.deep.equal([]);
+  it('wait behind FLUSHDB until it is done', () => {
+    expect(client.say('SET a 1', 'FLUSHDB', 'GET a')).to.deep.equal([]);
     expect(
       fed.map(({ length }) => length),
       'the write, then the keys of each partition',

@@ -47,15 +47,15 @@ describe('DBSIZE', () => {
     expect(sent()[1]).to.deep.equal([
       'DBSIZE',
       'DBSIZE',
-      'PIAZZA DATABASES 1 COUNTS',
-      'PIAZZA DATABASES 3 COUNTS',
-      'PIAZZA DATABASES 1 COUNTS',
-      'PIAZZA DATABASES 3 COUNTS',
+      'PIAZZA DATABASES 1',
+      'PIAZZA DATABASES 3',
+      'PIAZZA DATABASES 1',
+      'PIAZZA DATABASES 3',
     ]);
     world.replies('s2', counts(1), counts(1), counts(1), counts(1));
     world.replies('s1', counts(30), REFUSAL, counts(30), REFUSAL);
     world.pass(10);
-    expect(sent()[0]).to.deep.equal(['resume 2', 'PIAZZA DATABASES 2 COUNTS', 'PIAZZA DATABASES 2 COUNTS']);
+    expect(sent()[0]).to.deep.equal(['resume 2', 'PIAZZA DATABASES 2', 'PIAZZA DATABASES 2']);
     world.replies('s1', '+OK', counts(10), counts(10));
     expect([...world.answers]).to.deep.equal([
       [10, '42'],
@@ -78,8 +78,8 @@ describe('DBSIZE', () => {
     world.commands(1, dbsize(10));
     world.open('s2');
     expect(sent()).to.deep.equal([
-      ['PIAZZA DATABASES 0 COUNTS', 'PIAZZA DATABASES 2 COUNTS'],
-      ['resume 1', 'PIAZZA DATABASES 1 COUNTS', 'resume 3', 'PIAZZA DATABASES 3 COUNTS'],
+      ['PIAZZA DATABASES 0', 'PIAZZA DATABASES 2'],
+      ['resume 1', 'PIAZZA DATABASES 1', 'resume 3', 'PIAZZA DATABASES 3'],
     ]);
     world.close('s2');
     world.pass(3_020);

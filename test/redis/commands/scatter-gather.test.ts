@@ -2,7 +2,12 @@
 import { expect } from 'chai';
 
 import { scatterGatherOf } from '../../../src/redis/commands/key-listing.ts';
-import type { ScatterGather, Question } from '../../../src/redis/commands/scatter-gather.ts';
+import {
+  NO_SWAPS,
+  WAS_SWAPPED,
+  type ScatterGather,
+  type Question,
+} from '../../../src/redis/commands/scatter-gather.ts';
 import { flush } from '../../../src/redis/commands/generic/flush-command.ts';
 import { matchesExactly } from '../../../src/common/glob/glob.ts';
 import { CursorTable } from '../../../src/redis/keyspace/cursor-table.ts';
@@ -21,7 +26,6 @@ class Ring {
   readonly down = new Set<number>();
   questions = 0;
   /** Whether servers of the version before may hold the data. */
-  hasStringsOnly = false;
   /** Whether the client may see a key. */
   isVisible: ((name: string) => boolean) | undefined;
 
@@ -41,8 +45,8 @@ class Ring {
 
   command(...argv: readonly string[]): Reply {
     const args = argv.map((arg) => Buffer.from(arg));
-    const { cursorTable, isVisible, hasStringsOnly } = this;
-    const about = { partitions: PARTITIONS, database: 0, hasStringsOnly };
+    const { cursorTable, isVisible } = this;
+    const about = { partitions: PARTITIONS, database: 0 };
     const deps = { ...about, cursorTable, asksOwners: false, random: 0.7, isVisible };
     return this.run(scatterGatherOf((argv[0] ?? '').toLowerCase(), args, deps));
   }
@@ -129,13 +133,6 @@ describe('SCAN over the ring', () => {
     expect(scanned(ring, 'TYPE', 'HASH')).to.deep.equal(['hash']);
   });
 
-  it('asks for no type where servers of the version before know strings only', () => {
-    const ring = new Ring([...names(40), 'hash']);
-    ring.hasStringsOnly = true;
-    expect(scanned(ring, 'TYPE', 'string')).to.have.length(41);
-    expect(scanned(ring, 'TYPE', 'hash')).to.deep.equal([]);
-  });
-
   it('passes over partitions without keys in one go', () => {
     const ring = new Ring(['one']);
     expect(scanned(ring)).to.deep.equal(['one']);
@@ -203,45 +200,33 @@ describe('RANDOMKEY', () => {
 describe('FLUSHALL', () => {
   it('deletes every key, those of one partition with one command', () => {
     const ring = new Ring([...names(300), ...names(20, '{same}')]);
-    expect(ring.run(flush(PARTITIONS, 0, () => true))).to.have.property('text', 'OK');
+    expect(ring.run(flush(PARTITIONS, 0))).to.have.property('text', 'OK');
     expect(ring.keys).to.deep.equal([]);
     // One more drops the search indexes.
     expect(ring.questions).to.equal(2 * PARTITIONS + 1);
   });
 
-  it('deletes slot by slot while there may be slaves of earlier versions', () => {
-    const ring = new Ring([...names(300), ...names(20, '{same}')]);
-    const slots = new Set(ring.keys.map(slotOf)).size;
-    expect(ring.run(flush(PARTITIONS, 0, () => false))).to.have.property('text', 'OK');
-    expect([ring.keys.length, ring.questions]).to.deep.equal([0, PARTITIONS + slots]);
-  });
-
   it('does not say OK if SWAPDB comes in between, wherever that is', () => {
     const name = Buffer.from('k');
-    const pages = [
-      [undefined, 1, []],
-      [[0, 2]],
-      [name, 1, [name]],
-      1,
-      [undefined, 1, [name]],
-      1,
-      [undefined, 0, []],
-    ];
+    const replies = [0, [undefined, 1, []], [[0, 2]], [name, 1, [name]], 1, 0, [undefined, 1, [name]], 1, 1];
+    const afterSwap = (reply: Reply, { kind, swaps }: Question): Reply => {
+      if (kind === 'keys') return [...reply, 77];
+      return kind === 'flush' && swaps === NO_SWAPS ? WAS_SWAPPED : reply;
+    };
     const endOf = (swapAt: number): unknown => {
-      const scatterGather = flush(1, undefined, (feature) => feature === 'partition-flush');
+      const scatterGather = flush(1, undefined);
       let step = scatterGather.next();
-      for (const [at, page] of pages.entries()) {
-        const isSwapped = at >= swapAt && Array.isArray(page) && page.length === 3;
-        if (step.done !== true) step = scatterGather.next([isSwapped ? [...page, 77] : page]);
-      }
+      for (const [at, reply] of replies.entries())
+        if (step.done !== true)
+          step = scatterGather.next([at < swapAt ? reply : afterSwap(reply, step.value[0])]);
       return step.value;
     };
-    for (let at = 1; at < pages.length; at += 1) expect(endOf(at)).to.deep.equal(uncertain('partial'));
-    expect([endOf(0), endOf(pages.length)]).to.deep.equal([OK, OK]);
+    for (let at = 2; at < replies.length; at += 1) expect(endOf(at)).to.deep.equal(uncertain('partial'));
+    expect([endOf(0), endOf(1), endOf(replies.length)]).to.deep.equal([OK, OK, OK]);
   });
 
   it('deletes nothing more after a SWAPDB between two scans', () => {
-    const scatterGather = flush(1, 0, () => true);
+    const scatterGather = flush(1, 0);
     const name = Buffer.from('k');
     let flushes = 0;
     const replyTo = ({ kind }): unknown => {
@@ -256,7 +241,7 @@ describe('FLUSHALL', () => {
 
   it('scans again while too much is left for the last step, and in the end does not say OK', () => {
     const endAfter = (refusals: number): unknown => {
-      const scatterGather = flush(1, 0, () => true);
+      const scatterGather = flush(1, 0);
       let left = refusals;
       const replyTo = ({ kind }): unknown =>
         kind === 'flush' ? Number((left -= 1) < 0) : kind === 'keys' ? [undefined, 0, []] : [];
@@ -272,9 +257,9 @@ describe('FLUSHALL', () => {
   it('is refused where nothing was deleted, and uncertain where something was', () => {
     const ring = new Ring(names(300));
     ring.down.add(3);
-    expect(ring.run(flush(PARTITIONS, 0, () => true))).to.deep.equal(uncertain('partial'));
+    expect(ring.run(flush(PARTITIONS, 0))).to.deep.equal(uncertain('partial'));
     expect(ring.keys.length, 'those of one partition are left').to.be.within(1, 299);
-    expect(ring.run(flush(PARTITIONS, 0, () => true))).to.deep.equal(fault('CLUSTERDOWN'));
+    expect(ring.run(flush(PARTITIONS, 0))).to.deep.equal(fault('CLUSTERDOWN'));
   });
 });
 

@@ -96,7 +96,6 @@ const answering =
     const all = data.allKeys();
     const asking = scatterGatherOf(name, args, {
       partitions: 1,
-      hasStringsOnly: false,
       asksOwners: false,
       database: all.database,
       cursorTable: all.committed.cursorTable,

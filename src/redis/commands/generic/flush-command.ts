@@ -3,13 +3,13 @@
  * deleted; a partition with more gets a new, empty table.
  */
 import { isUncertain, uncertain } from '../../../common/fault.ts';
-import { key, type Partition, partition } from '../../../common/ids.ts';
-import { type Feature, supports } from '../../../common/feature-version.ts';
+import { type Partition, partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
-import { addAll, addTo } from '../../../common/util/add-to.ts';
+import { partitionOf } from '../../../common/slot.ts';
+import { addAll } from '../../../common/util/add-to.ts';
 import type { View } from '../../../common/view.ts';
 import {
+  type Asking,
   type ScatterGather,
   look,
   NO_SWAPS,
@@ -30,7 +30,7 @@ import { flushNotAllowed } from './flush.ts';
 
 /**
  * The error if FLUSHALL or FLUSHDB cannot be part of a transaction. It is returned when the command is queued, so that
- * the rest of the transaction does not run without the flush. A slave of an earlier version would skip the flush.
+ * the rest of the transaction does not run without the flush.
  */
 export function refusalToQueueFlush(
   { name }: CommandSpec,
@@ -42,25 +42,12 @@ export function refusalToQueueFlush(
     return new Failure(
       `ERR '${name}' cannot be part of a transaction unless the cluster has a single partition (--partitions 1)`,
     );
-  if (!supports(view, 'partition-flush'))
-    return new Failure(
-      `ERR '${name}' cannot be part of a transaction until all servers of the cluster run the new version`,
-    );
   return isAllowed ? undefined : flushNotAllowed;
 }
 
-/**
- * The database that a flush empties, or undefined for all databases. While only database 0 exists, FLUSHALL names just
- * that one, because some servers may not support requests for the others.
- */
-export const flushedBy = (
-  { name }: CommandSpec,
-  selected: number,
-  databases: number | undefined = 0,
-): number | undefined => (name === 'flushall' && databases > 0 ? undefined : selected);
-
-/** Whether all slaves support a feature. */
-export type Supports = (feature: Feature) => boolean;
+/** The database that a flush empties, or undefined for all databases. */
+export const flushedBy = ({ name }: CommandSpec, selected: number): number | undefined =>
+  name === 'flushall' ? undefined : selected;
 
 /**
  * A partition with at most this many keys has them deleted, instead of getting a new table. The threshold is higher if
@@ -79,23 +66,21 @@ const TOO_MANY = 0;
  * Runs a flush. A single partition is emptied atomically. If that takes too many deletions, a scan first deletes most
  * keys. The final atomic step deletes what the scan has missed, such as a key that was renamed meanwhile.
  */
-export function* flush(partitions: number, database: number | undefined, has: Supports): ScatterGather {
-  if (isAtOnce(partitions, has)) {
+export function* flush(partitions: number, database: number | undefined): ScatterGather {
+  if (partitions === 1) {
     const [reply] = yield [{ kind: 'flush', partition: partition(0), database }];
     if (reply !== TOO_MANY) return reply instanceof Failure ? reply : OK;
   }
   // Read the SWAPDB state once for all scans, so that a later scan does not empty a database that was swapped in.
-  const swaps = yield* swapsNow(partitions, !has('partition-flush'));
+  const swaps = yield* swapsNow(partitions);
   if (swaps instanceof Failure) return swaps;
   for (let left = SCANS_MAX; left > 0; left -= 1) {
-    const reply = yield* flushByScan({ partitions, database, swaps }, has);
+    const reply = yield* flushByScan({ partitions, database, swaps });
     if (reply instanceof Failure && left < SCANS_MAX) break;
     if (reply !== TOO_MANY) return reply;
   }
   return uncertain('partial');
 }
-
-const isAtOnce = (partitions: number, has: Supports): boolean => partitions === 1 && has('table-generations');
 
 /**
  * The request to flush one partition. It carries `swaps`, because after a SWAPDB it would otherwise empty a different
@@ -118,25 +103,18 @@ function* flushRest(flushing: Flushing): ScatterGather {
  * Deletes all keys that exist in a database when the scan begins, and perhaps some that are written while it runs. An
  * undefined `database` means all databases. If a SWAPDB intervenes, the reply says that the outcome is uncertain.
  */
-function* flushByScan(
-  wanted: Pick<Flushing, 'partitions' | 'database' | 'swaps'>,
-  has: Supports,
-): ScatterGather {
+function* flushByScan(wanted: Pick<Flushing, 'partitions' | 'database' | 'swaps'>): ScatterGather {
   const { partitions, database, swaps } = wanted;
-  // Slaves of earlier versions do not list expired keys, and delete in only one slot at a time.
-  const isSlotBySlot = !has('partition-flush');
   const left = yield* populated(partitions, database);
   if (left instanceof Failure) return left;
-  const flushing = { partitions, isSlotBySlot, swaps, database, hasDeleted: false };
+  const flushing = { partitions, swaps, database, hasDeleted: false };
   for (const { places, database: one } of left) {
-    const rest = has('table-generations') ? yield* flushAtOnce(flushing, one, places) : places;
+    const rest = yield* flushAtOnce(flushing, one, places);
     const failure = rest instanceof Failure ? rest : yield* flushKeyByKey(flushing, one, rest);
     // A plain error would tell the client that nothing was done, which is untrue once keys have been deleted.
     if (failure !== undefined) return flushing.hasDeleted ? uncertain('partial') : failure;
   }
-  if (isAtOnce(partitions, has)) return yield* flushRest(flushing);
-  if (partitions > 1 && has('ring-search')) return yield* flushIndexes(flushing);
-  return (yield* swapsNow(partitions, isSlotBySlot)) === swaps ? OK : uncertain('partial');
+  return yield* partitions === 1 ? flushRest(flushing) : flushIndexes(flushing);
 }
 
 /** A ring's search indexes go last, so that a flush which is cut short leaves no document without them (Q2). */
@@ -148,14 +126,11 @@ function* flushIndexes({ database = 0, hasDeleted }: Flushing): ScatterGather {
 
 interface Flushing {
   readonly partitions: number;
-  readonly isSlotBySlot: boolean;
   readonly swaps: ListedKeys['swaps'];
   /** The database to empty, or undefined for all. */
   readonly database: number | undefined;
   hasDeleted: boolean;
 }
-
-type Asking<Result> = Generator<readonly Question[], Result | Failure, readonly Reply[]>;
 
 /**
  * Deletes one page of keys per partition, and flushes the partitions that have more. Returns the positions where keys
@@ -195,12 +170,11 @@ function* deletePages(
   page: Pick<KeysQuery, 'database' | 'count'>,
   places: readonly ScanPosition[],
 ): Asking<readonly ScanPosition[]> {
-  const { partitions, isSlotBySlot } = flushing;
-  const deps = { partitions, hasExpired: !isSlotBySlot, match: '*', ...page };
+  const deps = { partitions: flushing.partitions, hasExpired: true, match: '*', ...page };
   const round = yield* look(places, deps);
   if (round instanceof Failure) return round;
   if (round.swaps !== flushing.swaps) return uncertain('partial');
-  const replies = yield round.pages.flatMap((listed) => deletionsOf(listed, page.database, isSlotBySlot));
+  const replies = yield round.pages.flatMap((listed) => deletionsOf(listed, page.database));
   return failureAmong(replies, flushing) ?? round.left;
 }
 
@@ -212,22 +186,12 @@ function failureAmong(replies: readonly Reply[], flushing: Flushing): Failure | 
 const mayHaveDeleted = (reply: Reply): boolean => !(reply instanceof Failure) || isUncertain(reply);
 
 /** Reads the current SWAPDB state. Databases can be swapped only if there is a single partition. */
-function* swapsNow(
-  partitions: number,
-  isSlotBySlot: boolean,
-): Generator<readonly Question[], ListedKeys['swaps'] | Failure, readonly Reply[]> {
-  if (partitions > 1 || isSlotBySlot) return undefined;
+function* swapsNow(partitions: number): Asking<ListedKeys['swaps']> {
+  if (partitions > 1) return undefined;
   const round = yield* look(startsOf(1), { partitions, database: 0, count: 1, match: '', hasExpired: true });
   return round instanceof Failure ? round : round.swaps;
 }
 
-/** The delete requests for a page of keys: one, or one for each slot. An empty page needs none. */
-function deletionsOf(
-  { partition, keys }: Round['pages'][number],
-  database: number,
-  isSlotBySlot: boolean,
-): readonly Question[] {
-  const groups = new Map<number, Buffer[]>();
-  for (const name of keys) addTo(groups, isSlotBySlot ? slotOf(key(name)) : 0, name);
-  return Array.from(groups.values(), (group) => ({ kind: 'delete', partition, database, keys: group }));
-}
+/** The request that deletes a page of keys. An empty page needs none. */
+const deletionsOf = ({ partition, keys }: Round['pages'][number], database: number): readonly Question[] =>
+  keys.length === 0 ? [] : [{ kind: 'delete', partition, database, keys }];

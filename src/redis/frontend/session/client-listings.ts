@@ -1,6 +1,6 @@
 /** Plans a client's command that lists keys of all partitions, so that its user sees only the keys that it may. */
 import type { Failure } from '../../../common/reply.ts';
-import { type Listed, scatterGatherOf } from '../../commands/key-listing.ts';
+import { scatterGatherOf } from '../../commands/key-listing.ts';
 import { labelQueryOfRing } from '../../commands/label-queries.ts';
 import type { Part } from '../../commands/part.ts';
 import { isLabelQuery } from '../../commands/registry.ts';
@@ -10,7 +10,7 @@ import { maySee } from '../../keyspace/rights.ts';
 import type { Session } from './session.ts';
 
 interface ListingDeps {
-  readonly ring: Listed;
+  readonly partitions: number;
   readonly cursorTable: CursorTable;
   readonly random: () => number;
 }
@@ -18,10 +18,11 @@ interface ListingDeps {
 export function listingFor(
   { user, database }: Pick<Session, 'user' | 'database'>,
   { spec, args }: Part,
-  { ring, cursorTable, random }: ListingDeps,
+  { partitions, cursorTable, random }: ListingDeps,
 ): ScatterGather | Failure | undefined {
   const isVisible =
     user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key, database);
-  if (isLabelQuery(spec)) return labelQueryOfRing(args, { database, isVisible, ...ring });
-  return scatterGatherOf(spec.name, args, { database, isVisible, cursorTable, random: random(), ...ring });
+  if (isLabelQuery(spec)) return labelQueryOfRing(args, { database, isVisible, partitions });
+  const deps = { partitions, database, isVisible, cursorTable, asksOwners: true, random: random() };
+  return scatterGatherOf(spec.name, args, deps);
 }

@@ -16,7 +16,6 @@ import { refusalOfKept } from '../client/kept-arguments.ts';
 import type { Accounts } from '../../acl/accounts.ts';
 import { SERVER } from '../../acl/user.ts';
 import { checkCommand } from '../../commands/check.ts';
-import type { Listed } from '../../commands/key-listing.ts';
 import type { ScatterGather } from '../../commands/scatter-gather.ts';
 import { type CommandSpec, isKeyless, nameOf } from '../../commands/registry.ts';
 import { CursorTable } from '../../keyspace/cursor-table.ts';
@@ -244,10 +243,10 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     { connection }: C,
     spec: CommandSpec,
     args: readonly Buffer[],
-    ring: Listed,
+    partitions: number,
   ): ScatterGather | Failure | undefined {
     const { random } = this.#options;
-    return listingFor(connection, { spec, args }, { ring, random, cursorTable: this.cursorTable });
+    return listingFor(connection, { spec, args }, { partitions, random, cursorTable: this.cursorTable });
   }
 
   /**

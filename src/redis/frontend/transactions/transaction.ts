@@ -94,35 +94,17 @@ const ANY_SLOT = slotOf(key(EMPTY));
 /** The memory overhead of a queued command. */
 const COMMAND_BYTES = 64;
 
-export interface TransactionLimits {
-  readonly commands: number;
-  /** The maximum size of the packed commands. */
-  readonly bytes: number;
-  readonly refusal: Failure;
-}
-
 /**
  * The limits are high because redis-py's pipelines are transactions, and programs load all their data with one. A
  * transaction goes to the owner as one command.
  */
-export const TRANSACTION_LIMITS: TransactionLimits = {
+export const TRANSACTION_LIMITS = {
   commands: 1 << 20,
+  /** The maximum size of the packed commands. */
   bytes: 256 << 20,
-  refusal: fault('LIMIT', `a transaction has at most 1048576 commands and 256 MiB ${OR_LESS}`),
-};
+} as const;
 
-/**
- * The limits below feature version 4 of the cluster, where each argument of a transaction goes to the owner as a
- * separate argument.
- */
-export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
-  commands: 16_384,
-  bytes: 17 << 20,
-  refusal: fault(
-    'LIMIT',
-    'a transaction has at most 16384 commands and 16 MiB until the upgrade is finished',
-  ),
-};
+const tooLong = fault('LIMIT', `a transaction has at most 1048576 commands and 256 MiB ${OR_LESS}`);
 
 /** Short commands of this size take about a mebibyte of the heap. */
 const MEASURED_STEP_BYTES = 256 << 10;
@@ -140,7 +122,6 @@ export class Transaction {
   /** A list of the key that has given the transaction its slot. The key decides between MOVED and ASK. */
   firstKeys: readonly Key[] = [];
   readonly #sharding: () => Sharding;
-  readonly #limits: () => TransactionLimits;
   #commands: Queued[] | undefined;
   #packer = new CommandPacker();
   #bytes = 0;
@@ -156,12 +137,8 @@ export class Transaction {
   #isWatchLost = false;
 
   /** `sharding` returns how the cluster divides its keys, as far as that is known. */
-  constructor(
-    sharding = (): Sharding => ({ partitions: SLOTS }),
-    limits = (): TransactionLimits => TRANSACTION_LIMITS,
-  ) {
+  constructor(sharding = (): Sharding => ({ partitions: SLOTS })) {
     this.#sharding = sharding;
-    this.#limits = limits;
   }
 
   /** Whether the client has sent MULTI, and its commands are queued. */
@@ -262,12 +239,8 @@ export class Transaction {
     const before = this.#bytes;
     this.#bytes += packedBytesOf(args);
     if (this.#tooLong === undefined && !this.#hasRoomSince(before)) this.#refuseForMemory();
-    const { commands, bytes, refusal } = this.#limits();
-    if (
-      this.queued.length >= commands ||
-      this.#bytes > Math.min(bytes, scaledToMemory(TRANSACTION_LIMITS.bytes))
-    )
-      this.#tooLong = refusal;
+    const { commands, bytes } = TRANSACTION_LIMITS;
+    if (this.queued.length >= commands || this.#bytes > scaledToMemory(bytes)) this.#tooLong = tooLong;
     if (this.#tooLong !== undefined) {
       this.spoil();
       this.#drop([]);

@@ -138,7 +138,7 @@ const rows = {
     summary: 'Marks the connection as acting for a browser at this address, without server privileges',
     at: ['session'],
   },
-  // HELP is open to all users, and has no categories, because older servers could not parse an ACL rule naming it.
+  // HELP is open to all users, and so has no categories.
   help: { syntax: '', summary: 'Prints this list', at: ['session'], isIdempotent: true },
 
   gateway: greeting('id start [HEARD]', "For clients' commands, whose order must survive a failover (E1)"),
@@ -179,7 +179,7 @@ const rows = {
     'Deletes these keys, unless they were written after that position',
   ),
   flushindexes: internal('', 'Drops all search indexes and aliases of a ring'),
-  databases: internal('partition [COUNTS]', 'The databases in which the partition has keys'),
+  databases: internal('partition', 'The databases in which the partition has keys, and how many'),
   flush: internal(
     'partition [database]',
     'Empties the partition, unless another database than this one has keys',

@@ -145,7 +145,7 @@ export function flushOwned(
   { partitions, database }: { readonly partitions: number; readonly database: number | undefined },
   then: (reply: Reply) => void,
 ): void {
-  const scatterGather = flush(partitions, database, () => true);
+  const scatterGather = flush(partitions, database);
   const goOn = (replies: readonly Reply[]): void => {
     const { done, value } = scatterGather.next(replies);
     if (done === true) {

@@ -36,11 +36,8 @@ export function lookOf(
 
 type Question = (state: State, partition: Partition, asked: PartitionsRequest) => Look | Failure;
 
-/** `PIAZZA DATABASES partition [COUNTS]`. Key counts are optional, since older gateways do not understand them. */
-const databases: Question = (state, partition, { args }) => {
-  const hasCounts = args[1] !== undefined && isKeyword(args[1], 'counts');
-  return () => databasesIn(state, partition, hasCounts);
-};
+/** `PIAZZA DATABASES partition` */
+const databases: Question = (state, partition) => () => databasesIn(state, partition);
 
 const scanPart: Question = (state, partition, asked) => {
   const page = pageIn(partition, asked);

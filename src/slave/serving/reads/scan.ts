@@ -148,8 +148,8 @@ const unreadable = (name: Key, { text }: Failure): Failure =>
 const SHOWN_MAX = 100;
 
 /**
- * Encodes an entry for a reply. A collection's record is wrapped in a list, so that older readers cannot mistake it for
- * a string. If the collection continues, the list also has the index of the next element.
+ * Encodes an entry for a reply. A collection's record is wrapped in a list, which tells it from a string. If the
+ * collection continues, the list also has the index of the next element.
  */
 const toldEntry = ({ entry, next }: EntryPart, time: Time): readonly Reply[] => [
   entry.isCollection
@@ -466,13 +466,10 @@ function storedCountsOf(replicas: readonly Replica[]): Keyspace {
   return selectedCounts(replicas, elsewhere.in(all));
 }
 
-/**
- * The databases in which a partition has keys, including expired keys. With `hasCounts`, each item is `[database, key
- * count]`.
- */
-export function databasesIn(state: State, partition: Partition, hasCounts = false): Reply {
+/** The databases in which a partition has keys, including expired keys. Each item is `[database, key count]`. */
+export function databasesIn(state: State, partition: Partition): Reply {
   const counts = countIn(state, [state.replicas[partition]]);
-  return counts.map(([database, { keys }]) => (hasCounts ? [database, keys] : database));
+  return counts.map(([database, { keys }]) => [database, keys]);
 }
 
 export const countIn = (state: State, replicas: readonly (Replica | undefined)[]): Keyspace =>

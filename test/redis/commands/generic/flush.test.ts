@@ -40,7 +40,6 @@ describe('a flush in a transaction', () => {
   for (const [options, why] of [
     [{ allowFlush: false }, '--allow-flush yes'],
     [{ partitions: 2 }, '--partitions 1'],
-    [{ level: 3 }, 'the new version'],
   ] as const)
     it(`is refused with all the rest without ${why}`, () => {
       const [, refusal, , outcome] = new SlaveDispatcher(options).say('MULTI', 'FLUSHDB', 'PING', 'EXEC');

@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { checkCommand } from '../../../../src/redis/commands/check.ts';
+import { limitMemoryTo, scaledToMemory } from '../../../../src/common/memory/limits.ts';
 import { executeOf, transactArgs } from '../../../../src/redis/frontend/transactions/transact-args.ts';
 import {
   replyOfAll,
@@ -57,10 +58,14 @@ describe('MULTI', () => {
     expect(textOf(said(transaction, 'MULTI', 'GET a'))).to.equal('QUEUED');
   });
 
-  it('is bounded by its bytes', () => {
-    const transaction = new Transaction(undefined, () => ({ ...TRANSACTION_LIMITS, bytes: 100 }));
-    expect(textOf(said(transaction, 'MULTI', `SET a ${'x'.repeat(70)}`))).to.equal('QUEUED');
-    expect(textOf(said(transaction, 'GET a'))).to.match(/^LIMIT /);
+  afterEach(() => limitMemoryTo(Infinity));
+
+  it('is bounded by its bytes, which are fewer on a small machine', () => {
+    limitMemoryTo(256 << 20);
+    const transaction = new Transaction();
+    const value = 'x'.repeat(scaledToMemory(TRANSACTION_LIMITS.bytes) - 30);
+    expect(textOf(said(transaction, 'MULTI', `SET a ${value}`))).to.equal('QUEUED');
+    expect(textOf(said(transaction, 'GET a'))).to.match(/^LIMIT a transaction has at most/);
   });
 
   it('leaves everything else alone', () => {
@@ -210,29 +215,28 @@ describe('a transaction as arguments', () => {
     return step;
   }
 
-  const argsFor = (...told: Parameters<typeof transactArgs>): readonly Buffer[] =>
-    transactArgs(...told)
+  const argsFor = (step: Step & { readonly kind: 'execute' }): readonly Buffer[] =>
+    transactArgs(step)
       .slice(2)
       .map((arg) => Buffer.from(arg));
 
-  for (const isPacked of [true, false])
-    it(`arrives as it was sent, ${isPacked ? 'packed' : 'argument by argument'}`, () => {
-      const step = executing('SET a 1 EX 5', 'PING', 'SET a ', `SET a ${'x'.repeat(5_000)}`, 'GET a');
-      const [{ spec, args }] = step.commands as [Queued];
-      const told = { ...step, commands: [...step.commands, { spec, args, database: 255 }, ...step.commands] };
-      expect(plain(executeOf(argsFor(told, isPacked)))).to.deep.equal(plain(told));
-    });
+  it('arrives as it was sent', () => {
+    const step = executing('SET a 1 EX 5', 'PING', 'SET a ', `SET a ${'x'.repeat(5_000)}`, 'GET a');
+    const [{ spec, args }] = step.commands as [Queued];
+    const told = { ...step, commands: [...step.commands, { spec, args, database: 255 }, ...step.commands] };
+    expect(plain(executeOf(argsFor(told)))).to.deep.equal(plain(told));
+  });
 
   it('has few arguments however many commands it has, and none above the largest value', () => {
     const large = `SET a ${'x'.repeat(16 << 20)}`;
-    const args = argsFor(executing(...Array<string>(20_000).fill('GET a'), large), true);
+    const args = argsFor(executing(...Array<string>(20_000).fill('GET a'), large));
     expect(args.length).to.be.below(20);
     expect(Math.max(...args.map(({ length }) => length))).to.equal(16 << 20);
     expect(executeOf(args)?.commands[20_000]?.args[2]).to.have.length(16 << 20);
   });
 
   it('is nothing when its packed commands are cut off', () => {
-    const args = argsFor(executing('SET a 1'), true);
+    const args = argsFor(executing('SET a 1'));
     const packed = args.at(-1) ?? Buffer.of();
     for (let end = 1; end < packed.length; end += 1)
       expect(executeOf([...args.slice(0, -1), packed.subarray(0, end)]), `at ${end}`).to.equal(undefined);
@@ -240,8 +244,12 @@ describe('a transaction as arguments', () => {
 
   it('is nothing when it is incomplete, or says what is no command', () => {
     const argsOf = (text: string): readonly Buffer[] => text.split(' ').map((arg) => Buffer.from(arg));
-    for (const text of ['', '1', '16384 0', '1 0 3 SET a', '1 0 2 FOO a', '1 0 0', 'x 0', '1 9 1'])
+    for (const text of ['', '1', '16384 0', '1 0 x', 'x 0', '1 9 1', '1 2 1'])
       expect(executeOf(argsOf(text)), text).to.equal(undefined);
-    expect(executeOf(argsOf('1 0 2 GET a'))?.commands).to.have.length(1);
+    const step = executing('GET a');
+    const saying = (text: string) =>
+      argsFor({ ...step, commands: [{ ...step.commands[0], args: argsOf(text) }] });
+    for (const text of ['SET a', 'FOO a']) expect(executeOf(saying(text)), text).to.equal(undefined);
+    expect(executeOf(saying('GET a'))?.commands).to.have.length(1);
   });
 });

@@ -55,7 +55,7 @@ describe('FLUSHDB of more than a page of keys', () => {
   });
 
   it('ends a scan with a flush of the rest, since keys may be renamed meanwhile', () => {
-    const scatterGather = flush(1, 0, () => true);
+    const scatterGather = flush(1, 0);
     const asked = [scatterGather.next().value];
     const replyTo = ({ kind }) => ({ flush: 0, databases: [[0, 1]], delete: 1 })[kind] ?? [undefined, 0, []];
     for (let next = scatterGather.next([0]); !next.done; next = scatterGather.next(next.value.map(replyTo)))

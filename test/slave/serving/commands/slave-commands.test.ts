@@ -7,6 +7,7 @@ import { slotOf } from '../../../../src/common/slot.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
 import { OWN_CLIENT } from '../../../../src/redis/acl/user.ts';
 import { linesOf, openUsers, usersFrom } from '../../../../src/redis/acl/users.ts';
+import { packedPieces } from '../../../../src/redis/frontend/transactions/packed-commands.ts';
 import { SlaveCommands } from '../../../../src/slave/serving/commands/slave-commands.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../../support/fakes/dispatcher-options.ts';
@@ -22,6 +23,10 @@ import {
   WALL_AT_START,
 } from '../../../support/fakes/slave-bench.ts';
 import { settleAt } from './settling.ts';
+
+/** The commands as one word of `PIAZZA TRANSACT`. No argument may have 32 bytes, since that length reads as a blank. */
+const packed = (...lines: readonly string[]): string =>
+  packedPieces(lines.map((line) => ({ database: 0, args: line.split(' ') }))).join('');
 
 describe('commands at a slave', () => {
   let bench: SlaveBench;
@@ -81,7 +86,7 @@ describe('commands at a slave', () => {
       '$4 ours',
       '$4 ours',
     ]);
-    expect(say(client, `PIAZZA TRANSACT ${slot} 0 4 ${call}`)).to.deep.equal(['*1 $4 ours']);
+    expect(say(client, `PIAZZA TRANSACT ${slot} 0 ${packed(call)}`)).to.deep.equal(['*1 $4 ours']);
     expect(say(client, `PIAZZA SCRIPT b return(`, `EVALSHA b 1 ${K1}`)[1]).to.match(/^-ERR Error compiling/);
     expect(say(other, call)[0]).to.match(/^-NOSCRIPT/);
     expect(say(client, 'PIAZZA SCRIPT', call)[1]).to.match(/^-NOSCRIPT/);
@@ -191,7 +196,7 @@ describe('commands at a slave', () => {
     const value = 'x'.repeat(2_000);
     say(client, `SET ${K1} ${value}`);
     const args = ['PIAZZA GATEWAY 0123456789abcdef 1 HEARD', 'PIAZZA RESUME 0 7'];
-    const transact = `PIAZZA TRANSACT ${slotOf(key(Buffer.from(K1)))} 0 2 GET ${K1} 2 DEL ${K1}`;
+    const transact = `PIAZZA TRANSACT ${slotOf(key(Buffer.from(K1)))} 0 ${packed(`GET ${K1}`, `DEL ${K1}`)}`;
     const reply = say(new DispatcherClient(slave.dispatcher, { id: 8 }), ...args, transact).at(-1);
     expect(reply).to.include(value);
     const again = say(new DispatcherClient(slave.dispatcher, { id: 9 }), ...args, 'PIAZZA AGAIN 8', transact);
@@ -204,8 +209,7 @@ describe('commands at a slave', () => {
     const lcs = `LCS ${K1} ${K1} IDX`;
     const [plain, shaped, after] = say(gateway, lcs, `PIAZZA THREE ${lcs}`, lcs);
     expect([plain?.[0], shaped?.[0], after]).to.deep.equal(['*', '%', plain]);
-    const args = `5 LCS ${K1} ${K1} IDX`.replace('5', '4');
-    const once = `PIAZZA THREE PIAZZA TRANSACT ${slotOf(K1)} 0 3 SET ${K1} ohmy ${args}`;
+    const once = `PIAZZA THREE PIAZZA TRANSACT ${slotOf(K1)} 0 ${packed(`SET ${K1} ohmy`, lcs)}`;
     const [first] = say(gateway, once);
     expect(first).to.match(/^\*2[^%]*%2/);
   });
@@ -327,7 +331,9 @@ describe('commands at a slave', () => {
     admitAnn();
     const script = `EVAL return(redis.pcall('get','${K2}')) 1 ${K1}`;
     const denied = /^\*1 -ERR ACL failure in script: No permissions to access a key/;
-    expect(say(client, `PIAZZA AS ann PIAZZA TRANSACT ${slotOf(K1)} 0 4 ${script}`)[0]).to.match(denied);
+    expect(say(client, `PIAZZA AS ann PIAZZA TRANSACT ${slotOf(K1)} 0 ${packed(script)}`)[0]).to.match(
+      denied,
+    );
     expect(say(client, 'AUTH ann any', 'MULTI', script, 'EXEC').at(-1)).to.match(denied);
   });
 
