@@ -60,7 +60,6 @@ export function partsOf(config: ServerConfig & Additions, { id, home, entry, sec
     coordination: {
       ...defaultsOf('coordination-server', {}),
       ...shared,
-      port: 0,
       advertise: config.advertise ?? entry?.host,
       peerPort: between(DISTANCES.coordination),
       dir: `${home}/coordination`,

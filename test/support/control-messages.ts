@@ -207,7 +207,6 @@ export const fromServers: fc.Arbitrary<FromServer> = fc.oneof(
     keeper: fc.record({ store: stores, mark: marks, proof: phrases }),
   }),
   fc.record({ ...kind('hears'), isLed: fc.boolean(), users: safe }),
-  fc.record({ ...kind('published'), words: lists(phrases) }),
 );
 
 const infoParts = fc.record({ title: phrases, lines: lists(fc.record({ name: phrases, value: phrases })) });

@@ -248,7 +248,6 @@ const fromServer = union<FromServer>({
       record<WrittenUsers>({ id: count, users: optional(declaredUsers), savedAt: optional(count) }),
     ),
   },
-  published: { words: args },
 });
 
 const fromSlave = union<FromSlave>({

@@ -5,7 +5,6 @@ import type { FromServer, ToServer } from './servers.ts';
 
 /** The direction of each kind of message. The compiler checks that none is missing. */
 export const TYPES = {
-  published: TO_SERVER,
   attend: TO_SERVER,
   hears: TO_SERVER,
   declares: TO_SERVER,

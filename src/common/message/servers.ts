@@ -57,8 +57,8 @@ export interface ServerHello extends ServerPorts {
   /** Omitted if the sender has no zone, and by the previous release. */
   readonly zone?: string | undefined;
   /**
-   * The name of the sender's gateway in the pub/sub mesh (`redis/mesh/mesh.ts`). Omitted by the previous release, and
-   * if a slave runs in the same process.
+   * The name of the sender's gateway in the pub/sub mesh (`redis/mesh/mesh.ts`). Omitted if a slave runs in the same
+   * process, since the sender then has no gateway.
    */
   readonly meshName?: string | undefined;
 }
@@ -130,9 +130,7 @@ export type FromServer =
       readonly report?: UsageReport | undefined;
       /** Set while the sender's machine is stopping, and still needs the cluster for its last dump (F8). */
       readonly isSaving?: boolean | undefined;
-    }
-  /** A message that a client has published, with one character per byte. */
-  | { readonly kind: 'published'; readonly words: readonly string[] };
+    };
 
 /** A coordination server's address, passed on to servers that have not connected to it yet. */
 export interface ServerPlace extends Address {

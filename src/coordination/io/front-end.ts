@@ -1,7 +1,8 @@
 /**
  * The client-facing part of a coordination server: its gateway, a proxy that routes commands by the cluster map (the
  * *view*). The view comes from this server's *coordinator* (the state machine that manages the cluster), or from the
- * leader if this server is a standby. The *observer* answers admin commands, such as requests for the status.
+ * leader if this server is a standby. The *observer* answers admin commands, such as requests for the status. In
+ * `piazza-server` they come from the gateway in the main thread, and there is no gateway here.
  *
  *     PIAZZA …, ACL SETUSER … ─┬─ this server leads ─► observer, coordinator
  *                              └─ another one does ──► sent there, and answered from there
@@ -10,33 +11,17 @@ import { formatAddress } from '../../common/address.ts';
 import { namesOf } from '../../common/config/setting.ts';
 import { coordinationSettings, type CoordinationConfig } from '../../common/config/schema.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
-import type { Partition } from '../../common/ids.ts';
-import { invariant } from '../../common/invariant.ts';
-import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import type { Log } from '../../common/io/log.ts';
-import { bindPort } from '../../common/io/ports.ts';
-import type { Ending } from '../../common/io/process.ts';
-import { UncertainLog } from '../../common/io/uncertain-log.ts';
-import { packageVersion } from '../../common/io/version.ts';
-import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
-import { messageOf } from '../../common/util/thrown.ts';
-import type { View } from '../../common/view.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import { requestChange } from '../../gateway/io/leader-requests.ts';
 import { decodeChange, replyOfRefusal, type SettingChange } from '../../gateway/setting-change.ts';
-import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
-import { serveGateway } from '../../gateway/io/gateway-server.ts';
-import type { ClientTls } from '../../redis/frontend/connections/io/client-tls.ts';
+import type { ClusterFacts, Gateway, GatewayCallbacks } from '../../gateway/io/port.ts';
 import { clientsMax } from '../../redis/frontend/connections/io/open-files.ts';
-import { messageOf as publishedIn } from '../../redis/frontend/pubsub/relayed.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
-import type { Interpreter } from '../../redis/frontend/scripting/interpreter.ts';
 import { Settings } from '../../redis/settings/settings.ts';
-import type { Accounts } from '../../redis/acl/accounts.ts';
 import type { UsersRequest } from '../../redis/acl/change.ts';
-import { linesOf, usersFrom } from '../../redis/acl/users.ts';
+import { linesOf } from '../../redis/acl/users.ts';
 import { type AdminRefusal, unconfirmedText } from '../membership/order.ts';
 import { SILENCE_MS } from '../../common/message/servers.ts';
 import { inTime } from './timeout.ts';
@@ -48,55 +33,29 @@ import {
   REREAD,
   rereadForwardedRequestOf,
 } from './forwarded-requests.ts';
-import type { JournalDirectory } from './journal-store.ts';
-import type { Leader } from './leader.ts';
-import { Messages } from './messages.ts';
 import type { Observer } from './observer.ts';
+import { OwnGateway, type ServerParts, type Shown } from './own-gateway.ts';
 import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from '../settings/io/users-files.ts';
 import type { UsersRecord } from '../journal.ts';
-import type { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
 import { followLoglevel, loglevelFor } from '../../redis/settings/loglevel.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
 
-/** The cluster as clients see it. */
-export interface Shown {
-  readonly view: View;
-  readonly lost: ReadonlySet<Partition>;
-}
-
-interface FrontOptions {
-  readonly config: CoordinationConfig;
-  readonly log: Log;
-  readonly ending: Ending;
-  readonly directory: JournalDirectory;
-  readonly secret: ClusterSecret | undefined;
-  readonly encryption: ClientTls | undefined;
-  readonly accounts: Accounts;
-  readonly dataset: DatasetState;
-  readonly scripts: Interpreter;
-  readonly peerPort: number;
-  /** Where the gateway listens. */
-  readonly host: string;
+interface FrontOptions extends ServerParts {
   /** Whether this server is part of `piazza-server`. */
   readonly isBeside: boolean;
-  readonly leader: Leader;
   readonly observer: Observer;
   readonly runner: CoordinatorRunner;
 }
 
 export class FrontEnd {
   readonly sentinels: Sentinels;
-  readonly messages: Messages;
   readonly #options: FrontOptions;
   readonly #files: UsersFiles;
   readonly #configuration: Settings;
+  readonly #ownGateway: OwnGateway | undefined;
   #usersVersion: number | undefined;
   #shown: Shown;
-  #gateway: Gateway | undefined;
-  /** Whether the gateway is being replaced by one with other settings. */
-  #isMoving = false;
-  #isClosed = false;
 
   constructor(options: FrontOptions) {
     this.#options = options;
@@ -115,18 +74,7 @@ export class FrontEnd {
       gateway: () => this.gateway,
       admin: (args, by) => this.admin(args, by),
     });
-    this.messages = new Messages({
-      leader: options.leader,
-      servers: config.coordination.length,
-      secret: options.secret,
-      scriptCache: options.scripts.scriptCache,
-      settings: this.#configuration,
-      log: log.child('gateway'),
-    });
-    this.messages.pubsub.users.onLearned = (lines) => {
-      accounts.replace(usersFrom(lines, accounts.users));
-      this.#gateway?.usersChanged();
-    };
+    this.#ownGateway = this.#newGateway();
     accounts.superseded = () => options.leader.declarer.superseded();
     this.#files = new UsersFiles(config, {
       log,
@@ -137,21 +85,40 @@ export class FrontEnd {
     });
   }
 
-  get gateway(): Gateway {
-    invariant(this.#gateway, 'it is opened first');
-    return this.#gateway;
+  #newGateway(): OwnGateway | undefined {
+    const { leader, observer } = this.#options;
+    const { meshName } = leader;
+    if (meshName === undefined) return undefined;
+    const callbacks: GatewayCallbacks = {
+      changeUsers: (request, by) => this.changeUsers(request, by),
+      changeLibraries: (change, by) => this.#change({ kind: 'functions', change, isRepeatable: false }, by),
+      admin: (args, by) => this.admin(args, by),
+      info: () => observer.info(),
+      slackMs: () => this.#slackMs,
+      busyAt: () => leader.busyAt,
+      crossSlot: (news) => void this.admin(crossSlotForwardedRequestOf(news), 'the gateway'),
+    };
+    const own = {
+      meshName,
+      callbacks,
+      configuration: this.#configuration,
+      sentinel: this.sentinels.atGateway,
+    };
+    return new OwnGateway({ ...this.#options, ...own }, this.#shown);
+  }
+
+  /** Undefined in `piazza-server`. */
+  get gateway(): Gateway | undefined {
+    return this.#ownGateway?.current;
   }
 
   async open(): Promise<void> {
-    const { config, directory } = this.#options;
-    await this.#bind(config.port, directory.own);
+    await this.#ownGateway?.open();
     await this.sentinels.open();
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
-    await this.messages.close();
-    await Promise.all([this.sentinels.close(), this.#gateway?.close()]);
+    await Promise.all([this.sentinels.close(), this.#ownGateway?.close()]);
   }
 
   get slaves(): Iterable<{ readonly host: string }> {
@@ -160,12 +127,15 @@ export class FrontEnd {
 
   /** Updates the view that clients see. It comes from this server's coordinator, or from the leader. */
   show(shown: Shown): void {
-    const isAlike = isServedAlike(this.#shown.view.settings, shown.view.settings);
     this.#shown = shown;
-    if (!this.#isClosed) this.messages.follow(shown.view);
-    if (!isAlike) void this.#serveAnew();
-    else if (!this.#isMoving) this.gateway.updateView(shown.view, shown.lost);
+    this.#ownGateway?.show(shown);
     this.sentinels.refresh();
+  }
+
+  /** Call this when the leader or the other coordination servers may have changed. */
+  refresh(): void {
+    this.sentinels.refresh();
+    this.#ownGateway?.followOthers();
   }
 
   get info(): readonly InfoSection[] {
@@ -223,23 +193,16 @@ export class FrontEnd {
     this.#options.runner.noteReplicasToWrite(count);
   }
 
-  usersChanged({ version, lines }: UsersRecord): void {
-    this.#usersVersion = version;
+  usersChanged(record: UsersRecord): void {
+    this.#usersVersion = record.version;
     this.#options.leader.declarer.learn(this.#options.accounts.users);
-    this.messages.pubsub.users.told(version, lines);
-    this.gateway.usersChanged();
+    this.#ownGateway?.usersChanged(record);
     this.#files.adoptIfInForce();
   }
 
   learn({ maxmemory, redisVersion }: Pick<UsersRecord, 'maxmemory' | 'redisVersion'>): void {
     this.#configuration.learnMaxmemory(maxmemory);
     this.#configuration.learnRedisVersion(redisVersion);
-  }
-
-  /** Delivers a pub/sub message that a client of another server has published. */
-  deliver(args: readonly Buffer[]): void {
-    const message = publishedIn(args);
-    if (message !== undefined) this.gateway.deliver(message);
   }
 
   /** Answers a request that a slave or another coordination server has sent. */
@@ -282,72 +245,6 @@ export class FrontEnd {
     const ended = new Promise<true>((resolve) => running.whenCurrent(() => resolve(true)));
     if (await inTime(ended, SILENCE_MS)) return undefined;
     return unconfirmedText('users', 'coordination servers', ['the leader']);
-  }
-
-  /** Restarts the gateway when the cluster's actual settings differ from those that the gateway was started with. */
-  async #serveAnew(): Promise<void> {
-    if (this.#isMoving) return;
-    this.#isMoving = true;
-    const { directory, ending, log } = this.#options;
-    const { port } = this.gateway;
-    log.info(`port ${port} is closed and opened again, with the settings of the cluster that was found`);
-    try {
-      // The new gateway restarts its write sequence numbers, so it needs a new name, or slaves would treat its writes
-      // as duplicates (E1). The name is stored before the old gateway closes, so that the port stays open during the
-      // disk write.
-      const own = await takeDirectory(directory.store);
-      await this.gateway.close();
-      if (!this.#isClosed) await this.#bind(port, own);
-    } catch (error) {
-      ending.fail(`the port for clients cannot be opened again: ${messageOf(error)}`);
-    }
-    this.#isMoving = false;
-  }
-
-  async #bind(port: number, { store: id, start }: OwnDirectory): Promise<void> {
-    const { config, secret, encryption, accounts, scripts, host, peerPort, leader, observer } = this.#options;
-    const { readFrom, pipelineOrder, allowFlush, sockets } = config;
-    const log = this.#options.log.child('gateway');
-    const uncertain = new UncertainLog(log);
-    const bind = (at: number): Promise<Gateway> =>
-      serveGateway({
-        host,
-        peerPort,
-        readFrom,
-        pipelineOrder,
-        sockets,
-        encryption,
-        secret,
-        log,
-        accounts,
-        dataset: this.#options.dataset,
-        scripts,
-        name: { id, start },
-        port: at,
-        settings: this.#shown.view.settings,
-        allowFlush: allowFlush === 'yes',
-        isStandalone: config.gatewayMode === 'standalone',
-        version: packageVersion(),
-        configuration: this.#configuration,
-        pubsub: this.messages.pubsub,
-        sentinel: this.sentinels.atGateway,
-        callbacks: {
-          changeUsers: (request, by) => this.changeUsers(request, by),
-          changeLibraries: (change, by) =>
-            this.#change({ kind: 'functions', change, isRepeatable: false }, by),
-          admin: (args, by) => this.admin(args, by),
-          info: () => observer.info(),
-          slackMs: () => this.#slackMs,
-          busyAt: () => leader.busyAt,
-          crossSlot: (news) => void this.admin(crossSlotForwardedRequestOf(news), 'the gateway'),
-          uncertain: (what) => uncertain.note(what),
-          linkChanged: (slave, isOpen, why) =>
-            log.debug(isOpen ? `connected to ${slave}` : `no longer connected to ${slave}: ${why}`),
-        },
-      });
-    const gateway = await bindPort({ host, port, option: '--port' }, bind);
-    this.#gateway = gateway;
-    gateway.updateView(this.#shown.view, this.#shown.lost);
   }
 }
 

@@ -34,8 +34,6 @@ export interface LeaderOptions {
   readonly users: (users: UsersRecord) => void;
   /** The commands at this server's gateway that must end before it confirms a change of users. */
   readonly running: RunningCommands;
-  /** Called with a pub/sub message that a client of another server has published. */
-  readonly published: (args: readonly Buffer[]) => void;
   /** The cluster-wide sections of INFO. */
   readonly info: () => readonly InfoSection[];
 }

@@ -74,7 +74,7 @@ export class Leader {
 
   constructor(options: LeaderOptions) {
     this.#options = options;
-    const { config, directory, links, log, secret, ports, published, info } = options;
+    const { config, directory, links, log, secret, ports, info } = options;
     this.#warning = new QuorumWarning(log);
     this.#lastContact = lastContactOf(config, directory.voter, log);
     const { own, voter } = directory;
@@ -116,7 +116,7 @@ export class Leader {
       log,
       links,
       ports,
-      published,
+
       info,
       declarations: this.#journals.declarations,
       declared: (declarations) => this.#runner?.feed({ kind: 'declarations', declarations }),
@@ -239,11 +239,6 @@ export class Leader {
 
   get otherGateways(): Peers['gateways'] {
     return this.#peers.gateways;
-  }
-
-  /** Sends a pub/sub message to the clients of all other servers. */
-  publish(args: readonly Buffer[]): void {
-    this.#peers.publish(args);
   }
 
   /** Forwards a client's request to the leader. */

@@ -36,11 +36,6 @@ import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 const REDIAL = { firstMs: 100, maxMs: 500 };
 const DIAL_MS_MAX = 2_000;
 
-/**
- * Pub/sub messages are dropped on a link with this much unsent data, so that they cannot delay coordination traffic.
- */
-const PUBLISHED_BYTES_MAX = 4 << 20;
-
 /** A limit on known servers, far above any real deployment. */
 const SERVERS_MAX = 64;
 
@@ -163,14 +158,6 @@ export class OtherServers {
   tellAll(message: FromServer): void {
     const frame = encodeControl(message);
     for (const { link } of this.#others.values()) link?.send(frame);
-  }
-
-  /** Sends a pub/sub message to all servers. A server with too large a backlog misses it, as a slow client would. */
-  publish(args: readonly Buffer[]): void {
-    if (this.#others.size === 0) return;
-    const frame = encodeControl({ kind: 'published', words: args.map((arg) => arg.toString('latin1')) });
-    for (const { link } of this.#others.values())
-      if (link !== undefined && link.waitingBytes < PUBLISHED_BYTES_MAX) link.send(frame);
   }
 
   /** Does nothing if there is no link to the server. */

@@ -71,7 +71,6 @@ export interface PeersOptions {
   readonly reached: () => void;
   /** Called when the set of unreachable servers (`absent`) has changed. */
   readonly absences: () => void;
-  readonly published: StandbysOptions['published'];
   readonly info: StandbysOptions['info'];
   readonly events: Omit<StandbyEvents, 'tell'>;
 }
@@ -84,7 +83,7 @@ export type Others = Pick<Peers, 'areMajority' | 'isAnySaving' | 'announceSaving
 export class Peers {
   /**
    * The random name under which this server's gateway exchanges pub/sub messages with other servers. Clients never
-   * learn the name, so a connection that presents it must come from a server.
+   * learn the name, so a connection that presents it must come from a server. Undefined if there is no gateway.
    */
   readonly meshName: string | undefined;
   readonly #options: PeersOptions;
@@ -106,12 +105,11 @@ export class Peers {
     this.#histories = new ServerHistories(options.history);
     const nonce = randomBytes(NONCE_BYTES).toString('hex');
     this.meshName = options.beside === undefined ? meshNameOfGateway(nonce) : undefined;
-    const { own, servers, place, secret, log, links, leadership, ports, published, info, events } = options;
+    const { own, servers, place, secret, log, links, leadership, ports, info, events } = options;
     this.standbys = new Standbys({
       own: own.store,
       entry: place < 0 ? undefined : options.address,
       ports,
-      published,
       info,
       send: (link, message) => links().send(link, message),
       hostOf: (link) => links().addressOf(link) ?? '',
@@ -238,11 +236,6 @@ export class Peers {
       report: usage && { usage, wallMs: wallNow() },
       isSaving: this.#isSaving,
     };
-  }
-
-  /** Sends a pub/sub message to the clients of all other servers. */
-  publish(args: readonly Buffer[]): void {
-    this.#others.publish(args);
   }
 
   /** Handles a message on a link that another server has opened to us. */

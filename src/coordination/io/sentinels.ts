@@ -38,12 +38,13 @@ interface SentinelsOptions {
   readonly isBeside: boolean;
   readonly redisVersion: () => RedisVersion;
   readonly view: () => View;
-  readonly gateway: () => Gateway;
+  /** Returns undefined in `piazza-server`. */
+  readonly gateway: () => Gateway | undefined;
   readonly admin: GatewayCallbacks['admin'];
 }
 
 export class Sentinels {
-  /** The Sentinel on the gateway's port. Undefined in `piazza-server`, whose clients do not use this gateway. */
+  /** The Sentinel on the gateway's port. Undefined in `piazza-server`, where the gateway is not part of this server. */
   readonly atGateway: Sentinel | undefined;
   readonly #options: SentinelsOptions;
   readonly #situation: Situation;
@@ -60,7 +61,7 @@ export class Sentinels {
           clock: idleClock,
           names: config.sentinelName,
           topology: () => this.#topologyAt('port'),
-          publish: (event) => gateway().deliver({ isShard: false, ...event }),
+          publish: (event) => gateway()?.deliver({ isShard: false, ...event }),
         });
   }
 
@@ -128,6 +129,7 @@ export class Sentinels {
     const { heardLeader } = leader;
     if (heardLeader !== undefined) return heardLeader;
     if (!leader.isHeard && (isBeside || !leader.isAlone)) return undefined;
-    return { host: config.advertise ?? leader.reachedAt ?? dialHost(config.host), port: gateway().port };
+    const { port } = gateway() ?? config;
+    return { host: config.advertise ?? leader.reachedAt ?? dialHost(config.host), port };
   }
 }

@@ -19,7 +19,6 @@ import {
 } from '../../common/message/servers.ts';
 import { changeBetween, type View, wireOf } from '../../common/view.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
-import { argsOf } from '../../gateway/io/leader-requests.ts';
 import { usersMessageOf, type UsersRecord } from '../journal.ts';
 import { type SharedCommand, unconfirmedText } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
@@ -44,15 +43,17 @@ export interface StandbysOptions {
   readonly ownHostOf: (link: LinkId) => string | undefined;
   /** The cluster-wide sections of INFO. */
   readonly info: () => readonly InfoSection[];
-  /** Called with a pub/sub message that a client of another server has published. */
-  readonly published: (args: readonly Buffer[]) => void;
 }
 
 /** The gateway of another server, and that server's store id. */
-export type OtherGateway = Pick<ServerHello, 'port' | 'meshName'> & { readonly store: StoreId };
+export interface OtherGateway {
+  readonly store: StoreId;
+  readonly port: number;
+  readonly meshName: string;
+}
 
 interface AttachedStandby {
-  /** Undefined if the standby's gateway serves no clients, as in `piazza-server`. */
+  /** Undefined if the standby has no gateway, as in `piazza-server`. */
   readonly gateway: OtherGateway | undefined;
   readonly place: ServerPlace;
   readonly front: ServerFront;
@@ -109,7 +110,6 @@ export class Standbys {
   }
 
   heard(link: LinkId, message: FromServer): void {
-    if (message.kind === 'published') return this.#options.published(argsOf(message.words));
     if (message.kind === 'attend') this.#greet(link, message);
     const known = this.#known.get(link);
     if (message.kind === 'hears' && known !== undefined) {
@@ -131,7 +131,7 @@ export class Standbys {
     const place = { store: voter.store, host, port: peerPort };
     const front = { host: advertise ?? plainHost(host), port, sentinelPort };
     const { meshName } = serverHello;
-    const gateway = serverHello.beside === undefined ? { store: voter.store, port, meshName } : undefined;
+    const gateway = meshName === undefined ? undefined : { store: voter.store, port, meshName };
     this.#known.set(link, { place, gateway, front, users: 0, isSaving: false });
     const own = this.#options.ownHostOf(link);
     this.reachedAt ??= own && plainHost(own);

@@ -15,13 +15,13 @@ import type { SlaveId } from '../../common/ids.ts';
 import { idleClock, now } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
-import { isList, Simple } from '../../common/reply.ts';
+import { isList } from '../../common/reply.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import { CONNECTION_REFUSED } from '../../redis/resp/io/client-connection.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { encodeCommand } from '../../redis/resp/writer.ts';
-import { meshGreetingOf, notThatServer, WELCOME } from '../../redis/frontend/pubsub/accepted-link.ts';
+import { meshGreetingOf, notThatServer } from '../../redis/frontend/pubsub/accepted-link.ts';
 import { frameIn, argsOfFrame } from '../../redis/mesh/frames.ts';
 import { GATEWAY_TIMEOUT_MS, type Link } from '../../redis/mesh/mesh.ts';
 import { PubSub, type PubSubOptions } from '../../redis/frontend/pubsub/pubsub.ts';
@@ -66,8 +66,6 @@ export class MeshLinks {
   readonly #gatewaysExpected: number;
   readonly #connections: SlaveConnections<string>;
   readonly #links = new Map<string, Link>();
-  /** Slaves of the previous release, which do not support the mesh. */
-  readonly #earlier = new Set<string>();
   #view: View | undefined;
   #gateways: ReadonlyMap<string, Address> = new Map();
   #isClosed = false;
@@ -89,7 +87,7 @@ export class MeshLinks {
     idleClock.after(VIEW_MS_MAX, () => this.pubsub.expectNoMore());
     this.#connections = new SlaveConnections<string>((peer) => meshGreetingOf(name, peer), secret, {
       keepAliveMs: KEEP_ALIVE_MS,
-      opened: (peer, reply) => this.#onOpened(peer, reply),
+      opened: (peer) => this.#onOpened(peer),
       replies: (peer, replies) => {
         for (const raw of replies) this.#onFrame(peer, raw);
       },
@@ -98,11 +96,6 @@ export class MeshLinks {
         if (why === CONNECTION_REFUSED || why.endsWith(notThatServer.text)) this.pubsub.mesh.refused(peer);
       },
     });
-  }
-
-  /** Whether the view has a slave that is too old to support the mesh. */
-  get hasSlaveWithoutMesh(): boolean {
-    return this.#earlier.size > 0;
   }
 
   /** Connects to the slaves of the current view. */
@@ -141,7 +134,6 @@ export class MeshLinks {
     for (const [id, place] of this.#view === undefined ? [] : dialListOf(this.#view))
       places.set(meshNameOfSlave(id, place.nonce), place);
     for (const [name, address] of this.#gateways) places.set(name, { ...address, nonce: name });
-    for (const name of this.#earlier) if (!places.delete(name)) this.#earlier.delete(name);
     places.delete(this.#name);
     const slaveMs = (this.#view?.settings.scriptTimeLimitMs ?? BUSY_THRESHOLD_MS) + SLAVE_SLACK_MS;
     const timeoutMsOf = (name: string): number => (this.#gateways.has(name) ? GATEWAY_TIMEOUT_MS : slaveMs);
@@ -149,12 +141,7 @@ export class MeshLinks {
     this.pubsub.mesh.follow(new Map([...places.keys()].map((name) => [name, timeoutMsOf(name)])));
   }
 
-  #onOpened(peer: string, encoded: Buffer): void {
-    const reply = decodeReply(encoded);
-    if (!(reply instanceof Simple) || reply.text !== WELCOME.text) {
-      this.#earlier.add(peer);
-      return this.#dial();
-    }
+  #onOpened(peer: string): void {
     const link: Link = {
       send: (frame) => this.#connections.sendNow(peer, encodeCommand(argsOfFrame(frame))),
       close: () => this.#connections.drop(peer, 'it is dropped from the mesh'),

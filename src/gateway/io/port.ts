@@ -158,8 +158,6 @@ export interface GatewayCounters {
   /** Commands that slaves have not answered yet. */
   readonly inFlight: number;
   readonly clients: number;
-  /** Published messages that were dropped because a slave's backlog was full. */
-  readonly messagesMissed: number;
 }
 
 /** The statistics of the thread that serves the client port. In `piazza-server`, that is the main thread. */

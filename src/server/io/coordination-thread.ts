@@ -98,6 +98,10 @@ export class CoordinationThread implements Coordination {
     return requestChange({ kind: 'dump', change }, (args) => this.admin(args, change.by));
   }
 
+  announcePort(port: number): void {
+    void this.#call({ kind: 'listening', port });
+  }
+
   async isDispensable(): Promise<boolean> {
     return (await this.#call({ kind: 'others', question: 'areMajority' })) === 'true';
   }

@@ -59,6 +59,10 @@ function statsBeside(): Promise<OwnStats | undefined> {
   return inTime(measuring, MEASURE_MS_MAX);
 }
 
+/** The machine's port for clients, once it is open. */
+let clientPort: number | undefined;
+const portBeside = (): number | undefined => clientPort;
+
 /** The maximum number of ACL LOG entries queued for a busy main thread. Further entries are dropped. */
 const UNNOTED_MAX = 1_000;
 let unnoted = 0;
@@ -84,6 +88,9 @@ async function replyOf(
       return undefined;
     case 'rewrite-step':
       await frontEnd.noteRewrite(call.step);
+      return undefined;
+    case 'listening':
+      clientPort = call.port;
       return undefined;
     case 'others':
       return String(others[call.question]);
@@ -137,7 +144,14 @@ openMemoryAccount(config.memoryLimitBytes);
 watchLateness();
 collectRegularly();
 const log = config.coordination.length <= 1 ? withQuietStart(logOf(config)) : logOf(config);
-void startCoordinationServer(config, { log, ending, beside, statsBeside, accessLogBeside: { note } })
+void startCoordinationServer(config, {
+  log,
+  ending,
+  beside,
+  portBeside,
+  statsBeside,
+  accessLogBeside: { note },
+})
   .then(serve)
   .catch((error: unknown) => {
     if (error instanceof Bug) throw error;

@@ -159,6 +159,7 @@ async function startSlaveOf(
     correctId(home, error.slave);
     return ending.restart(`${home}/id named ${machine.id}, but the data is that of ${error.slave}`);
   });
+  coordination.announcePort(slave.port);
   coordination.stats = () => slave.stats;
   coordination.aclLog = slave.clients.accounts.log;
   return slave;

@@ -35,6 +35,8 @@ export type Call =
   /** The steps of CONFIG REWRITE, for the ACL users and for `maxmemory`. */
   | { readonly kind: 'users-step'; readonly step: UsersStep }
   | { readonly kind: 'rewrite-step'; readonly step: RewriteStep }
+  /** The machine's port for clients is open, and takes the dashboard's commands. */
+  | { readonly kind: 'listening'; readonly port: number }
   /** The settings after CONFIG SET. */
   | { readonly kind: 'settings'; readonly tuning: SharedTuning }
   /** A question about the other servers (`Peers`). The reply is `true` or `false`. */

@@ -191,8 +191,8 @@ export const gatewayTable: Table<GatewayCounters> = {
   },
   messages_missed_total: {
     kind: 'counter',
-    help: 'Published messages that a slave missed because it was too slow',
-    read: ({ messagesMissed }) => messagesMissed,
+    help: 'Always 0, since subscribers that may have missed a published message are disconnected',
+    read: () => 0,
   },
   errors_total: {
     kind: 'counter',

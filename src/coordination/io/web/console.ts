@@ -33,8 +33,8 @@ const DIGESTS_MAX = 1_000;
 export interface Dialled extends Address, Pick<ConsoleServer, 'slave'> {}
 
 export interface ConsoleOptions {
-  /** The gateway's address, to which commands go by default. */
-  readonly at: () => Address;
+  /** The gateway's address, to which commands go by default. Undefined while its port is not open yet. */
+  readonly at: () => Address | undefined;
   /** If set, connections to the gateway are encrypted. */
   readonly secret: ClusterSecret | undefined;
   /** Whether commands may change anything. */
@@ -76,8 +76,17 @@ type Batch = Pick<ConsoleRequest, 'commands' | 'database' | 'server'> & Pick<Rul
 /** Why a request got no replies, as a Redis error and an HTTP status. */
 interface Unanswered {
   readonly error: string;
-  readonly status: 400 | 403 | 502;
+  readonly status: 400 | 403 | 502 | 503;
 }
+
+const STARTING: Unanswered = {
+  status: 503,
+  error: 'TRYAGAIN this server is still starting; nothing was done',
+};
+const NO_SERVER: Unanswered = {
+  status: 400,
+  error: 'ERR this address is not a running server of the cluster',
+};
 
 /** Resolves with a reply for each command, as bytes. */
 export async function run(
@@ -86,8 +95,7 @@ export async function run(
   { at: gateway, servers, secret, mayWrite, names }: ConsoleOptions,
 ): Promise<readonly Buffer[] | Unanswered> {
   const at = server === undefined ? gateway() : servers().find((one) => formatAddress(one) === server);
-  if (at === undefined)
-    return { status: 400, error: 'ERR this address is not a running server of the cluster' };
+  if (at === undefined) return server === undefined ? STARTING : NO_SERVER;
   const parsed = given.map(argsOf);
   const commands = parsed.filter((args) => typeof args !== 'string');
   const error =

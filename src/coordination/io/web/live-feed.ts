@@ -40,8 +40,8 @@ export interface Watched {
   readonly state: () => State;
   /** Where slaves register. */
   readonly peerPort: number;
-  /** The latencies of commands that pass through the gateway. Undefined if clients do not use this gateway. */
-  readonly latencies: (() => Latencies) | undefined;
+  /** The latencies of commands that pass through the gateway. Undefined if this server has no gateway. */
+  latencies(): Latencies | undefined;
   /** A description of the metadata log's leader and voters. */
   journal(): string;
   status(): Status;
@@ -155,7 +155,7 @@ export class LiveFeed {
 
   /** The traffic figures; undefined if they have not changed. */
   #newTraffic(state: State): Traffic | undefined {
-    const latencies = this.#watched.latencies?.();
+    const latencies = this.#watched.latencies();
     const writeMs = latencies === undefined ? this.#writes.meanMs(state.sessions) : undefined;
     const seen = this.#lookAtStatus(state);
     const traffic = {

@@ -10,8 +10,9 @@ import type { SlaveId } from '../../../common/ids.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { quorumText } from '../../../status/text/quorum-text.ts';
 import { bindPort, type Bound } from '../../../common/io/ports.ts';
+import type { Latencies } from '../../../common/latencies.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import type { Gateway, OwnStats } from '../../../gateway/io/port.ts';
+import type { OwnStats } from '../../../gateway/io/port.ts';
 import type { ClientTls } from '../../../redis/frontend/connections/io/client-tls.ts';
 import type { AclLog } from '../../../redis/acl/acl-log.ts';
 import type { Accounts } from '../../../redis/acl/accounts.ts';
@@ -41,9 +42,10 @@ interface Sources {
   readonly eventCounters: EventCounters;
   readonly own: () => Promise<OwnStats | undefined>;
   readonly links: () => LinkCounters;
-  readonly gateway: () => Gateway;
-  /** The host on which the gateway listens. */
-  readonly gatewayHost: string;
+  /** The port of the gateway in this process. Returns undefined while a `piazza-server` has not opened it yet. */
+  readonly clientPort: () => number | undefined;
+  /** The latencies of this server's own gateway, if it has one. */
+  readonly latencies: () => Latencies | undefined;
   /** In `piazza-server`: the slave to which clients connect. */
   readonly beside: SlaveId | undefined;
   readonly otherGateways: () => readonly Address[];
@@ -64,7 +66,6 @@ export async function bindPages(
   sources: Sources,
 ): Promise<Pages> {
   const { observer, listener, secret, accounts, encryption, eventCounters, links, state } = sources;
-  const { gateway } = sources;
   const { host, httpPort, httpWrites } = config;
   const metrics = serverMetrics({
     eventCounters,
@@ -79,7 +80,7 @@ export async function bindPages(
   const live = new LiveFeed({
     state,
     peerPort: listener.port,
-    latencies: sources.beside === undefined ? () => gateway().latencies : undefined,
+    latencies: sources.latencies,
     journal: () => quorumText(observer.quorumStatus),
     status: () => observer.status(),
     conditionOf: (status) => observer.diagnosis(status, false).headline.condition,
@@ -98,10 +99,10 @@ export async function bindPages(
     live,
     secret,
     text,
-    at: () => clientPortOf(sources, host),
-    servers: () => serversOf(sources, config.advertise),
+    at: () => gatewayAt(dialHost(host), sources),
+    servers: () => serversOf(sources, config),
     ownAddress: () => {
-      const own = serversOf(sources, config.advertise).find(({ slave }) => slave === sources.beside);
+      const own = serversOf(sources, config).find(({ slave }) => slave === sources.beside);
       return own && formatAddress(own);
     },
     names: accounts.names,
@@ -138,22 +139,21 @@ function noted(refused: Refused | undefined, { aclLog }: Sources): Refused | und
 }
 
 /**
- * The address to which commands from HTTP are sent. This is the normal client port, so that CLIENT PAUSE, MONITOR and
- * ACL LOG cover these commands too.
+ * The address of the gateway in this process. Commands from HTTP are sent to this normal client port, so that CLIENT
+ * PAUSE, MONITOR and ACL LOG cover them too.
  */
-function clientPortOf({ beside, gateway, gatewayHost, leader, state }: Sources, host: string): Address {
-  const slave = beside && (leader() ?? state()).view.slaves.get(beside);
-  if (slave === undefined || slave.stage === 'dead')
-    return { host: dialHost(gatewayHost), port: gateway().port };
-  return { host: dialHost(host), port: slave.port };
+function gatewayAt(host: string, { clientPort }: Sources): Address | undefined {
+  const port = clientPort();
+  return port === undefined ? undefined : { host, port };
 }
 
-function serversOf(sources: Sources, advertise: string | undefined): readonly Dialled[] {
-  const { beside, otherGateways, gateway, gatewayHost, leader, state } = sources;
-  const own = { host: advertise ?? dialHost(gatewayHost), port: gateway().port };
+function serversOf(sources: Sources, config: CoordinationConfig): readonly Dialled[] {
+  const { beside, otherGateways, leader, state } = sources;
+  const own =
+    beside === undefined ? gatewayAt(config.advertise ?? dialHost(config.host), sources) : undefined;
   const slaves = [...(leader() ?? state()).view.slaves.values()].filter(({ stage }) => stage !== 'dead');
   return [
-    ...(beside === undefined ? [own, ...otherGateways()] : []),
+    ...(own === undefined ? [] : [own, ...otherGateways()]),
     ...slaves.map(({ id, host, port }) => ({ host, port, slave: id })),
   ];
 }

@@ -5,9 +5,6 @@
  *
  *     a client or a script ── publish ─┬─► the subscribers of each dispatcher here
  *                                      └─► `mesh/mesh.ts` ─► those of other servers
- *
- * While the cluster has a server of the previous release, messages use that release's relay (`Relaying`) instead of the
- * mesh.
  */
 import type { Listening, Message } from '../../../common/pubsub.ts';
 import { TextSet } from '../../../common/util/text-set.ts';
@@ -48,15 +45,6 @@ export interface SubscriberSet {
   cutOff(gap: Gap): number;
 }
 
-/** The legacy transport: relays messages through the leader's gateway. Without acknowledgements, it may lose some. */
-export interface Relaying {
-  /** Whether any server is too old for the mesh, and so needs the relay. */
-  isNeeded(): boolean;
-  send(message: Message): void;
-  /** How many messages were not sent to a slave, because it had not read the earlier ones. */
-  readonly missed?: number;
-}
-
 export interface PubSubOptions extends Pick<Clock, 'after' | 'wall'> {
   /** This process' unique name in the mesh. Without a name, no other server can connect to it. */
   readonly name?: string;
@@ -75,7 +63,6 @@ export class PubSub {
   readonly machines: Machines;
   readonly scripts: RunningScripts;
   readonly dispatchers = new Set<SubscriberSet>();
-  relaying: Relaying | undefined;
   readonly #options: PubSubOptions;
   /** The callbacks that wait for startup to finish; undefined when the process is not starting. */
   #starting: (() => void)[] | undefined;
@@ -143,16 +130,9 @@ export class PubSub {
   /** Sends messages to the subscribers on all servers. Local delivery is synchronous. */
   publish(messages: readonly Message[]): PublishReceipt {
     const receipt = new PublishReceipt();
-    const relaying = this.relaying?.isNeeded() === true ? this.relaying : undefined;
     for (const message of messages) {
-      if (relaying === undefined) {
-        this.mesh.publish(message, receipt);
-        receipt.count += this.deliver(message);
-      } else {
-        receipt.count += this.receiversOf(message);
-        relaying.send(message);
-        this.deliver(message);
-      }
+      this.mesh.publish(message, receipt);
+      receipt.count += this.deliver(message);
     }
     return receipt;
   }

@@ -28,7 +28,7 @@ const metricsOf = (
     own: async () => ({
       slave: undefined,
       usage: USAGE,
-      gateway: { commands: 9, errors, waiting: 0, inFlight: 0, clients: 1, messagesMissed: 0 },
+      gateway: { commands: 9, errors, waiting: 0, inFlight: 0, clients: 1 },
     }),
     ...more,
   });
