@@ -17,7 +17,7 @@ export async function slaveNamed(word: string, { cluster, call }: Context): Prom
   const name = plainArg(word);
   // Without a colon, the name is not an address, so it is taken as an id.
   if (!name.includes(':')) return name;
-  const { slaves, machines = [] } = await cluster.status(call);
+  const { slaves, machines } = await cluster.status(call);
   const [slave, ...others] = slaves.filter(({ address }) => address === name);
   if (slave === undefined && machines.some(({ address }) => address === name))
     throw new RefusedError(

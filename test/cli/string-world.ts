@@ -32,10 +32,15 @@ export const status: Status = {
       previous: { partitions: 128, keys: 1234 },
     },
   ],
-  healing: { partitions: 0 },
+  healing: { partitions: 0, copiedBytes: 0, bytesPerSecond: 0 },
+  waiting: { partitions: 0, readOnly: 0, sinceMs: 0 },
+  coordination: { pid: 4241, uptimeMs: 3_600_000, version: '1.0.0' },
+  journal: { keepers: ['127.0.0.1:17000', 's1', 's2'], away: 0, critical: [] },
   machines: [
     { address: '127.0.0.1', servers: [{ address: '127.0.0.1:17000', state: 'leads' }], slaves: ['s1', 's2'] },
   ],
+  safety: { isSafe: true },
+  lastBackupAt: 0,
 };
 
 export const ringPicture: RingPicture = {

@@ -59,7 +59,7 @@ const unknownLoss = (why: string): Loss => ({
 });
 
 function recentLossOf({ journal }: Status): Loss {
-  const since = journal?.lastContactAt;
+  const since = journal.lastContactAt;
   if (since === undefined) return unknownLoss('this server names no last contact with a leader');
   const text = `writes acknowledged after ${localTime(since)} may be missing: that is this server's last known contact with a leader`;
   return { text, since };

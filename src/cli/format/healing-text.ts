@@ -22,8 +22,8 @@ export function healingText(status: Status, rate?: RateEstimator): string | unde
     ...(partitions === 1
       ? []
       : [barText(settled / partitions), `${settled} of ${partitions} partitions settled`]),
-    ...(copiedBytes === undefined ? [] : [`${bytesText(copiedBytes)} copied`]),
-    ...(bytesPerSecond === undefined ? [] : [`${bytesText(bytesPerSecond)}/s`]),
+    `${bytesText(copiedBytes)} copied`,
+    `${bytesText(bytesPerSecond)}/s`,
     ...(rate?.leftMs === undefined ? [] : [`about ${durationText(rate.leftMs)}`]),
   ];
   return parts.join('  ') || undefined;
@@ -34,5 +34,5 @@ function isHealing(status: Status): boolean {
   const { healing, state, lost } = status;
   if (healing.partitions === 0 || !isLed(status) || (state === 'unavailable' && lost === undefined))
     return false;
-  return !lacksSlaves(status) || (healing.copiedBytes ?? 0) > 0;
+  return !lacksSlaves(status) || healing.copiedBytes > 0;
 }

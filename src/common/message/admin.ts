@@ -16,9 +16,9 @@
  *   PIAZZA SCAN cursor count → [cursor, [key, value, expiresAtMs, key, value, expiresAtMs, …]]
  *
  * A cursor is an opaque string. The scan begins with "0", and ends when the reply has the cursor "0". Keys are ordered
- * by partition. A page has about `count` keys and may be empty. It exceeds 16 MiB by one value at most, because earlier clients
- * accept no reply above 65 MiB. `expiresAtMs` is in milliseconds since 1970; 0 means that the key never expires. While
- * a partition is lost, the scan fails: an export must not leave out keys silently.
+ * by partition. A page has about `count` keys and may be empty. It exceeds 16 MiB by one value at most. `expiresAtMs`
+ * is in milliseconds since 1970; 0 means that the key never expires. While a partition is lost, the scan fails: an
+ * export must not leave out keys silently.
  *
  * A backup reads snapshots of the slaves with `PIAZZA SNAPSHOT`, an internal command that may change between versions
  * (`slave/serving/backup/snapshots.ts`). A finished backup is reported to the leader with `PIAZZA SNAPSHOT DONE`.
@@ -136,9 +136,9 @@ export interface Healing {
   /** The number of partitions that are being copied or are changing owner at this moment. */
   readonly partitions: number;
   /** The bytes of keys and values copied to new replicas since this recovery began, as last reported by the slaves. */
-  readonly copiedBytes?: number;
+  readonly copiedBytes: number;
   /** The rate over the last few seconds. */
-  readonly bytesPerSecond?: number;
+  readonly bytesPerSecond: number;
 }
 
 /** The reply to `PIAZZA STATUS` and HTTP `/status`, and the output of `piazza-client status --json`. */
@@ -153,8 +153,8 @@ export interface Status {
   readonly state: ClusterState;
   readonly slaves: readonly SlaveStatus[];
   readonly healing: Healing;
-  /** How many partitions are unavailable or read-only now. Omitted by earlier versions. */
-  readonly waiting?: Waiting;
+  /** How many partitions are unavailable or read-only now. */
+  readonly waiting: Waiting;
   /** The failovers that are waiting for missing replicas. Omitted if there are none. */
   readonly holds?: readonly Hold[];
   /**
@@ -170,18 +170,17 @@ export interface Status {
    * Omitted if there are none.
    */
   readonly lossyLinks?: readonly (readonly string[])[];
-  readonly coordination?: Coordination;
-  /** The state of the metadata log's voters. Omitted by earlier versions. */
-  readonly journal?: QuorumStatus;
+  readonly coordination: Coordination;
+  /** The state of the metadata log's voters. */
+  readonly journal: QuorumStatus;
   /** The cluster's feature version (`common/feature-version.ts`). Left out by servers of earlier versions. */
   readonly level?: number;
   /** While an upgrade is not finished: the servers that it waits for. */
   readonly upgrading?: readonly string[];
   /** Set while slaves store the new format, after which the upgrade cannot be rolled back. */
   readonly isUpgradeFinal?: boolean;
-  /** Servers of earlier versions omit `machines` and `safety`. */
-  readonly machines?: readonly MachineStatus[];
-  readonly safety?: Safety;
+  readonly machines: readonly MachineStatus[];
+  readonly safety: Safety;
   /** Like `safety`, for the loss of a zone. Omitted unless a server or a slave has a zone. */
   readonly zoneSafety?: Safety;
   /**
@@ -189,11 +188,11 @@ export interface Status {
    * reported.
    */
   readonly keys?: number | undefined;
-  /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
-  readonly lastBackupAt?: number;
+  /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. */
+  readonly lastBackupAt: number;
   /** The state of continuous archiving. Omitted unless `piazza-archive` has reported. */
   readonly archive?: ArchiveStatus;
-  /** The memory limit and eviction policy. Omitted if there is no limit, and by earlier versions. */
+  /** The memory limit and eviction policy. Omitted if there is no limit. */
   readonly maxmemory?: Maxmemory;
   /**
    * Set while a new cluster is choosing which host's Redis data files to load, or loading them. Clients get LOADING.
@@ -279,7 +278,7 @@ export interface ClusterEvent {
   readonly kind: string;
   /** A sentence for people. */
   readonly text: string;
-  /** The fields from which `text` is rendered. Left out for a plain text, and by earlier versions. */
+  /** The fields from which `text` is rendered. Left out for a plain text, and in events that old releases stored. */
   readonly parts?: readonly PhrasePart[];
   /**
    * A short form of `text` for diagnostics: why a slave was refused, or the command and client of a CROSSSLOT error.
@@ -287,18 +286,18 @@ export interface ClusterEvent {
   readonly brief?: string;
   /** Left out if the event does not concern a particular slave. */
   readonly slave?: string;
-  /** The client HOST:PORT of a refused slave, which the status may not list. Omitted by earlier versions. */
+  /** The client HOST:PORT of a refused slave, which the status may not list. Events that old releases stored lack it. */
   readonly address?: string;
   /** The reason, for a slave that was declared dead. */
   readonly why?: string;
-  /** The `EventCause` of a slave's death or refusal, if any applies. Omitted by earlier versions. */
+  /** The `EventCause` of a slave's death or refusal, if any applies. Events that old releases stored lack it. */
   readonly cause?: string;
   /** When an event with a duration began and ended, in milliseconds since 1970. */
   readonly since?: number;
   readonly until?: number;
   /** For an event about partitions, the number of affected partitions per slave. */
   readonly shares?: Shares;
-  /** The previous owner, if a single partition has changed owner. Left out by earlier versions. */
+  /** The previous owner, if a single partition has changed owner. Events that old releases stored lack it. */
   readonly previousOwner?: string;
 }
 
@@ -395,7 +394,7 @@ const server = record({
   version: optional(phrase),
   /** In a `piazza-server`, the id of the slave in the same process. That slave's `usage` covers the whole process. */
   slave: optional(phrase),
-  /** Omitted if the server has no zone, or is of an earlier version that reports none. */
+  /** Omitted if the server has no zone. */
   zone: optional(phrase),
   usage: optional(usage),
 });
@@ -411,7 +410,7 @@ const safety = record({
   isSafe: flag,
   /** Why the cluster is not safe. */
   why: optional(phrase),
-  /** The fields from which `why` is rendered. Left out by earlier versions. */
+  /** The fields from which `why` is rendered. */
   parts,
 });
 export type Safety = TypeOf<typeof safety>;
@@ -429,8 +428,8 @@ export type MachineStatus = TypeOf<typeof machine>;
 const coordination = record({
   pid: count,
   uptimeMs: count,
-  /** The server's version of Piazza. Omitted by earlier versions. */
-  version: optional(phrase),
+  /** The server's version of Piazza. */
+  version: phrase,
 });
 export type Coordination = TypeOf<typeof coordination>;
 
@@ -464,7 +463,7 @@ const users = record({
   groups: all(all(phrase)),
   /** Whether the users were changed at runtime, so that they differ from the declared users. */
   isOverridden: flag,
-  /** Whether all servers declare the same users, but a later save or edit has others. Left out if not, and by earlier versions. */
+  /** Whether all servers declare the same users, but a later save or edit has others. Left out if not. */
   areFilesOutdated: optional(flag),
 });
 export type UsersStatus = TypeOf<typeof users>;
@@ -479,25 +478,25 @@ const status = record<Status>({
   slaves: all(slaveStatus),
   healing: record<Healing>({
     partitions: count,
-    copiedBytes: optional(count),
-    bytesPerSecond: optional(count),
+    copiedBytes: count,
+    bytesPerSecond: count,
   }),
   holds: optional(holds),
-  waiting: optional(record<Waiting>({ partitions: count, readOnly: count, sinceMs: count })),
+  waiting: record<Waiting>({ partitions: count, readOnly: count, sinceMs: count }),
   withoutWrites: optional(count),
   lost: optional(all(record<LostPartition>({ partition: count, slaves: all(phrase) }))),
   diverged: optional(all(record<DivergedPartition>({ partition: count, slaves: all(phrase) }))),
   lossyLinks: optional(all(all(phrase))),
-  coordination: optional(coordination),
-  journal: optional(quorum),
+  coordination,
+  journal: quorum,
   level: optional(count),
   upgrading: optional(all(phrase)),
   isUpgradeFinal: optional(flag),
-  machines: optional(all(machine)),
-  safety: optional(safety),
+  machines: all(machine),
+  safety,
   zoneSafety: optional(safety),
   keys: optional(count),
-  lastBackupAt: optional(count),
+  lastBackupAt: count,
   archive: optional(archiveStatusShape),
   maxmemory: optional(maxmemory),
   dump: optional(oneOf('choosing', 'loading')),

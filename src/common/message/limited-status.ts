@@ -6,9 +6,7 @@ import type { Usage } from './usage.ts';
 export const limitedStatus = (status: Status): Status => ({
   ...status,
   slaves: status.slaves.map(({ indexes: _, ...slave }) => withoutKey(slave)),
-  ...(status.machines && {
-    machines: status.machines.map((machine) => ({ ...machine, servers: machine.servers.map(withoutKey) })),
-  }),
+  machines: status.machines.map((machine) => ({ ...machine, servers: machine.servers.map(withoutKey) })),
 });
 
 function withoutKey<Process extends { readonly usage?: Usage | undefined }>(one: Process): Process {

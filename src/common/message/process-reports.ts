@@ -12,13 +12,12 @@ export interface ProcessReport {
   readonly slave: SlaveStatus | undefined;
   readonly isAlive: boolean;
   readonly version: string | undefined;
-  /** Undefined if the process is dead, has not reported lately, or is of an earlier version. */
+  /** Undefined if the process is dead, or has not reported lately. */
   readonly usage: Usage | undefined;
 }
 
-/** The rows, in the order of the machines. A leader of an earlier version lists only slaves. */
+/** The rows, in the order of the machines. */
 export function processReportsOf({ machines, slaves }: Status): readonly ProcessReport[] {
-  if (machines === undefined) return slaves.map((slave) => reportOf(slave.address, undefined, slave));
   const byId = new Map(slaves.map((slave) => [slave.id, slave]));
   return machines.flatMap((machine) => reportsAt(machine, byId));
 }

@@ -1,4 +1,4 @@
-/** The error by which a slave tells a backup to take all snapshots together (Y9). An older client prints it. */
+/** The error by which a slave tells a backup to take all snapshots together (Y9). */
 export const NEEDS_BARRIER =
   "this ring now has transactions over several partitions: begin again, with the piazza-client of the servers' version";
 

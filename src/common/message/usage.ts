@@ -71,8 +71,7 @@ export const usage = record({
   memoryBytes: bytes,
   /** The container's limit, or the machine's memory. */
   memoryLimitBytes: bytes,
-  /** Left out by servers of earlier versions. */
-  uptimeMs: optional(count),
+  uptimeMs: count,
   /** The clients connected now, not counting other servers. */
   clients: count,
   /** The same as `total_commands_processed` in INFO. At a slave, it includes commands that gateways have forwarded. */
@@ -83,8 +82,7 @@ export const usage = record({
   unknownCommands: namedCounts,
   /** Left out unless CLIENT PAUSE is in force. */
   pause: optional(pauseState),
-  /** Left out by servers of earlier versions. */
-  guards: optional(guards),
+  guards,
   /** The host names of peers for which DNS does not work. Omitted if there are none. */
   dns: optional(list(troubledName, NAMES_MAX)),
   /** The cross-partition transactions of the process's gateway. Omitted without a gateway, or with one partition. */
@@ -100,10 +98,7 @@ export const usage = record({
   dataBytes: optional(bytes),
   /** How much the owned partitions count against `maxmemory`. Omitted if there is no bound. */
   usedBytes: optional(bytes),
-  /**
-   * Whether `usedBytes` exceeds the slave's share with nothing to evict, so that writes get OOM. Left out by earlier
-   * versions.
-   */
+  /** Whether `usedBytes` exceeds the slave's share with nothing to evict, so that writes get OOM. */
   isOutOfMemory: optional(flag),
   /** The records changed by committed entries, as owner or follower. */
   appliedRecords: optional(count),

@@ -17,8 +17,8 @@ export interface Waiting {
 const NOTICED_MS = 100;
 
 /** The sentence, or undefined if there is nothing to report. `all` is the total number of partitions. */
-export function waitingText(waiting: Waiting | undefined, all: number): string | undefined {
-  if (waiting === undefined || waiting.sinceMs < NOTICED_MS) return undefined;
+export function waitingText(waiting: Waiting, all: number): string | undefined {
+  if (waiting.sinceMs < NOTICED_MS) return undefined;
   const { partitions, readOnly, sinceMs } = waiting;
   if (partitions + readOnly === 0) return undefined;
   const [count, what] = partitions > 0 ? [partitions, 'been unavailable'] : [readOnly, 'been read-only'];

@@ -39,7 +39,7 @@ import { orderOf } from '../membership/order-args.ts';
 import type { AdminCommand } from '../membership/order.ts';
 import { machinesOf, machineStatusOf, zonesAt } from '../reporting/machines.ts';
 import { whyNotSafe, whyNotZoneSafe } from '../reporting/probes.ts';
-import { ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
+import { type CoordinatorStatus, ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { CROSS_SLOT, TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
@@ -54,7 +54,7 @@ export class Observer {
   readonly #probes: Probes;
   readonly #startedAt = performance.now();
   readonly #version = packageVersion();
-  readonly #status: Memo<number, Status>;
+  readonly #status: Memo<number, CoordinatorStatus>;
   readonly #keyRange = new Memo((view: View) => jsonOf(keyRangesOf(view, false)));
   readonly #keyRangeRead = new Memo((view: View) => jsonOf(keyRangesOf(view, true)));
   readonly #ring = new Memo((view: View) => jsonOf(ringPictureOf(view)));
@@ -91,7 +91,7 @@ export class Observer {
    * The per-host part of the status. Unlike the health check `/safez`, this does not contact the other hosts, so a
    * silent host cannot delay the status.
    */
-  #machines({ slaves }: Status): Pick<Status, 'slaves' | 'machines' | 'safety' | 'zoneSafety'> {
+  #machines({ slaves }: CoordinatorStatus): Pick<Status, 'slaves' | 'machines' | 'safety' | 'zoneSafety'> {
     const { state } = this.#runner;
     const contacts = this.#leader.roster.contacts(state);
     const machines = machinesOf(state.view, contacts);
@@ -240,7 +240,7 @@ export class Observer {
           ['piazza_slaves', slaves.length],
           ['piazza_slaves_alive', slaves.filter((slave) => slave.state === 'alive').length],
           ['piazza_partitions_healing', healing.partitions],
-          ['piazza_partitions_waiting', waiting?.partitions ?? 0],
+          ['piazza_partitions_waiting', waiting.partitions],
           ['piazza_partitions_lost', lost?.length ?? 0],
           ['piazza_records_applied', sumOf('appliedRecords')],
           ...oldLocksFields(alive.map(({ id }) => contacts.get(slaveId(id))?.usage?.locks?.old)),

@@ -112,7 +112,10 @@ function dumpStatusOf(load: DumpLoad | undefined): Pick<Status, 'dump'> {
   return { dump: load.stage === 'claimed' ? 'choosing' : 'loading' };
 }
 
-export function statusOf(state: State): Status {
+/** The status without the parts about processes and links, which the observer adds. */
+export type CoordinatorStatus = Omit<Status, 'coordination' | 'journal' | 'machines' | 'safety'>;
+
+export function statusOf(state: State): CoordinatorStatus {
   const { view, lost } = state;
   const { replication, replicas, partitions } = settingsOf(state);
   const held = heldOf(view);

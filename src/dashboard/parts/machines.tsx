@@ -64,7 +64,7 @@ export function Machines({ status, findings, scene, theme }: MachinesProps) {
           </tbody>
         </table>
       </div>
-      {status.journal && !isOneRedis(status) && <p class="soft">{sentence(quorumText(status.journal))}</p>}
+      {!isOneRedis(status) && <p class="soft">{sentence(quorumText(status.journal))}</p>}
       <Facts status={status} />
       <Findings findings={findings} />
     </main>
@@ -73,7 +73,6 @@ export function Machines({ status, findings, scene, theme }: MachinesProps) {
 
 function Facts({ status }: { readonly status: Status }) {
   const { keys, lastBackupAt, archive } = status;
-  const backup = lastBackupAt === 0 ? 'never' : lastBackupAt && dateAndTime(lastBackupAt);
   return (
     <dl aria-label="Cluster">
       <dt>Keys</dt>
@@ -81,7 +80,7 @@ function Facts({ status }: { readonly status: Status }) {
       <dt>maxmemory</dt>
       <dd>{maxmemoryText(status)}</dd>
       <dt>Last backup</dt>
-      <dd>{backup ?? NONE}</dd>
+      <dd>{lastBackupAt === 0 ? 'never' : dateAndTime(lastBackupAt)}</dd>
       <dt>Archived up to</dt>
       <dd>
         {archive === undefined || archive.upTo === 0 || !isLed(status) ? NONE : dateAndTime(archive.upTo)}
@@ -92,7 +91,7 @@ function Facts({ status }: { readonly status: Status }) {
 
 export function Safety({ status }: { readonly status: Status }) {
   if (!isLed(status)) return undefined;
-  const line = (text: string | undefined, safety: Status['safety']) =>
+  const line = (text: string | undefined, safety: Status['zoneSafety']) =>
     text && <p class={safety?.isSafe === true ? 'safe' : 'unsafe'}>{sentence(text)}</p>;
   return (
     <>
@@ -135,7 +134,7 @@ function Process({ report, status, hue }: ProcessProps) {
 
 const Times = ({ report: { usage, slave } }: Pick<ProcessProps, 'report'>) => (
   <>
-    <td>{usage?.uptimeMs === undefined ? NONE : durationText(usage.uptimeMs)}</td>
+    <td>{usage === undefined ? NONE : durationText(usage.uptimeMs)}</td>
     <td>{slave?.scrubbedAt === undefined ? NONE : dateAndTime(slave.scrubbedAt)}</td>
   </>
 );

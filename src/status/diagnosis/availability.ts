@@ -43,7 +43,7 @@ export function lacksSlaves({ slaves, replicas: wanted }: Status): boolean {
 function stalled({ status, events, now }: Observations): readonly Finding[] {
   const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
   if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
-  if (now - last.at > RETRY_MS && (status.healing.bytesPerSecond ?? 0) > 0) return [];
+  if (now - last.at > RETRY_MS && status.healing.bytesPerSecond > 0) return [];
   const ports = status.slaves.flatMap(({ state, peerAddress }) => (state === 'dead' ? [] : peerAddress));
   const forced =
     forcedAtOf(status.epoch) === undefined
@@ -86,7 +86,7 @@ function withoutWrites({
 }: Status): readonly Finding[] | undefined {
   if (count === undefined) return undefined;
   const where = partitions === 1 ? '' : ` in ${count} of ${partitions} partitions`;
-  const copying = (healing.copiedBytes ?? 0) > 0 ? 'wait for the replica that is being copied, or ' : '';
+  const copying = healing.copiedBytes > 0 ? 'wait for the replica that is being copied, or ' : '';
   return [
     {
       level: 'error',
@@ -118,22 +118,22 @@ function replicas(status: Status): readonly Finding[] {
  * Describes the healing partitions. If a slave is dead and nothing is being copied, they are waiting for its return.
  */
 const changeText = ({ slaves, healing }: Status): string =>
-  slaves.some(({ state }) => state === 'dead') && (healing.copiedBytes ?? 0) === 0
+  slaves.some(({ state }) => state === 'dead') && healing.copiedBytes === 0
     ? 'short of a replica'
     : 'being copied or changing owner';
 
 function safety(status: Status): readonly Finding[] {
-  const { safety: said, machines = [] } = status;
+  const { safety: said, machines } = status;
   // Say nothing while a dump is being loaded. That has its own finding, which may advise restarting a machine.
-  if (said === undefined || said.isSafe || status.dump !== undefined) return [];
-  const text = safetyText(status) ?? '';
+  if (said.isSafe || status.dump !== undefined) return [];
+  const text = safetyText(status);
   // A single machine is the operator's choice, so it only gets a note.
   const level = machines.length > 1 ? 'warning' : 'note';
   return [{ level, check: 'replicas', text, advice: safetyAdvice(status) }];
 }
 
 function safetyAdvice(status: Status): string {
-  const { machines = [], replicas: wanted } = status;
+  const { machines, replicas: wanted } = status;
   if (machines.length < MACHINES_MIN)
     return 'to survive that, run three machines that all have the data: piazza-server --servers A,B,C';
   const ailing = namedReportsOf(status).filter(({ slave }) => (slave?.sick ?? slave?.damage) !== undefined);

@@ -73,11 +73,11 @@ function rankOf({ level, impact }: Finding): number {
 
 /** Whether the cluster has just started, and has problems that may resolve themselves in a moment. */
 export function isStarting(status: Status): boolean {
-  const { coordination, state, safety, zoneSafety, machines = [] } = status;
-  if (coordination === undefined || coordination.uptimeMs >= YOUNG_MS) return false;
+  const { coordination, state, safety, zoneSafety, machines } = status;
+  if (coordination.uptimeMs >= YOUNG_MS) return false;
   return (
     state !== 'healthy' ||
-    (machines.length > 1 && safety?.isSafe === false) ||
+    (machines.length > 1 && !safety.isSafe) ||
     (zonesIn(status).length > 2 && zoneSafety?.isSafe === false) ||
     processReportsOf(status).some(({ isAlive, usage }) => isAlive && usage === undefined)
   );

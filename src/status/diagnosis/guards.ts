@@ -21,8 +21,8 @@ function passwords(living: readonly NamedReport[]): readonly Finding[] {
   const namesOf = (isProtected: boolean): string =>
     listed(
       living
-        .filter(({ usage: { guards } = {} }) => guards?.isExposed === true && !guards.needsLogin)
-        .filter(({ usage }) => usage?.guards?.isProtected === isProtected)
+        .filter(({ usage }) => usage?.guards.isExposed === true && !usage.guards.needsLogin)
+        .filter(({ usage }) => usage?.guards.isProtected === isProtected)
         .map(nameOf),
     );
   const open = namesOf(false);
@@ -38,7 +38,7 @@ function passwords(living: readonly NamedReport[]): readonly Finding[] {
 }
 
 function certificate(report: NamedReport, now: number): readonly Finding[] {
-  const expiresAt = report.usage?.guards?.certificateExpiresAt;
+  const expiresAt = report.usage?.guards.certificateExpiresAt;
   if (expiresAt === undefined || expiresAt - now > NOTICE_MS) return [];
   const isOver = expiresAt <= now;
   const days = counted(Math.ceil((expiresAt - now) / DAY_MS), 'day', 'days');

@@ -35,7 +35,7 @@ function toneOf(impact: Impact, hasProblems: boolean): Headline['tone'] {
 function waitingImpact(status: Status): Impact | undefined {
   const { waiting, partitions } = status;
   const text = waitingText(waiting, partitions);
-  if (waiting === undefined || text === undefined) return undefined;
+  if (text === undefined) return undefined;
   const what = waiting.partitions > 0 ? 'reads and writes' : 'writes';
   if (waiting.sinceMs < STUCK_MS)
     return { condition: 'healing', effect: isOneRedis(status) ? `${what} wait for a failover` : text };

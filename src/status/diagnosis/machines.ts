@@ -6,16 +6,16 @@ import type { ProcessReport } from '../../common/message/process-reports.ts';
  * Whether the cluster acts as one Redis. Texts then say machine, master and replica instead of slave, owner and
  * partition.
  */
-export const isOneRedis = ({ partitions, machines = [] }: Status): boolean =>
+export const isOneRedis = ({ partitions, machines }: Status): boolean =>
   partitions === 1 && machines.some(({ servers }) => servers.some(({ slave }) => slave !== undefined));
 
 /**
  * Whether the cluster has a leader with a quorum. If not, the status shows only the last stored state, so liveness and
  * roles are unknown.
  */
-export function isLed({ journal, machines = [] }: Status): boolean {
-  const servers = machines.flatMap((machine) => machine.servers);
-  return servers.some(({ state }) => state === 'leads') && journal?.trouble === undefined;
+export function isLed({ journal, machines }: Status): boolean {
+  const leads = machines.some(({ servers }) => servers.some(({ state }) => state === 'leads'));
+  return leads && journal.trouble === undefined;
 }
 
 export type Role = 'master' | 'replica' | 'spare' | 'down' | 'unknown';

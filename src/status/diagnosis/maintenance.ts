@@ -20,7 +20,7 @@ export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
 
 function versions(status: Status): readonly Finding[] {
   const running = namedReportsOf(status).filter(({ isAlive }) => isAlive);
-  const all = [...new Set([status.coordination, ...running].flatMap((one) => one?.version ?? []))];
+  const all = [...new Set([status.coordination, ...running].flatMap((one) => one.version ?? []))];
   if (all.length <= 1) return [];
   const whoRuns = (version: string): string =>
     listed(running.filter((one) => one.version === version).map(nameOf)) || 'the coordination server';
@@ -76,7 +76,7 @@ function pauses(status: Status): readonly Finding[] {
 
 function backups({ status, events, now }: Observations): readonly Finding[] {
   const { lastBackupAt, slaves, coordination } = status;
-  if (lastBackupAt === undefined || slaves.every(({ own }) => own.keys === 0)) return [];
+  if (slaves.every(({ own }) => own.keys === 0)) return [];
   const advice =
     'replicas do not undo a FLUSHALL: run piazza-client backup FILE every night, and keep the files elsewhere';
   if (lastBackupAt > 0) {
@@ -86,7 +86,7 @@ function backups({ status, events, now }: Observations): readonly Finding[] {
       : [];
   }
   // A cluster that is too young to have had a nightly backup only gets a note.
-  const ageMs = Math.max(now - (events[0]?.at ?? now), coordination?.uptimeMs ?? 0);
+  const ageMs = Math.max(now - (events[0]?.at ?? now), coordination.uptimeMs);
   const level = ageMs > BACKUP_AGE_MS_MAX ? 'warning' : 'note';
   return [{ level, check: 'backups', text: 'no backup has been made', advice }];
 }

@@ -17,7 +17,7 @@ export const STARTING: Impact = { condition: 'starting', effect: 'commands wait,
 export function quorumFindings(seen: Observations): readonly Finding[] {
   const { status } = seen;
   if (isLed(status)) return [];
-  const trouble = status.journal?.trouble;
+  const trouble = status.journal.trouble;
   if (trouble !== undefined) return [noQuorum(trouble, seen)];
   const isNew = status.slaves.length === 0;
   return [

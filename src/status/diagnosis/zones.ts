@@ -20,7 +20,7 @@ function withoutZone(status: Status): readonly Finding[] {
 
 function safety(status: Status): readonly Finding[] {
   // If losing a machine is unsafe, so is losing its zone, and there is a finding already.
-  if (status.safety?.isSafe !== true || status.zoneSafety?.isSafe !== false) return [];
+  if (!status.safety.isSafe || status.zoneSafety?.isSafe !== false) return [];
   // A single zone is the operator's choice, so it only gets a note.
   const level = zonesIn(status).length > 1 ? 'warning' : 'note';
   const advice = 'to survive that, have replicas in two zones or more, and coordination servers in three';

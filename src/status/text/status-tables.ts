@@ -54,14 +54,14 @@ function tableOf<Row>(rows: readonly Row[], all: readonly Column<Row>[]): string
 export function statusTables(status: Status, paint: Paint): string {
   if (isOneRedis(status)) return roleTable(status, paint);
   const slaves = status.slaves.length === 0 ? 'no slaves\n' : slaveTable(status, paint);
-  return (status.machines ?? []).length === 0 ? slaves : `${slaves}\n${placeTable(status, paint)}`;
+  return `${slaves}\n${placeTable(status, paint)}`;
 }
 
 /** Whether several versions of Piazza are at work, as during an upgrade. */
 export const isMixed = (status: Status): boolean => versionsIn(status).length > 1;
 
 const versionsIn = ({ slaves, coordination }: Status): readonly string[] => [
-  ...new Set([coordination, ...slaves].flatMap((server) => server?.version ?? [])),
+  ...new Set([coordination, ...slaves].flatMap((server) => server.version ?? [])),
 ];
 
 /** Names the version that all servers run. Undefined if they differ; tables and findings then name each machine's. */
@@ -135,7 +135,7 @@ function placeTable(status: Status, paint: Paint): string {
     slaves.flatMap((id) => byId.get(id) ?? []);
   const cellOf = (items: readonly string[]): string | undefined => items.join(', ') || undefined;
   const slaveText = (slave: SlaveStatus): string => `${slave.id} ${painted(stateOf(slave, status), paint)}`;
-  return tableOf(status.machines ?? [], [
+  return tableOf(status.machines, [
     ['MACHINE', ({ address }) => address],
     zonesIn(status).length > 0 && [
       'ZONE',

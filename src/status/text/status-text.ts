@@ -35,10 +35,10 @@ function detailsOf(status: Status, { archived }: Diagnosis): readonly Detail[] {
   const isRing = !isOneRedis(status);
   return [
     [shapeText(status), 'dim'],
-    [safetyText(status), safety?.isSafe === true ? 'green' : 'yellow'],
+    [safetyText(status), safety.isSafe ? 'green' : 'yellow'],
     [zoneSafetyText(status), zoneSafety?.isSafe === true ? 'green' : 'yellow'],
     ...(isRing ? lostDetails(status) : []),
-    [isRing ? journal && quorumText(journal) : undefined, 'dim'],
+    [isRing ? quorumText(journal) : undefined, 'dim'],
     [transactionsText(status), 'dim'],
     [archived, 'dim'],
     [versionText(status), 'dim'],
@@ -58,9 +58,8 @@ function shapeText(status: Status): string {
 }
 
 function upText(status: Status): string {
-  if (status.coordination === undefined) return '';
   const { pid, version, uptimeMs } = status.coordination;
-  const shown = version !== undefined && isMixed(status) ? `, ${version}` : '';
+  const shown = isMixed(status) ? `, ${version}` : '';
   return `, coordination server (pid ${pid}${shown}) up ${durationText(uptimeMs)}`;
 }
 
@@ -79,7 +78,7 @@ function lostDetails({ lost = [] }: Status): readonly Detail[] {
 }
 
 const waitingWords = ({ waiting, partitions }: Status): readonly string[] =>
-  waiting === undefined || waitingText(waiting, partitions) === undefined
+  waitingText(waiting, partitions) === undefined
     ? []
     : [`waiting=${waiting.partitions}`, `read-only=${waiting.readOnly}`];
 

@@ -8,7 +8,7 @@ import { status } from '../string-world.ts';
 const healing = (partitions: number, more = {}): Status => ({
   ...status,
   state: 'healing',
-  healing: { partitions, ...more },
+  healing: { partitions, copiedBytes: 0, bytesPerSecond: 0, ...more },
 });
 
 describe('how far the healing is', () => {
@@ -31,6 +31,8 @@ describe('how far the healing is', () => {
     const rate = new RateEstimator();
     rate.add(0, 128);
     rate.add(2_000, 64);
-    expect(healingText(healing(64), rate)).to.match(/192 of 256 partitions settled {2}about 2 s$/);
+    expect(healingText(healing(64), rate)).to.match(
+      /192 of 256 partitions settled {2}0 B copied {2}0 B\/s {2}about 2 s$/,
+    );
   });
 });

@@ -167,7 +167,13 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'a cluster that has not begun': [{ status: { state: 'unavailable' } }, /^error replicas: .*no keys yet/],
   'copies that are being made': [
-    { status: { partitions: 4, state: 'healing', healing: { partitions: 1 } } },
+    {
+      status: {
+        partitions: 4,
+        state: 'healing',
+        healing: { partitions: 1, copiedBytes: 0, bytesPerSecond: 0 },
+      },
+    },
     /^warning replicas: 1 partition is being copied/,
   ],
   'machines of which none may be lost': [
@@ -198,7 +204,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'copying that makes no progress': [
     {
-      status: { state: 'healing', healing: { partitions: 1 } },
+      status: { state: 'healing', healing: { partitions: 1, copiedBytes: 0, bytesPerSecond: 0 } },
       events: [{ kind: 'healthy' }, { kind: 'not-copied', text: 'b makes no progress' }],
     },
     /^error replicas: b makes no progress → .*by TCP at a:16380, b:16380, c:16380/,
@@ -206,7 +212,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'no failure of copying once a later attempt gets on': [
     {
-      status: { state: 'healing', healing: { partitions: 1, bytesPerSecond: 1_000 } },
+      status: { state: 'healing', healing: { partitions: 1, copiedBytes: 0, bytesPerSecond: 1_000 } },
       events: [{ kind: 'not-copied', text: 'b makes no progress', at: NOW - 61_000 }],
     },
     /^warning replicas: a replica is missing or catching up/,

@@ -4,7 +4,7 @@ import { diagnose } from '../../../src/status/diagnosis/diagnosis.ts';
 import { networkFindings } from '../../../src/status/diagnosis/network.ts';
 import { DOWN, observationsOf, type Scene } from './scenes.ts';
 
-const HEALING = { state: 'healing', healing: { partitions: 1 } } as const;
+const HEALING = { state: 'healing', healing: { partitions: 1, copiedBytes: 0, bytesPerSecond: 0 } } as const;
 const NO_QUORUM = { journal: { keepers: [], away: 2, critical: [], trouble: 'no quorum' } };
 const DAMAGED = { slave: { damage: { why: 'a checksum', partitions: [0] } } };
 

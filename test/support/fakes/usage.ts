@@ -4,6 +4,8 @@ import type { Usage } from '../../../src/common/message/usage.ts';
 export const USAGE: Usage = {
   memoryBytes: 1e8,
   memoryLimitBytes: 8e9,
+  uptimeMs: 60_000,
+  guards: { isExposed: false, needsLogin: false, isProtected: true },
   clients: 2,
   commands: 9,
   errors: [{ name: 'ERR', count: 4 }],

@@ -73,7 +73,7 @@ export const clusterTable: Table<Status> = {
   safe: {
     kind: 'gauge',
     help: '1 if the cluster would keep its quorum and every key if any one machine failed now',
-    read: ({ safety }) => safety && Number(safety.isSafe),
+    read: ({ safety }) => Number(safety.isSafe),
   },
   zone_safe: {
     kind: 'gauge',
@@ -132,17 +132,17 @@ export const clusterTable: Table<Status> = {
   partitions_waiting: {
     kind: 'gauge',
     help: 'Partitions that are unavailable, because they are lost, not open yet, or their owner is dead',
-    read: ({ waiting }) => waiting?.partitions,
+    read: ({ waiting }) => waiting.partitions,
   },
   partitions_read_only: {
     kind: 'gauge',
     help: 'Partitions that are read-only',
-    read: ({ waiting, withoutWrites = 0 }) => waiting && waiting.readOnly + withoutWrites,
+    read: ({ waiting, withoutWrites = 0 }) => waiting.readOnly + withoutWrites,
   },
   waiting_seconds: {
     kind: 'gauge',
     help: 'How long the longest-waiting partition has been unavailable or read-only',
-    read: ({ waiting }) => secondsOf(waiting?.sinceMs),
+    read: ({ waiting }) => secondsOf(waiting.sinceMs),
   },
   partitions_lost: {
     kind: 'gauge',

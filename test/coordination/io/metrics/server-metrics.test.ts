@@ -12,6 +12,14 @@ import { statusOf } from '../../../../src/coordination/reporting/status.ts';
 import { founded } from '../../../support/fakes/coordinator-bench.ts';
 import { USAGE } from '../../../support/fakes/usage.ts';
 
+const twoSlaves = (): Status => ({
+  ...statusOf(founded('ab').bench.state),
+  coordination: { pid: 1, uptimeMs: 1_000, version: '1.0.0' },
+  journal: { keepers: ['h:1'], away: 0, critical: [] },
+  machines: [{ address: 'h', servers: [{ address: 'h:1', state: 'leads' }], slaves: ['a', 'b'] }],
+  safety: { isSafe: true },
+});
+
 const metricsOf = (
   status: Status,
   errors = new Map<string, number>(),
@@ -36,7 +44,7 @@ const metricsOf = (
 describe("the coordination server's metrics", () => {
   for (const leader of ['elsewhere', 'none'] as const)
     it(`are only its own if the leader is ${leader}`, async () => {
-      const text = await metricsOf(statusOf(founded('ab').bench.state), undefined, {
+      const text = await metricsOf(twoSlaves(), undefined, {
         leader: () => leader,
       }).text();
       expect(text).not.to.match(/^piazza_(healthy|slaves|partitions|epoch|waiting|machines|last_backup)/m);
@@ -50,7 +58,7 @@ describe("the coordination server's metrics", () => {
   it('count the findings of the diagnosis from 0 on, without notes', async () => {
     const found = { level: 'error', check: 'damage', text: '', advice: '', machine: 'a:6379' } as const;
     const findings = () => [found, found, { ...found, level: 'note' as const }];
-    const text = await metricsOf(statusOf(founded('ab').bench.state), undefined, { findings }).text();
+    const text = await metricsOf(twoSlaves(), undefined, { findings }).text();
     expect(text.match(/^piazza_findings.*damage.*/gm)).to.deep.equal([
       'piazza_findings{check="damage",level="error"} 0',
       'piazza_findings{check="damage",level="warning"} 0',
@@ -59,7 +67,7 @@ describe("the coordination server's metrics", () => {
   });
 
   it('have the usage of separate slaves, but not of other piazza-servers', async () => {
-    const status = statusOf(founded('ab').bench.state);
+    const status = twoSlaves();
     const slaves = status.slaves.map((slave) => ({ ...slave, usage: USAGE }));
     const servers = [{ address: 'h:1', state: 'standby', slave: 'a' }] as const;
     const machines = [{ address: 'h', servers, slaves: ['a', 'b'] }];
@@ -74,7 +82,7 @@ describe("the coordination server's metrics", () => {
   });
 
   it('count errors by code, and unknown outcomes by their cause', async () => {
-    const status = statusOf(founded('ab').bench.state);
+    const status = twoSlaves();
     const errors = new Map([
       ['CLUSTERDOWN', 2],
       ['UNCERTAIN copy-slow', 3],
@@ -91,7 +99,7 @@ describe("the coordination server's metrics", () => {
   });
 
   it('count the unknown outcomes of which slaves have told their own clients, by cause', async () => {
-    const status = statusOf(founded('ab').bench.state);
+    const status = twoSlaves();
     const uncertain = [{ cause: 'changed-hands', count: 3 }];
     const slaves = status.slaves.map((slave, place) => (place === 0 ? { ...slave, uncertain } : slave));
     const { text } = metricsOf({ ...status, slaves });
@@ -101,7 +109,7 @@ describe("the coordination server's metrics", () => {
   });
 
   it('have the counters of errors at 0 before the first, so that a rate sees it', async () => {
-    const status = statusOf(founded('ab').bench.state);
+    const status = twoSlaves();
     const slaves = status.slaves.map((slave) => ({ ...slave, commands: slave.id === 'a' ? 0 : undefined }));
     const text = await metricsOf({ ...status, slaves }).text();
     expect(text.split('\n')).to.include.members([
@@ -113,7 +121,7 @@ describe("the coordination server's metrics", () => {
   });
 
   it('say how long writes take, as the slaves have measured it', async () => {
-    const status = statusOf(founded('ab').bench.state);
+    const status = twoSlaves();
     const [first] = status.slaves;
     const writeTimes = { writes: 4, loggedUs: 1_000, storedUs: 8_000, committedUs: 12_000 };
     const slaves = first === undefined ? [] : [{ ...first, writeTimes }];
