@@ -347,6 +347,7 @@ export default defineConfig({
       files: ['src/**/*.{ts,tsx}'],
       rules: {
         'order/src': 'error',
+        'order/versions': 'error',
         'order/redis': 'error',
         // This is oxlint's own rule, so that it does not replace the list above.
         'no-restricted-imports': [

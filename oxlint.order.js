@@ -1,4 +1,4 @@
-/** A plugin for oxlint.config.js: imports between the folders of src go one way. */
+/** A plugin for oxlint.config.js: imports between the folders of src go one way, and few files know a version. */
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
 /** The folders of src, from below, each with the others that it may import. */
@@ -71,7 +71,40 @@ const importOrder = (root, uses) => ({
   },
 });
 
+/** The numbers of the protocol and of the stored format, each with the files that may import it. */
+const VERSION_USERS = {
+  'src/common/wire/protocol.ts': [
+    'src/common/message/control-frame.ts',
+    'src/common/wire/hello.ts',
+    'src/redis/frontend/session/session-commands.ts',
+    'src/client/handshake.ts',
+  ],
+  'src/storage/format.ts': [
+    'src/coordination/journal-migration.ts',
+    'src/slave/io/store-identity.ts',
+    'src/archive/io/envelope.ts',
+  ],
+};
+
+/** A rule that keeps versions to the handshakes and the migrations, so that no other code can depend on one. */
+const versionImports = {
+  create(context) {
+    const nameOf = (path) => relative(import.meta.dirname, path).replaceAll(sep, '/');
+    return {
+      'Literal.source[value=/^[.]/]'(node) {
+        const users = VERSION_USERS[nameOf(resolve(dirname(context.filename), node.value))];
+        if (users?.includes(nameOf(context.filename)) === false)
+          context.report({ node, message: 'Only a handshake or a migration may know a version.' });
+      },
+    };
+  },
+};
+
 export default {
   meta: { name: 'order' },
-  rules: { src: importOrder('src', USES), redis: importOrder('src/redis', REDIS_USES) },
+  rules: {
+    versions: versionImports,
+    src: importOrder('src', USES),
+    redis: importOrder('src/redis', REDIS_USES),
+  },
 };

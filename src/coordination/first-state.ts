@@ -4,17 +4,15 @@ import { linesOf, openUsers, usersFrom } from '../redis/acl/users.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
 import { Deque } from '../common/util/deque.ts';
-import type { Change } from '../common/store/ordered-store.ts';
 import { named, partsOf, type Phrase, phrase, ringText } from '../common/text/phrase.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
-import { MEMBERS_MAX } from '../common/wire/configuration-check.ts';
 import type { Configuration, SlaveRecord, Stage } from '../common/view.ts';
 import { add, chronicleOf } from './reporting/event-log.ts';
 import { newSum } from './reporting/reported-sum.ts';
 import { QUIET_POLICY, endGrace, newGrace, noteStop, type Policy } from './membership/grace.ts';
 import { init as initTally, step as stepTally } from './health/heartbeat-tally.ts';
-import { holdersOf } from './reconfiguration/holders.ts';
 import { type Journal, slaveGone } from './journal.ts';
+import { listedSlavesOf } from './journal-migration.ts';
 import { noNewcomers } from './membership/newcomers.ts';
 import { emptyRing } from './placement/ring.ts';
 import { noSums } from './reporting/sums.ts';
@@ -34,7 +32,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
   const { clusterId, settings, configurations, lastNumber } = journal;
   invariant(configurations.length === settings.partitions, 'each partition has a configuration');
   // Slaves in the journal may be alive. They get one full failure timeout to send a heartbeat.
-  const { slaves, changes } = listed(journal);
+  const { slaves, surplus } = listedSlavesOf(journal);
   const view = { clusterId, epoch: lastNumber, settings, slaves: unheard(slaves), configurations };
   const state: State = {
     now,
@@ -87,7 +85,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     copied: newSum(),
     answered: newSum(),
     nextTick: now,
-    changes,
+    changes: surplus.map(({ id }) => slaveGone(id)),
     continuations: [],
     underWay: new Deque(),
     effects: [],
@@ -157,17 +155,3 @@ const neverGivenOut = (
     ({ epoch: number }, index) =>
       number === 0 ? [[index as Partition, { since, reader: undefined }] as const] : [], // Indexed by partition.
   );
-
-/**
- * The slaves in the journal. A journal written by an older version may list more than `MEMBERS_MAX`. In that case,
- * slaves without partitions are removed, and register again if they are alive.
- */
-function listed({ slaves, configurations, intentions }: Journal): {
-  readonly slaves: readonly SlaveRecord[];
-  readonly changes: Change[];
-} {
-  if (slaves.length <= MEMBERS_MAX) return { slaves, changes: [] };
-  const holders = holdersOf(configurations, new Map(intentions));
-  const gone = slaves.filter(({ id }) => !holders.has(id));
-  return { slaves: slaves.filter(({ id }) => holders.has(id)), changes: gone.map(({ id }) => slaveGone(id)) };
-}

@@ -7,8 +7,12 @@
  */
 import { DATABASES_PRESET } from '../redis/keyspace/database.ts';
 import { SCRIPT_ERRORS_PRESET, type ScriptErrors } from '../common/script-errors.ts';
-import type { ClusterSettings } from '../common/view.ts';
+import type { Partition } from '../common/ids.ts';
+import type { ClusterSettings, Configuration, SlaveRecord } from '../common/view.ts';
+import { MEMBERS_MAX } from '../common/wire/configuration-check.ts';
 import { checkFormat, FORMAT } from '../storage/format.ts';
+import { holdersOf } from './reconfiguration/holders.ts';
+import type { Intention } from './reconfiguration/situation.ts';
 import type { Configured, KnownMachine, UsersFile } from './settings/machine-files.ts';
 import { merged, usersOfFile } from './settings/merged-users.ts';
 import { loginsOf } from './settings/users-edit.ts';
@@ -60,6 +64,29 @@ export function migratedSettings(
     ...(scriptTimeLimitMs !== undefined && !isOldDefault && { scriptTimeLimitMs }),
     // Up to format 16, only `keep` was stored, whether `undo` was given or was the default.
     scriptErrors: settings.scriptErrors ?? given.scriptErrors ?? SCRIPT_ERRORS_PRESET,
+  };
+}
+
+interface StoredSlaves {
+  readonly slaves: readonly SlaveRecord[];
+  readonly configurations: readonly Configuration[];
+  readonly intentions: readonly (readonly [Partition, Intention])[];
+}
+
+/**
+ * An earlier format may list more than `MEMBERS_MAX` slaves. Those without partitions are then `surplus`: the leader
+ * removes them, and they register again if they are alive.
+ */
+export function listedSlavesOf({
+  slaves,
+  configurations,
+  intentions,
+}: StoredSlaves): Record<'slaves' | 'surplus', readonly SlaveRecord[]> {
+  if (slaves.length <= MEMBERS_MAX) return { slaves, surplus: [] };
+  const holders = holdersOf(configurations, new Map(intentions));
+  return {
+    slaves: slaves.filter(({ id }) => holders.has(id)),
+    surplus: slaves.filter(({ id }) => !holders.has(id)),
   };
 }
 

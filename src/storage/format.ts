@@ -2,13 +2,10 @@
  * The number of the on-disk format, which a slave's identity record, the metadata log's head and an archive's objects
  * state (docs/formats.md). A program that finds a later format than it knows reports an error, and changes nothing.
  */
+import { LaterFormat } from '../common/store/sealed.ts';
 
 /** A new kind of log entry or record raises this number, and the protocol's with it. */
 export const FORMAT = 16;
-
-export class LaterFormat extends Error {
-  override readonly name = 'LaterFormat';
-}
 
 /**
  * `format` is undefined in records that predate format versions. Such records count as format 1.

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
-import { seal } from '../../src/common/store/sealed.ts';
+import { LaterFormat, seal } from '../../src/common/store/sealed.ts';
 import { formatIn, headChange, readJournal } from '../../src/coordination/journal.ts';
-import { FORMAT, LaterFormat } from '../../src/storage/format.ts';
+import { FORMAT } from '../../src/storage/format.ts';
 import { createMemoryStore } from '../../src/storage/memory/memory-store.ts';
 
 const SETTINGS = {

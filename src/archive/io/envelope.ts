@@ -11,7 +11,7 @@ import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } f
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompress, constants } from 'node:zlib';
 
-import { FEATURE_VERSION } from '../../common/feature-version.ts';
+import { FORMAT as DATA_FORMAT } from '../../storage/format.ts';
 import { REFUSED, type Shape } from '../../common/wire/shape.ts';
 import { ArchiveError } from '../error.ts';
 import type { Head } from '../objects.ts';
@@ -29,7 +29,7 @@ const CIPHER = 'aes-256-gcm';
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 1 }, chunkSize: 1 << 18 };
 
 /** What every object of a cluster's archive begins with. */
-export const headFor = (cluster: string): Head => ({ cluster, level: FEATURE_VERSION });
+export const headFor = (cluster: string): Head => ({ cluster, level: DATA_FORMAT });
 
 export const LATER_VERSION = 'is of a later version of Piazza: use its piazza-archive';
 
@@ -100,7 +100,7 @@ export async function unseal<Its extends Head>(
   const head = shape(opened?.head);
   if (opened === undefined || head === REFUSED)
     throw refusal(key === undefined ? 'was altered: it cannot be read' : 'was altered, or has another key');
-  if (head.level > FEATURE_VERSION) throw refusal(LATER_VERSION);
+  if (head.level > DATA_FORMAT) throw refusal(LATER_VERSION);
   return { head, payload: opened.payload };
 }
 

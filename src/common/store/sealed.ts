@@ -30,3 +30,8 @@ export function unseal(bytes: Buffer, what: string): unknown {
   }
   return JSON.parse(bytes.toString('utf8', 4));
 }
+
+/** Stored data has a format that only a later release knows. */
+export class LaterFormat extends Error {
+  override readonly name = 'LaterFormat';
+}

@@ -26,11 +26,10 @@ import {
   isDamage,
   setAside,
 } from '../../storage/integrity/io/set-aside.ts';
-import { LaterFormat } from '../../storage/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
 import { SCRIPT_ERRORS_PRESET } from '../../common/script-errors.ts';
-import { BrokenStore } from '../../common/store/sealed.ts';
+import { BrokenStore, LaterFormat } from '../../common/store/sealed.ts';
 import { replicasFor, wantsTwoMachines } from '../../common/config/redundancy-settings.ts';
 import { type ClusterSettings, isSymmetric, withSlotRules } from '../../common/view.ts';
 import { type MaxmemoryEdit, maxmemoryOf } from '../../common/maxmemory.ts';

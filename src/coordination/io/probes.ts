@@ -13,7 +13,6 @@ import type { StoreId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { after } from '../../common/time.ts';
-import { isFounded } from '../../common/view.ts';
 import { downText, whyNotReady, whyNotSafe, whyOverdue } from '../reporting/probes.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { inTime } from './timeout.ts';
@@ -117,19 +116,9 @@ export class Probes {
 
   async #askLeader(probe: Probe, leader: KnownLeader): Promise<Verdict> {
     const args = [PROBE, probe, this.#leader.roster.own].map((arg) => Buffer.from(arg));
-    const asked = this.#leader.ask(leader, args, 'a probe').then((reply) => ({ reply }));
+    const asked = this.#leader.ask(leader, args, 'a probe');
     const reply = await inTime(asked, LEADER_MS_MAX);
     if (reply === undefined) return 'unavailable: the leading coordination server does not answer';
-    if (reply.reply === undefined) return whyNotWithEarlier(probe, this.#leader.elsewhere ?? leader);
-    return reply.reply instanceof Failure ? reply.reply.text.replace(/^ERR /, '') : undefined;
+    return reply instanceof Failure ? reply.text.replace(/^ERR /, '') : undefined;
   }
-}
-
-/**
- * Decides a probe locally if the leader's version does not support probes, so that standbys can become ready during a
- * rolling upgrade.
- */
-function whyNotWithEarlier(probe: Probe, { view, lost }: KnownLeader): Verdict {
-  if (lost.size > 0 || !isFounded(view)) return 'unavailable: some partitions have no live, complete replica';
-  return probe === 'ready' ? undefined : 'the leading coordination server cannot tell: upgrade it first';
 }

@@ -17,7 +17,7 @@ export function noteCrossSlot(state: State, { command, client }: CrossSlot): voi
   const brief = `${command} of ${client}`;
   const text =
     `CROSSSLOT: ${brief} was refused, because its keys, or those of its transaction, are in different partitions. ` +
-    'Give keys that are used together the same {tag}, or finish the upgrade, after which gateways take any keys together';
+    'Give keys that are used together the same {tag}, or connect the client to a gateway, which takes any keys together';
   const today = state.chronicle.events.filter(
     ({ kind, at }) => kind === 'cross-slot' && state.wall - at < DAY_MS,
   );

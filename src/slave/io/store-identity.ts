@@ -190,6 +190,8 @@ export function belonging(store: OrderedStore, taken: Taken, clusterId: string):
   return { ...taken, identity: updated };
 }
 
+export const hasLaterFormat = ({ format = 1 }: Identity): boolean => format > FORMAT;
+
 function writeIdentity(store: OrderedStore, identity: Identity): void {
   store.commit([{ kind: 'put', key: IDENTITY_KEY, value: seal(identity) }], () => undefined);
 }

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { LaterFormat } from '../../../src/storage/format.ts';
 import {
   deleteSetAside,
   finishSettingAside,
@@ -12,7 +11,7 @@ import {
   setAside,
 } from '../../../src/storage/integrity/io/set-aside.ts';
 import { openingFailureOf } from '../../../src/storage/store-failures.ts';
-import { BrokenStore } from '../../../src/common/store/sealed.ts';
+import { BrokenStore, LaterFormat } from '../../../src/common/store/sealed.ts';
 import { flipAt, openAt, placeOf } from '../../support/damaged-stores.ts';
 import { slaveScene } from '../programs/slave-scene.ts';
 

@@ -2,7 +2,6 @@
 import { now, wallNow } from '../../../common/io/clock.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
 import { Interpreter } from '../../../redis/frontend/scripting/interpreter.ts';
-import { FORMAT } from '../../../storage/format.ts';
 import { openDiskStore } from '../../../storage/io/disk-store.ts';
 import type { TableStore } from '../../../storage/table-store.ts';
 import { LOG_LETTER } from '../../log/store-layout.ts';
@@ -12,7 +11,7 @@ import { canResume, isMember } from '../../replication/replica.ts';
 import { init, replicasOf } from '../../state.ts';
 import { isIntactRecord } from '../../tables/record.ts';
 import type { Table } from '../../tables/tables.ts';
-import { readIdentity } from '../store-identity.ts';
+import { hasLaterFormat, readIdentity } from '../store-identity.ts';
 
 /**
  * Calls `use` with the tables of the partitions that the slave is a member of, or was until it stepped down. Their logs
@@ -30,7 +29,7 @@ export async function readOffline<Result>(
   try {
     const identity = readIdentity(store);
     if (identity === undefined) throw new BrokenStore('it has no data of a slave');
-    if ((identity.format ?? 1) > FORMAT) throw new BrokenStore('it was written by a later version of Piazza');
+    if (hasLaterFormat(identity)) throw new BrokenStore('it was written by a later version of Piazza');
     const scripts = new Interpreter({ clock: now, log: () => undefined });
     const config = { self: identity, nonce: '', logKeepBytes: 0, copyRate: 0, scripts };
     const state = init(config, store.tables, { now: now(), wall: wallNow() });
