@@ -21,7 +21,7 @@ import { onConfirmed } from '../serving/requests/authority.ts';
 import { noteMinCopies } from '../serving/writes/replicas-to-write.ts';
 import { onDropGrow, onGrow, tellGrown } from '../migration/sender.ts';
 import { fence } from '../replication/hard-state.ts';
-import { protocols } from '../replication/protocols.ts';
+import { protocols } from '../protocols/protocols.ts';
 import { growOf, isFenced, isMember, isOpen, type Replica, whenDurable } from '../replication/replica.ts';
 import { isPartition, replicaAt, replicasOf, type State } from '../state.ts';
 import { noteView, reportHealth } from '../control/probing.ts';

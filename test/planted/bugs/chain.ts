@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 import { CRASHES, CUTS, under } from '../worlds.ts';
 
-const CHAIN = 'src/slave/replication/chain/chain.ts';
+const CHAIN = 'src/slave/protocols/chain/chain.ts';
 const READS = 'src/slave/replication/reads.ts';
 const COPY = 'src/slave/replication/follower.ts';
 const OWNER = 'src/slave/replication/owner.ts';

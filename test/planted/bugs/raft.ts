@@ -2,9 +2,9 @@
 import type { Bug } from '../bug.ts';
 import { CRASHES, CUTS, under } from '../worlds.ts';
 
-const ELECTIONS = 'src/slave/replication/raft/elections.ts';
-const MEMBERS = 'src/slave/replication/raft/members.ts';
-const RAFT = 'src/slave/replication/raft/raft.ts';
+const ELECTIONS = 'src/slave/protocols/raft/elections.ts';
+const MEMBERS = 'src/slave/protocols/raft/members.ts';
+const RAFT = 'src/slave/protocols/raft/raft.ts';
 const HARD_STATE = 'src/slave/replication/hard-state.ts';
 
 const bugs: readonly Bug[] = [
@@ -36,7 +36,7 @@ const bugs: readonly Bug[] = [
     rule: 'R1',
     leavesOut: 'A candidate is supported whatever it lacks.',
     worlds: CUTS,
-    test: 'test/slave/replication/raft/elections.test.ts',
+    test: 'test/slave/protocols/raft/elections.test.ts',
     edits: [
       {
         file: ELECTIONS,
@@ -63,7 +63,7 @@ const bugs: readonly Bug[] = [
     rule: 'R2',
     leavesOut: 'A member that has heard from the owner again goes on with its election.',
     worlds: CUTS,
-    test: 'test/slave/replication/raft/elections.test.ts',
+    test: 'test/slave/protocols/raft/elections.test.ts',
     edits: [
       { file: ELECTIONS, find: 'if (!isBound(replica, host.self.slave, released, host))\n', replace: '\n' },
     ],
@@ -72,7 +72,7 @@ const bugs: readonly Bug[] = [
     name: 'supports-right-after-its-start',
     rule: 'R3',
     leavesOut: 'A member that has restarted believes that it gave no lease.',
-    test: 'test/slave/replication/raft/elections.test.ts',
+    test: 'test/slave/protocols/raft/elections.test.ts',
     edits: [
       {
         file: ELECTIONS,
@@ -86,7 +86,7 @@ const bugs: readonly Bug[] = [
     rule: 'R5',
     leavesOut:
       'A member that has lost its log to a new copy supports candidates that lack what it had acknowledged.',
-    test: 'test/slave/replication/raft/elections.test.ts',
+    test: 'test/slave/protocols/raft/elections.test.ts',
     edits: [
       {
         file: HARD_STATE,
@@ -99,7 +99,7 @@ const bugs: readonly Bug[] = [
     name: 'commits-an-older-epoch',
     rule: 'R8',
     leavesOut: 'An entry of an older epoch is committed as soon as a majority holds it.',
-    test: 'test/slave/replication/raft/raft.test.ts',
+    test: 'test/slave/protocols/raft/raft.test.ts',
     edits: [
       {
         file: RAFT,
@@ -132,7 +132,7 @@ const bugs: readonly Bug[] = [
     name: 'goes-on-after-take-over',
     rule: 'R10',
     leavesOut: 'An owner that has named its heir goes on answering.',
-    test: 'test/slave/replication/raft/members.test.ts',
+    test: 'test/slave/protocols/raft/members.test.ts',
     edits: [
       {
         file: MEMBERS,
@@ -146,7 +146,7 @@ const bugs: readonly Bug[] = [
     name: 'binds-for-ever',
     rule: 'R11',
     leavesOut: 'An owner that hears nobody goes on asking for leases, and is given them.',
-    test: 'test/slave/replication/raft/elections.test.ts',
+    test: 'test/slave/protocols/raft/elections.test.ts',
     edits: [
       {
         file: ELECTIONS,
@@ -159,7 +159,7 @@ const bugs: readonly Bug[] = [
     name: 'says-nothing-of-a-newer-epoch',
     rule: 'R12',
     leavesOut: 'A member that is fenced at a newer epoch ignores the owner, and is never brought in sync.',
-    test: 'test/slave/replication/raft/elections.test.ts',
+    test: 'test/slave/protocols/raft/elections.test.ts',
     edits: [
       {
         file: ELECTIONS,
@@ -172,7 +172,7 @@ const bugs: readonly Bug[] = [
     name: 'changes-members-before-it-is-open',
     rule: 'R13',
     leavesOut: 'An owner changes its list again before anybody can know of the last change.',
-    test: 'test/slave/replication/raft/members.test.ts',
+    test: 'test/slave/protocols/raft/members.test.ts',
     edits: [
       {
         file: MEMBERS,
@@ -191,7 +191,7 @@ const bugs: readonly Bug[] = [
     rule: 'R8',
     leavesOut:
       'An owner writes to its tables what its own log does not have yet: after a crash the two do not match.',
-    test: 'test/slave/replication/raft/raft.test.ts',
+    test: 'test/slave/protocols/raft/raft.test.ts',
     edits: [
       {
         file: 'src/slave/replication/checkpointer.ts',

@@ -58,7 +58,7 @@ export const sickness: readonly Bug[] = [
     name: 'sick-owner-keeps-leases',
     rule: 'U4',
     leavesOut: 'Members that elect their owner wait for a sick one to hand over.',
-    test: 'test/slave/replication/raft/elections.test.ts',
+    test: 'test/slave/protocols/raft/elections.test.ts',
     edits: [
       {
         file: 'src/slave/replication/leases.ts',
@@ -71,10 +71,10 @@ export const sickness: readonly Bug[] = [
     name: 'refused-lease-is-echoed',
     rule: 'U4',
     leavesOut: 'An acknowledgement counts as a lease although none was given.',
-    test: 'test/slave/replication/raft/elections.test.ts',
+    test: 'test/slave/protocols/raft/elections.test.ts',
     edits: [
       {
-        file: 'src/slave/replication/successor.ts',
+        file: 'src/slave/protocols/successor.ts',
         find: '? sentAt : NO_ECHO',
         replace: '? sentAt : sentAt',
       },

@@ -2,7 +2,7 @@
 import type { Bug } from '../bug.ts';
 import { under } from '../worlds.ts';
 
-const VOTING = 'src/slave/replication/two-phase/voting.ts';
+const VOTING = 'src/slave/protocols/two-phase/voting.ts';
 const READS = 'src/slave/replication/reads.ts';
 
 const bugs: readonly Bug[] = [
@@ -30,7 +30,7 @@ const bugs: readonly Bug[] = [
     name: 'counts-a-vote-on-another-request',
     rule: 'V2',
     leavesOut: 'A vote that comes late is counted for a later request.',
-    test: 'test/slave/replication/two-phase/voting.test.ts',
+    test: 'test/slave/protocols/two-phase/voting.test.ts',
     edits: [
       {
         file: VOTING,
@@ -68,10 +68,10 @@ const bugs: readonly Bug[] = [
     name: 'two-phase-relies-on-the-owner-alone',
     rule: 'V5',
     leavesOut: 'A copy answers strong reads on the lease of the owner, and the others go on without both.',
-    test: 'test/slave/replication/two-phase/two-phase.test.ts',
+    test: 'test/slave/protocols/two-phase/two-phase.test.ts',
     edits: [
       {
-        file: 'src/slave/replication/two-phase/two-phase.ts',
+        file: 'src/slave/protocols/two-phase/two-phase.ts',
         find: '  mayReadFollower: mayReadStrongly,\n',
         replace: '',
       },

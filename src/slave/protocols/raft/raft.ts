@@ -14,11 +14,11 @@
  */
 import { after, sooner } from '../../../common/time.ts';
 import { encodeProposals } from '../../log/entry.ts';
-import { advance } from '../history.ts';
-import { majorityOf, nthHighest } from '../majority.ts';
-import { append, onDurable, open, tellCommitted } from '../owner.ts';
-import type { Elections } from '../protocol.ts';
-import { type Host, type Replica, type ReplicationProtocol, stampNow } from '../replica.ts';
+import { advance } from '../../replication/history.ts';
+import { majorityOf, nthHighest } from '../../replication/majority.ts';
+import { append, onDurable, open, tellCommitted } from '../../replication/owner.ts';
+import type { Elections } from '../../replication/protocol.ts';
+import { type Host, type Replica, type ReplicationProtocol, stampNow } from '../../replication/replica.ts';
 import { successor } from '../successor.ts';
 import * as voters from './elections.ts';
 import * as members from './members.ts';

@@ -17,12 +17,12 @@ import { after } from '../../../common/time.ts';
 import { type Member, sameMember } from '../../../common/view.ts';
 import { dropGrow, giveUp, startGrow } from '../../migration/sender.ts';
 import type { EpochItem } from '../../peers/messages.ts';
-import { fence } from '../hard-state.ts';
-import { type Host, isFenced, isOpen, type Replica } from '../replica.ts';
-import type { Grow, Owner } from '../role.ts';
-import { majorityOf } from '../majority.ts';
+import { fence } from '../../replication/hard-state.ts';
+import { type Host, isFenced, isOpen, type Replica } from '../../replication/replica.ts';
+import type { Grow, Owner } from '../../replication/role.ts';
+import { majorityOf } from '../../replication/majority.ts';
 import { epochAfter, nextEpoch, noop, ownerFirst, renew, stand } from './elections.ts';
-import { isAnswering } from '../drain.ts';
+import { isAnswering } from '../../replication/drain.ts';
 
 /**
  * A learner (new replica) is given an epoch this far ahead of the current epoch. It gives up once a configuration of

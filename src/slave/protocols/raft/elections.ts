@@ -20,9 +20,9 @@ import { after, FOREVER, type Instant, later } from '../../../common/time.ts';
 import { type Configuration, historyOf, type Member, sameMember } from '../../../common/view.ts';
 import { comparePositions, type Position } from '../../log/position.ts';
 import type { CandidacyItem, SupportItem } from '../../peers/messages.ts';
-import { majorityOf } from '../majority.ts';
-import { adopt, fence, persist } from '../hard-state.ts';
-import { takeOffice } from '../owner.ts';
+import { majorityOf } from '../../replication/majority.ts';
+import { adopt, fence, persist } from '../../replication/hard-state.ts';
+import { takeOffice } from '../../replication/owner.ts';
 import {
   boundTo,
   clockOf,
@@ -32,9 +32,9 @@ import {
   isFenced,
   isMember,
   type Replica,
-} from '../replica.ts';
-import type { Grow } from '../role.ts';
-import type { Candidacy, Replaced } from './election-state.ts';
+} from '../../replication/replica.ts';
+import type { Grow } from '../../replication/role.ts';
+import type { Candidacy, Replaced } from '../../replication/election-state.ts';
 
 /** Voters that have not answered are asked again after this fraction of a lease time. */
 const ASK_AGAIN_SHARE = 1 / 4;

@@ -2,7 +2,7 @@
 import type { Replication } from '../../common/replication.ts';
 import { chain } from './chain/chain.ts';
 import { raft } from './raft/raft.ts';
-import type { ReplicationProtocol } from './replica.ts';
+import type { ReplicationProtocol } from '../replication/replica.ts';
 import { successor } from './successor.ts';
 import { twoPhase } from './two-phase/two-phase.ts';
 

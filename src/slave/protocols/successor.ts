@@ -8,10 +8,10 @@
  * A write takes one round trip, however many replicas there are. Only the owner knows at once what is committed, so it
  * alone serves linearizable reads. Followers lag slightly, and serve only clients that accept stale reads (READONLY).
  */
-import { settleOwner, tellCommitted } from './owner.ts';
-import { giveAgain, NO_ECHO } from './leases.ts';
-import type { Progress } from './progress.ts';
-import { mayReadFollower, type ReplicationProtocol } from './replica.ts';
+import { settleOwner, tellCommitted } from '../replication/owner.ts';
+import { giveAgain, NO_ECHO } from '../replication/leases.ts';
+import type { Progress } from '../replication/progress.ts';
+import { mayReadFollower, type ReplicationProtocol } from '../replication/replica.ts';
 
 const NOBODY: readonly Progress[] = [];
 

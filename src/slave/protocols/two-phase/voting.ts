@@ -18,9 +18,9 @@
 import type { SlaveId } from '../../../common/ids.ts';
 import { after } from '../../../common/time.ts';
 import type { Vote } from '../../peers/messages.ts';
-import type { Voting } from '../protocol.ts';
-import { type Host, isFenced, isMember, type Replica } from '../replica.ts';
-import type { Ballot, Owner } from '../role.ts';
+import type { Voting } from '../../replication/protocol.ts';
+import { type Host, isFenced, isMember, type Replica } from '../../replication/replica.ts';
+import type { Ballot, Owner } from '../../replication/role.ts';
 
 const REMIND_EVERY_MS = 50;
 

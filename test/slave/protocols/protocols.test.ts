@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { replicasWith, REPLICATIONS, traits } from '../../../src/common/replication.ts';
-import { protocols } from '../../../src/slave/replication/protocols.ts';
+import { protocols } from '../../../src/slave/protocols/protocols.ts';
 
 describe('the traits of a replication protocol', () => {
   for (const replication of REPLICATIONS) {

@@ -1,8 +1,8 @@
 /** A member's election state, with `raft` (`elections.ts`). */
-import { epoch, type Epoch, type SlaveId } from '../../../common/ids.ts';
-import { type Instant, NEVER } from '../../../common/time.ts';
-import type { Member } from '../../../common/view.ts';
-import type { Grow } from '../role.ts';
+import { epoch, type Epoch, type SlaveId } from '../../common/ids.ts';
+import { type Instant, NEVER } from '../../common/time.ts';
+import type { Member } from '../../common/view.ts';
+import type { Grow } from './role.ts';
 
 /** A member's campaign to become the owner. */
 export interface Candidacy {

@@ -7,9 +7,9 @@
  * The other protocols make clients wait when a follower falls behind. `raft` does not, so without a limit, a stalled
  * follower's socket buffers would grow with every write (R18).
  */
-import { probe } from '../owner.ts';
-import type { Progress } from '../progress.ts';
-import type { Host, Replica } from '../replica.ts';
+import { probe } from '../../replication/owner.ts';
+import type { Progress } from '../../replication/progress.ts';
+import type { Host, Replica } from '../../replication/replica.ts';
 
 /** Sends a follower its unsent entries, up to the limit on bytes in flight. */
 export function stream(replica: Replica, progress: Progress, host: Host): void {

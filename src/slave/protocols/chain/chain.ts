@@ -18,12 +18,12 @@
  */
 import type { SlaveId } from '../../../common/ids.ts';
 import type { Configuration } from '../../../common/view.ts';
-import { advance } from '../history.ts';
-import { bringUpToDate, heldUpTo, probe, settleOwner, tellCommitted } from '../owner.ts';
-import type { Progress } from '../progress.ts';
-import { answerReads, mayReadStrongly, CraqReads } from '../reads.ts';
-import { type Host, isOpen, type Replica, type ReplicationProtocol } from '../replica.ts';
-import { NO_ECHO } from '../leases.ts';
+import { advance } from '../../replication/history.ts';
+import { bringUpToDate, heldUpTo, probe, settleOwner, tellCommitted } from '../../replication/owner.ts';
+import type { Progress } from '../../replication/progress.ts';
+import { answerReads, mayReadStrongly, CraqReads } from '../../replication/reads.ts';
+import { type Host, isOpen, type Replica, type ReplicationProtocol } from '../../replication/replica.ts';
+import { NO_ECHO } from '../../replication/leases.ts';
 
 const NOBODY: readonly Progress[] = [];
 

@@ -12,9 +12,9 @@
  * A vote need not be durable, because only the log entry commits a member to a write. A member that has crashed is
  * resynced before it accepts new entries.
  */
-import { settleOwner, tellCommitted } from '../owner.ts';
-import { answerReads, mayReadStrongly, CraqReads } from '../reads.ts';
-import type { Host, Replica, ReplicationProtocol } from '../replica.ts';
+import { settleOwner, tellCommitted } from '../../replication/owner.ts';
+import { answerReads, mayReadStrongly, CraqReads } from '../../replication/reads.ts';
+import type { Host, Replica, ReplicationProtocol } from '../../replication/replica.ts';
 import { successor } from '../successor.ts';
 import { remindVoters, voting } from './voting.ts';
 
