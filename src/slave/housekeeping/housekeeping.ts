@@ -47,12 +47,12 @@ import { sweepSome, sweepWithin } from './sweep.ts';
 import { unlessBroken } from '../replication/table-damage.ts';
 import { RETIRED_KEEP_MS, trimLog } from '../persistence/retention.ts';
 import { scrubSome } from '../integrity/scrub.ts';
-import { indexReportsOf } from '../search/reports.ts';
+import { indexReportsOf } from '../serving/search/reports.ts';
 import { probesDueAt, tendHealth } from '../control/probing.ts';
 import { takesManyKeys } from '../tables/checkpoint.ts';
 import { waitingKeysOf } from '../persistence/write-stall.ts';
-import { tendIndexCache } from '../search/caching.ts';
-import { indexSome } from '../search/indexing.ts';
+import { tendIndexCache } from '../serving/search/caching.ts';
+import { indexSome } from '../serving/search/indexing.ts';
 
 /**
  * The interval between a table's checkpoints; the tables are staggered. The interval is long, so that repeated writes

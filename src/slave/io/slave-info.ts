@@ -8,7 +8,7 @@ import { leftoverRecordsOf } from '../replication/leftovers.ts';
 import type { Replica } from '../replication/replica.ts';
 import { indexSummaryOf } from '../../common/message/index-summary.ts';
 import { searchSections } from '../../redis/frontend/info/search-sections.ts';
-import { indexReportsOf } from '../search/reports.ts';
+import { indexReportsOf } from '../serving/search/reports.ts';
 
 /** The figures that come from `ClientServer`. */
 export interface ClientStats {

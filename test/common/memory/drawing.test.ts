@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { librariesFrom } from '../../../src/redis/frontend/scripting/libraries.ts';
 import { limitMemoryTo } from '../../../src/common/memory/limits.ts';
 import { type HandMemory, MIB, withMemory } from '../../support/fakes/hand-memory.ts';
-import { SearchingSlave } from '../../slave/search/searching-slave.ts';
+import { SearchingSlave } from '../../slave/serving/search/searching-slave.ts';
 
 const LIMIT = /^-LIMIT .*memory/;
 const NUMBERS = `[${'1,'.repeat(9_999)}1]`;

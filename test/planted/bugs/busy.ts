@@ -117,7 +117,11 @@ export const busy: readonly Bug[] = [
     leavesOut: 'A slave indexes the document that it has died of.',
     test: 'test/slave/housekeeping/quarantine-review.test.ts',
     edits: [
-      { file: 'src/slave/search/index-source.ts', find: 'quarantine.documents.has(name)', replace: 'false' },
+      {
+        file: 'src/slave/serving/search/index-source.ts',
+        find: 'quarantine.documents.has(name)',
+        replace: 'false',
+      },
     ],
   },
   {

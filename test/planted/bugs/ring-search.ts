@@ -3,7 +3,7 @@ import type { Bug } from '../bug.ts';
 
 const SLAVE = 'src/slave/search/ring';
 const GATEWAY = 'src/gateway/search';
-const SHARES = 'test/slave/search/ring/share-commands.test.ts';
+const SHARES = 'test/slave/serving/search/share-commands.test.ts';
 const SCENES = 'test/simulation/ring-search-scenes.test.ts';
 
 export const ringSearch: readonly Bug[] = [

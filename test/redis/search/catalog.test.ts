@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { SearchingSlave } from '../../slave/search/searching-slave.ts';
+import { SearchingSlave } from '../../slave/serving/search/searching-slave.ts';
 import { expectTalk } from '../datatypes/model.ts';
 import { searchModel } from './model.ts';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { pathOf } from '../../../src/redis/search/paths.ts';
-import { SearchingSlave } from '../../slave/search/searching-slave.ts';
+import { SearchingSlave } from '../../slave/serving/search/searching-slave.ts';
 
 const LONG = `$${'.a'.repeat(8_000)}`;
 

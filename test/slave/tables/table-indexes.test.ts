@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { WriteSet } from '../../../src/redis/keyspace/write-set.ts';
-import { indexReportsOf } from '../../../src/slave/search/reports.ts';
-import { documents, SearchingSlave } from '../search/searching-slave.ts';
+import { indexReportsOf } from '../../../src/slave/serving/search/reports.ts';
+import { documents, SearchingSlave } from '../serving/search/searching-slave.ts';
 
 const REFUSAL = /-ERR this version cannot parse .* \(Unknown function name 'old'\): drop the index/;
 const create = (name: string, prefix = 'd:'): string =>

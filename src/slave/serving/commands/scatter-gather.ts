@@ -26,7 +26,7 @@ import type { SlaveClient } from './piazza-commands.ts';
 import { cursorPageOf, pageAtCursor } from '../reads/cursors.ts';
 import { isElsewhere, KeysListing, type WantedKeys } from '../reads/keys-listing.ts';
 import { databasesIn, keysPageOf } from '../reads/scan.ts';
-import { catalogFlush } from '../../search/ring/catalog-commands.ts';
+import { catalogFlush } from '../search/catalog-commands.ts';
 import type { State } from '../../state.ts';
 import { SuspendedCommand } from '../../../redis/resp/suspension/suspended-command.ts';
 

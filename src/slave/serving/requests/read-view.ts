@@ -36,7 +36,7 @@ import { LayoutCache } from '../../../redis/keyspace/layouts.ts';
 import { isReplaceable } from './damage-replies.ts';
 import { committedOf, storedAt } from '../reads/scan.ts';
 import { runSearchCommand } from '../../../redis/search/commands/commands.ts';
-import { SlaveSearchHost } from '../../search/search-host.ts';
+import { SlaveSearchHost } from '../search/search-host.ts';
 import type { Lock } from '../../log/lock-table.ts';
 import type { Run } from '../../../redis/datatypes/row.ts';
 

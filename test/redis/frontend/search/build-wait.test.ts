@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { OneRedis } from '../../../simulation/one-redis.ts';
-import { documents, SearchingSlave } from '../../../slave/search/searching-slave.ts';
+import { documents, SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 import { sha1 } from '../../../../src/common/util/sha1.ts';
 import { usersFrom } from '../../../../src/redis/acl/users.ts';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { indexReportsOf } from '../../../../src/slave/search/reports.ts';
-import { SearchingSlave } from '../../../slave/search/searching-slave.ts';
+import { indexReportsOf } from '../../../../src/slave/serving/search/reports.ts';
+import { SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';
 const ALTER = 'FT.ALTER i SCHEMA ADD n AS m NUMERIC SORTABLE u TEXT g TAG INDEXMISSING';

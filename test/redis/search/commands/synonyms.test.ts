@@ -5,7 +5,7 @@ import { CommandError } from '../../../../src/redis/keyspace/command-error.ts';
 import { argsOf, commandOf } from '../../../../src/redis/search/schema/create-command.ts';
 import { parseSchema } from '../../../../src/redis/search/schema/parser.ts';
 import { Synonyms } from '../../../../src/redis/search/schema/synonyms.ts';
-import { SearchingSlave } from '../../../slave/search/searching-slave.ts';
+import { SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 import { searchModel } from '../model.ts';
 import { talk } from '../results/talk.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { documents, SearchingSlave } from '../../../slave/search/searching-slave.ts';
+import { documents, SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 
 const create = (name: string, prefix: string): string =>
   `FT.CREATE ${name} PREFIX 1 ${prefix} SCHEMA n NUMERIC`;

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { below, prng } from '../../../../src/common/util/prng.ts';
-import { indexReportsOf } from '../../../../src/slave/search/reports.ts';
-import { documents, SearchingSlave } from '../../../slave/search/searching-slave.ts';
+import { indexReportsOf } from '../../../../src/slave/serving/search/reports.ts';
+import { documents, SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';

@@ -1,8 +1,8 @@
 /** No search answers without a document that is too large for its index. */
 import { expect } from 'chai';
 
-import { indexReportsOf } from '../../../../src/slave/search/reports.ts';
-import { SearchingSlave } from '../../../slave/search/searching-slave.ts';
+import { indexReportsOf } from '../../../../src/slave/serving/search/reports.ts';
+import { SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 
 const FIELDS = Array.from({ length: 100 }, (_, n) => `t AS t${n} TEXT`).join(' ');
 const LARGE = `HSET d:large t ${'a'.repeat(200_000)}`;

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { SearchingSlave } from '../../../slave/search/searching-slave.ts';
+import { SearchingSlave } from '../../../slave/serving/search/searching-slave.ts';
 
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';
 const VECTOR = 'VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2';

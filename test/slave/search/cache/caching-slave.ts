@@ -2,7 +2,7 @@
 import { Volume } from '../../../simulation/storage/volume.ts';
 import { indexCacheOn } from '../../../simulation/storage/index-cache.ts';
 import { World } from '../../../simulation/world.ts';
-import { SearchingSlave } from '../searching-slave.ts';
+import { SearchingSlave } from '../../serving/search/searching-slave.ts';
 
 export class CachingSlave {
   readonly slave: SearchingSlave['slave'];

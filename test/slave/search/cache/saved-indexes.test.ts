@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { checksum } from '../../../../src/common/util/checksum.ts';
 import { below, type Prng, prng } from '../../../../src/common/util/prng.ts';
 import { IMAGE_FORMAT } from '../../../../src/redis/search/structures/image.ts';
-import { documents } from '../searching-slave.ts';
+import { documents } from '../../serving/search/searching-slave.ts';
 import { CachingSlave } from './caching-slave.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';

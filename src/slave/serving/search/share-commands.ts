@@ -24,14 +24,14 @@ import {
 import { SEARCH_SETTINGS_PRESET } from '../../../redis/search/settings.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
-import type { DataCommands, DataHost } from '../../serving/commands/data-commands.ts';
-import { Client, nobody } from '../../serving/links/client.ts';
-import { ownersTime, readHere } from '../../serving/reads/committed-reads.ts';
-import { isConfirmedOwner, isOwnerNow } from '../../serving/requests/authority.ts';
-import { refusalForDamage } from '../../serving/requests/damage-replies.ts';
-import type { ReadCommand } from '../../serving/requests/request.ts';
+import type { DataCommands, DataHost } from '../commands/data-commands.ts';
+import { Client, nobody } from '../links/client.ts';
+import { ownersTime, readHere } from '../reads/committed-reads.ts';
+import { isConfirmedOwner, isOwnerNow } from '../requests/authority.ts';
+import { refusalForDamage } from '../requests/damage-replies.ts';
+import type { ReadCommand } from '../requests/request.ts';
 import { replicasAmong, type State } from '../../state.ts';
-import { ringIndexesOf } from '../indexing.ts';
+import { ringIndexesOf } from './indexing.ts';
 import { type Covering, ShareHost } from './share-host.ts';
 
 type Outcome = ShareStep | Failure;

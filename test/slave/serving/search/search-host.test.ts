@@ -1,18 +1,18 @@
 import { expect } from 'chai';
 
-import { MIB, withMemory } from '../../support/fakes/hand-memory.ts';
-import { changedByAll } from '../../../src/redis/acl/rules.ts';
-import { NO_RULES, userWith } from '../../../src/redis/acl/user.ts';
-import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
+import { MIB, withMemory } from '../../../support/fakes/hand-memory.ts';
+import { changedByAll } from '../../../../src/redis/acl/rules.ts';
+import { NO_RULES, userWith } from '../../../../src/redis/acl/user.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 import { documents, SearchingSlave } from './searching-slave.ts';
-import { fingerprintOf } from '../../../src/slave/quarantine/fingerprints.ts';
-import { ScriptCache } from '../../../src/redis/frontend/scripting/script-cache.ts';
-import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
-import { decodeReply } from '../../../src/redis/resp/decoder.ts';
-import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
-import { dispatcherOptionsOf } from '../../support/fakes/dispatcher-options.ts';
-import { HandClock } from '../../support/fakes/hand-clock.ts';
-import { OVER_LIMIT } from '../../../src/redis/search/index/index-manager.ts';
+import { fingerprintOf } from '../../../../src/slave/quarantine/fingerprints.ts';
+import { ScriptCache } from '../../../../src/redis/frontend/scripting/script-cache.ts';
+import { GatewayCommands } from '../../../../src/gateway/commands/gateway-commands.ts';
+import { decodeReply } from '../../../../src/redis/resp/decoder.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
+import { dispatcherOptionsOf } from '../../../support/fakes/dispatcher-options.ts';
+import { HandClock } from '../../../support/fakes/hand-clock.ts';
+import { OVER_LIMIT } from '../../../../src/redis/search/index/index-manager.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';

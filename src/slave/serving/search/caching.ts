@@ -1,11 +1,11 @@
 /** Gives the cache of search indexes (`cache/index-cache.ts`) its turn in each tick. */
-import { canResume, isMember, type Replica } from '../replication/replica.ts';
-import { unlessBroken } from '../replication/table-damage.ts';
-import type { State } from '../state.ts';
-import type { Subject } from './cache/cache-context.ts';
-import type { CacheConfig } from './cache/cache-files.ts';
-import { IndexCache } from './cache/index-cache.ts';
-import { isAging, originOf, visitChanges } from './cache/log-origin.ts';
+import { canResume, isMember, type Replica } from '../../replication/replica.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
+import type { State } from '../../state.ts';
+import type { Subject } from '../../search/cache/cache-context.ts';
+import type { CacheConfig } from '../../search/cache/cache-files.ts';
+import { IndexCache } from '../../search/cache/index-cache.ts';
+import { isAging, originOf, visitChanges } from '../../search/cache/log-origin.ts';
 import { indexesOf, isOfRing } from './indexing.ts';
 
 export function tendIndexCache(state: State): void {

@@ -1,17 +1,17 @@
 /** Creates the search indexes of a single partition's table, and updates them, or those of a ring, in each tick. */
-import { INDEXES } from '../../common/ids.ts';
-import { partitionOfKey, type Sharding } from '../../common/slot.ts';
-import { UNSWAPPED } from '../../redis/keyspace/database-map.ts';
-import { IndexManager } from '../../redis/search/index/index-manager.ts';
-import type { Replica } from '../replication/replica.ts';
-import { unlessBroken } from '../replication/table-damage.ts';
-import { committedOf } from '../serving/reads/scan.ts';
-import type { State } from '../state.ts';
-import { checkComplete, databaseMapOf, lookup } from '../tables/tables.ts';
+import { INDEXES } from '../../../common/ids.ts';
+import { partitionOfKey, type Sharding } from '../../../common/slot.ts';
+import { UNSWAPPED } from '../../../redis/keyspace/database-map.ts';
+import { IndexManager } from '../../../redis/search/index/index-manager.ts';
+import type { Replica } from '../../replication/replica.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
+import { committedOf } from '../reads/scan.ts';
+import type { State } from '../../state.ts';
+import { checkComplete, databaseMapOf, lookup } from '../../tables/tables.ts';
 import { searchStateOf, sourceOf } from './index-source.ts';
-import { RingIndexes } from './ring/ring-indexes.ts';
-import { noteRecord, type TableIndexes } from '../tables/table-indexes.ts';
-import { SLICE_MS } from '../../common/scheduler.ts';
+import { RingIndexes } from '../../search/ring/ring-indexes.ts';
+import { noteRecord, type TableIndexes } from '../../tables/table-indexes.ts';
+import { SLICE_MS } from '../../../common/scheduler.ts';
 
 /** Until its first view, a slave knows only which partitions it has. */
 export const isOfRing = ({ view, replicas }: State): boolean =>

@@ -10,13 +10,13 @@ import {
   catalogFlush,
   catalogRead,
   documentsDeletion,
-} from '../../../../src/slave/search/ring/catalog-commands.ts';
-import { ShareCommands } from '../../../../src/slave/search/ring/share-commands.ts';
+} from '../../../../src/slave/serving/search/catalog-commands.ts';
+import { ShareCommands } from '../../../../src/slave/serving/search/share-commands.ts';
 import { Client, nobody } from '../../../../src/slave/serving/links/client.ts';
 import { indexCacheOn } from '../../../simulation/storage/index-cache.ts';
 import { Volume } from '../../../simulation/storage/volume.ts';
 import { World } from '../../../simulation/world.ts';
-import { documents } from '../searching-slave.ts';
+import { documents } from './searching-slave.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 const argsIn = (line: string): Buffer[] => line.split(' ').map((word) => Buffer.from(word));

@@ -1,6 +1,6 @@
 /** A slave that owns the only partition, and whose searches and builds pause after every step. */
-import { DispatcherClient } from '../../support/fakes/dispatcher-client.ts';
-import { SlaveDispatcher } from '../../support/fakes/slave-dispatcher.ts';
+import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
+import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
 
 const TURNS_MAX = 20_000;
 

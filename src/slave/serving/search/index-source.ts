@@ -1,15 +1,15 @@
 /** Gives an `IndexManager` the committed data of a slave, with its limits and its quarantine. */
-import { scriptTimeLimitMsFor } from '../../common/busy.ts';
-import { StoreFailure } from '../../common/store/ordered-store.ts';
-import { BrokenStore } from '../../common/store/sealed.ts';
-import { nowhere } from '../../redis/commands/empty-view.ts';
-import { LayoutCache } from '../../redis/keyspace/layouts.ts';
-import { NO_TIME } from '../../redis/keyspace/time.ts';
-import type { ReadView } from '../../redis/keyspace/write-set.ts';
-import { SearchState } from '../../redis/search/commands/search-state.ts';
-import { QuarantinedDocument } from '../../redis/search/index/guarded-view.ts';
-import type { IndexSource } from '../../redis/search/index/index-manager.ts';
-import type { State } from '../state.ts';
+import { scriptTimeLimitMsFor } from '../../../common/busy.ts';
+import { StoreFailure } from '../../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../../common/store/sealed.ts';
+import { nowhere } from '../../../redis/commands/empty-view.ts';
+import { LayoutCache } from '../../../redis/keyspace/layouts.ts';
+import { NO_TIME } from '../../../redis/keyspace/time.ts';
+import type { ReadView } from '../../../redis/keyspace/write-set.ts';
+import { SearchState } from '../../../redis/search/commands/search-state.ts';
+import { QuarantinedDocument } from '../../../redis/search/index/guarded-view.ts';
+import type { IndexSource } from '../../../redis/search/index/index-manager.ts';
+import type { State } from '../../state.ts';
 
 export const searchStateOf = (state: State): SearchState =>
   (state.search ??= new SearchState({

@@ -1,10 +1,10 @@
 /** What FT.CONFIG SET has stored, for CONFIG. It is read from this slave's own replica, so CONFIG never waits for an owner. */
-import type { SearchSettings } from '../../redis/keyspace/configured.ts';
-import { SETTINGS_KEY } from '../../redis/search/catalog.ts';
-import { storedSettingsIn } from '../../redis/search/commands/config.ts';
-import { unlessBroken } from '../replication/table-damage.ts';
-import { replicasOf, type State } from '../state.ts';
-import { lookup } from '../tables/tables.ts';
+import type { SearchSettings } from '../../../redis/keyspace/configured.ts';
+import { SETTINGS_KEY } from '../../../redis/search/catalog.ts';
+import { storedSettingsIn } from '../../../redis/search/commands/config.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
+import { replicasOf, type State } from '../../state.ts';
+import { lookup } from '../../tables/tables.ts';
 
 export function storedSearchSettingsOf(state: State): Partial<SearchSettings> {
   const { host, view } = state;

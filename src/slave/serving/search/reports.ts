@@ -1,10 +1,10 @@
 /** Builds a slave's status reports on its search indexes. */
-import type { Partition } from '../../common/ids.ts';
-import type { IndexReport } from '../../common/index-report.ts';
-import { type IndexManager, OVER_LIMIT } from '../../redis/search/index/index-manager.ts';
-import type { SearchIndex } from '../../redis/search/index/search-index.ts';
-import { unlessBroken } from '../replication/table-damage.ts';
-import type { State } from '../state.ts';
+import type { Partition } from '../../../common/ids.ts';
+import type { IndexReport } from '../../../common/index-report.ts';
+import { type IndexManager, OVER_LIMIT } from '../../../redis/search/index/index-manager.ts';
+import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
+import { unlessBroken } from '../../replication/table-damage.ts';
+import type { State } from '../../state.ts';
 import { indexedReplicaOf, indexesOf } from './indexing.ts';
 
 export function indexReportsOf(state: State): readonly IndexReport[] {

@@ -1,15 +1,15 @@
 /** Gives search commands access to the slave's indexes and data, through one read view. */
-import { keepsExpired } from '../../common/move.ts';
-import { KeyMap } from '../../common/util/key-map.ts';
-import type { Changed } from '../../redis/keyspace/entry.ts';
-import type { ReadView, WriteSet } from '../../redis/keyspace/write-set.ts';
-import type { SearchHost } from '../../redis/search/commands/call.ts';
-import type { SearchState } from '../../redis/search/commands/search-state.ts';
-import type { IndexManager } from '../../redis/search/index/index-manager.ts';
-import type { Replica } from '../replication/replica.ts';
-import type { State } from '../state.ts';
-import { freezeTable } from '../tables/frozen-table.ts';
-import { databaseMapOf } from '../tables/tables.ts';
+import { keepsExpired } from '../../../common/move.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import type { Changed } from '../../../redis/keyspace/entry.ts';
+import type { ReadView, WriteSet } from '../../../redis/keyspace/write-set.ts';
+import type { SearchHost } from '../../../redis/search/commands/call.ts';
+import type { SearchState } from '../../../redis/search/commands/search-state.ts';
+import type { IndexManager } from '../../../redis/search/index/index-manager.ts';
+import type { Replica } from '../../replication/replica.ts';
+import type { State } from '../../state.ts';
+import { freezeTable } from '../../tables/frozen-table.ts';
+import { databaseMapOf } from '../../tables/tables.ts';
 import { searchStateOf } from './index-source.ts';
 import { indexesOf } from './indexing.ts';
 

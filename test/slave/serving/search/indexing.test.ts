@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { below, prng } from '../../../src/common/util/prng.ts';
-import { indexReportsOf } from '../../../src/slave/search/reports.ts';
+import { below, prng } from '../../../../src/common/util/prng.ts';
+import { indexReportsOf } from '../../../../src/slave/serving/search/reports.ts';
 import { documents, SearchingSlave } from './searching-slave.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';

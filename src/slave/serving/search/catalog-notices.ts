@@ -5,10 +5,10 @@
 import type { Instant } from '../../../common/time.ts';
 import type { View } from '../../../common/view.ts';
 import { encodeNotice } from '../../../redis/frontend/blocking/link-messages.ts';
-import type { SlaveClient } from '../../serving/commands/piazza-commands.ts';
+import type { SlaveClient } from '../commands/piazza-commands.ts';
 import type { State } from '../../state.ts';
 import type { Table } from '../../tables/tables.ts';
-import { isOfRing } from '../indexing.ts';
+import { isOfRing } from './indexing.ts';
 import { CATALOG_PARTITION } from './catalog-commands.ts';
 
 const NOTICE = encodeNotice({ kind: 'catalog', partition: CATALOG_PARTITION });

@@ -22,10 +22,10 @@ import { CATALOG } from '../../../redis/search/ring/messages.ts';
 import { partsOf } from '../../../redis/search/spelling/dictionaries.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
-import { badNumber, numberIn as numberArgOf } from '../../serving/commands/greeting.ts';
-import { keysWrittenSince } from '../../serving/cross-partition/read-steps.ts';
-import { committedOf } from '../../serving/reads/scan.ts';
-import { type ClientCommand, partitionWrite } from '../../serving/requests/request.ts';
+import { badNumber, numberIn as numberArgOf } from '../commands/greeting.ts';
+import { keysWrittenSince } from '../cross-partition/read-steps.ts';
+import { committedOf } from '../reads/scan.ts';
+import { type ClientCommand, partitionWrite } from '../requests/request.ts';
 import type { State } from '../../state.ts';
 import { checkComplete, lookup } from '../../tables/tables.ts';
 
