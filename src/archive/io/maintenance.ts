@@ -3,7 +3,7 @@
  * if no base backup has an unbroken log up to the newest segment. So the archive also recovers from objects being
  * deleted by hand.
  */
-import type { ArchiveGap, ArchiveReport } from '../../common/message/archive.ts';
+import type { ArchiveGap, ArchiveProgress } from '../../common/message/archive.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { reportDone } from '../../transfer/snapshot/snapshot-commands.ts';
 import type { Catalog, Interval } from '../catalog.ts';
@@ -93,7 +93,7 @@ export class Maintenance {
     return [this.#refusal, ...this.#cold, ofRetention].filter((line) => line !== undefined);
   }
 
-  report(): ArchiveReport {
+  report(): ArchiveProgress {
     const seen = this.#seen;
     const isRestorable = seen?.hasBase === true && seen.tailer === this.#deps.recorder.tailer;
     const before = this.#intervals.at(-2);

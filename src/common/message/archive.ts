@@ -12,7 +12,17 @@
  */
 import { SLOTS } from '../ids.ts';
 import type { View } from '../view.ts';
-import { flag, integer, list, number, optional, record, text, type TypeOf } from '../wire/shape.ts';
+import {
+  flag,
+  integer,
+  list,
+  number,
+  optional,
+  record,
+  type RecordOf,
+  text,
+  type TypeOf,
+} from '../wire/shape.ts';
 import { decoderOf } from './json.ts';
 
 export const TROUBLE_LENGTH_MAX = 500;
@@ -85,6 +95,7 @@ const progress = {
   /** A one-line description of the current problems with the storage bucket. */
   trouble: optional(text(TROUBLE_LENGTH_MAX)),
 };
+export type ArchiveProgress = RecordOf<typeof progress>;
 
 export const archiveStatusShape = record({
   ...progress,
@@ -95,7 +106,7 @@ export type ArchiveStatus = TypeOf<typeof archiveStatusShape>;
 
 const report = record({
   /** The id of the archived cluster, since another cluster may have taken over its address. */
-  cluster: optional(name),
+  cluster: name,
   ...progress,
 });
 export type ArchiveReport = TypeOf<typeof report>;

@@ -77,8 +77,7 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
 
 /** Notes an archiver's report. Reports come too often to get an event or a commit each. */
 function onReport(state: State, request: number, report: ArchiveReport): void {
-  const { cluster = state.view.clusterId, ...rest } = report;
-  if (cluster === state.view.clusterId) noteArchive(state, rest);
+  if (report.cluster === state.view.clusterId) noteArchive(state, report);
   state.effects.push({ kind: 'order-answer', request, refusal: undefined });
 }
 

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { isOfJournal } from '../../../src/common/journal/voter.ts';
 import { backupChange } from '../../../src/coordination/journal.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
-import { founded, WALL_AT_ZERO } from '../../support/fakes/coordinator-bench.ts';
+import { CLUSTER_ID, founded, WALL_AT_ZERO } from '../../support/fakes/coordinator-bench.ts';
 
 describe('the time of the last backup', () => {
   it('is shown once it is durable, and after a restart', () => {
@@ -26,7 +26,7 @@ describe('the reports of archivers', () => {
     const { bench } = founded('ab');
     const upTo = WALL_AT_ZERO + bench.now - 2_000;
     for (const report of [{ upTo }, { upTo: upTo + 1_000 }, { upTo: 0 }])
-      bench.order({ kind: 'archived', report });
+      bench.order({ kind: 'archived', report: { cluster: CLUSTER_ID, ...report } });
     bench.persist();
     expect(statusOf(bench.state).archive).to.include({ upTo: upTo + 1_000 });
     const restarted = bench.restart();
@@ -40,7 +40,8 @@ describe('the reports of archivers', () => {
     const { bench } = founded('ab');
     const now = WALL_AT_ZERO + bench.now;
     const after = (...reports: readonly object[]): unknown => {
-      for (const report of reports) bench.order({ kind: 'archived', report });
+      for (const report of reports)
+        bench.order({ kind: 'archived', report: { cluster: CLUSTER_ID, ...report } });
       const { upTo, gap } = statusOf(bench.state).archive;
       return { upTo, gap };
     };
@@ -55,7 +56,7 @@ describe('the reports of archivers', () => {
     const { bench } = founded('ab');
     const from = WALL_AT_ZERO + bench.now - 60_000;
     const gapAfter = (report: object): unknown => {
-      bench.order({ kind: 'archived', report });
+      bench.order({ kind: 'archived', report: { cluster: CLUSTER_ID, ...report } });
       return statusOf(bench.state).archive?.gap;
     };
     const open = { upTo: from, gap: { from } };

@@ -97,7 +97,8 @@ describe('an archiver', () => {
     await untilReported('has lost its archive.json');
     await untilReported('"archive":{"upTo":0,');
     await archiver.kill();
-    await redis.call('PIAZZA', 'ARCHIVE', 'REPORT', JSON.stringify({ upTo: Date.now() }));
+    const { cluster } = JSON.parse(String(await redis.call('PIAZZA', 'ARCHIVE', 'VIEW')));
+    await redis.call('PIAZZA', 'ARCHIVE', 'REPORT', JSON.stringify({ cluster, upTo: Date.now() }));
     archiver = startArchiver(
       '--connect',
       `${server.host}:${server.port}`,

@@ -132,7 +132,8 @@ describe('three machines that Prometheus watches', function () {
     );
     expect(alerts).to.include('piazza_has_leader');
     // Only a cluster with an archiver has its metrics.
-    await redis.call('PIAZZA', 'ARCHIVE', 'REPORT', JSON.stringify({ upTo: Date.now() }));
+    const { cluster } = JSON.parse(String(await redis.call('PIAZZA', 'ARCHIVE', 'VIEW')));
+    await redis.call('PIAZZA', 'ARCHIVE', 'REPORT', JSON.stringify({ cluster, upTo: Date.now() }));
     for (const query of [...alerts, ...grafanaQueries])
       await until(query, async () => (await valuesOf(query)).some(Number.isFinite));
   });
