@@ -16,6 +16,8 @@ export const EXTERNAL = [
 export const LAZY_PACKAGES = [
   { in: '@aws-sdk/credential-provider-node', out: 'packages/aws-credentials' },
   { in: 'prom-client', out: 'packages/prom-client' },
+  { in: 're2js', out: 'packages/re2js' },
+  { in: 'snowball-stemmers', out: 'packages/snowball-stemmers' },
 ];
 
 /** Makes the calls that load a lazy package name its bundle. `file` is the module's path below `src`. */
