@@ -40,6 +40,7 @@ import {
 } from '../replication/replica.ts';
 import { giveUpParked, remindOthers } from '../serving/requests/parked.ts';
 import { pausesEndAt } from '../serving/backup/pause.ts';
+import { ownOf, previousOf } from '../own-and-previous.ts';
 import { replicasOf, type State, TICK_MS, URGENT_TICK_MS } from '../state.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import { countKeys, countSome, isDirty, isSlowToCount } from '../tables/tables.ts';
@@ -114,7 +115,7 @@ export function tick(state: State): void {
   sendWithheldAcks(replicas, host);
   discardRetired(state, replicas);
   tendHealth(state);
-  report(state, replicas);
+  report(state);
   reportDigests(state);
 }
 
@@ -270,13 +271,13 @@ const hasSoundMember = ({ view }: State, { partition }: Replica): boolean =>
     );
   }) === true;
 
-function report(state: State, replicas: readonly Replica[]): void {
+function report(state: State): void {
   const { host } = state;
   if (!state.isReportDue || !state.isRegistered || host.now - state.reportedAt < REPORT_EVERY_MS) return;
   state.reportedAt = host.now;
   state.isReportDue = false;
-  const own = replicas.filter(({ role }) => role.kind === 'owner');
-  const previous = replicas.filter(({ role }) => role.kind === 'follower');
+  const own = ownOf(state);
+  const previous = previousOf(state);
   const ownCounts = countsOf(state, own);
   const ownElsewhere = ownCounts
     .filter(([database]) => database > 0)

@@ -3,9 +3,9 @@ import { evictionSections, type InfoSection, keyspaceSection } from '../../redis
 import { IS_MASTER } from '../../redis/frontend/info/merged-info.ts';
 import { wallNow } from '../../common/io/clock.ts';
 import { dataBytesOf, KeyspaceStats } from '../serving/reads/keyspace-stats.ts';
-import { replicasOf, type State } from '../state.ts';
+import { ownOf } from '../own-and-previous.ts';
+import type { State } from '../state.ts';
 import { leftoverRecordsOf } from '../replication/leftovers.ts';
-import type { Replica } from '../replication/replica.ts';
 import { indexSummaryOf } from '../../common/message/index-summary.ts';
 import { searchSections } from '../../redis/frontend/info/search-sections.ts';
 import { indexReportsOf } from '../serving/search/reports.ts';
@@ -48,7 +48,7 @@ export class SlaveInfo {
 
   /** The Keyspace section for the partitions that this slave owns. */
   get keyspace(): InfoSection {
-    return keyspaceSection(this.#keyspace.of(this.#owned, wallNow()));
+    return keyspaceSection(this.#keyspace.of(ownOf(this.#state), wallNow()));
   }
 
   /**
@@ -63,7 +63,7 @@ export class SlaveInfo {
       replica === undefined || isMember !== true
         ? []
         : [keyspaceSection(this.#keyspace.of([replica], wallNow()))];
-    return [['Piazza', [[IS_MASTER, this.#owned.length]]], ...keys];
+    return [['Piazza', [[IS_MASTER, ownOf(this.#state).length]]], ...keys];
   }
 
   /** The sections with this slave's share of `maxmemory` and its key counters. */
@@ -74,15 +74,11 @@ export class SlaveInfo {
     const sections = evictionSections({ ...maxmemory, bytes }, share?.usedBytes, (count) =>
       count === 'leftoverRecords' ? leftoverRecordsOf(replicas) : host[count],
     );
-    return [['Memory', [['used_memory_dataset', dataBytesOf(this.#owned)]]], ...sections];
+    return [['Memory', [['used_memory_dataset', dataBytesOf(ownOf(this.#state))]]], ...sections];
   }
 
   /** The sections about this slave's own search indexes. */
   get search(): readonly InfoSection[] {
     return searchSections([indexSummaryOf(indexReportsOf(this.#state))]);
-  }
-
-  get #owned(): readonly Replica[] {
-    return replicasOf(this.#state).filter(({ role }) => role.kind === 'owner');
   }
 }

@@ -3,7 +3,8 @@ import type { Keyspace } from '../../../common/database-counts.ts';
 import type { ExpiringKeys } from '../../../common/message/usage.ts';
 import type { Replica } from '../../replication/replica.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
-import { replicasOf, type State } from '../../state.ts';
+import { ownOf } from '../../own-and-previous.ts';
+import type { State } from '../../state.ts';
 import { ExpiryCounts } from '../../tables/expiry-counts.ts';
 import type { Memtable } from '../../tables/memtable.ts';
 import { sumsOf } from '../../tables/tables.ts';
@@ -49,14 +50,14 @@ const meanTtlIn = (expiries: ExpiryCounts, stored: number, nowMs: number): numbe
  */
 export function expiringKeysOf(state: State, nowMs: number): readonly ExpiringKeys[] {
   const { host } = state;
-  const owned = replicasOf(state).filter(({ role }) => role.kind === 'owner');
+  const own = ownOf(state);
   const expiries = new ExpiryCounts(
     host.tables,
     { reads: 0, samples: host.tables.isCold ? 0 : REPORTED_SAMPLES },
     new WeakMap(),
   );
-  for (const { table } of owned) unlessBroken(host, table, () => expiries.addStored(table));
-  const map = owned[0]?.table.databaseMap;
+  for (const { table } of own) unlessBroken(host, table, () => expiries.addStored(table));
+  const map = own[0]?.table.databaseMap;
   return expiries.databases
     .filter((stored) => map?.isDiscarded(stored) !== true)
     .map((stored) => ({

@@ -4,6 +4,7 @@ import type { IndexReport } from '../../../common/index-report.ts';
 import { type IndexManager, OVER_LIMIT } from '../../../redis/search/index/index-manager.ts';
 import type { SearchIndex } from '../../../redis/search/index/search-index.ts';
 import { unlessBroken } from '../../replication/table-damage.ts';
+import { ownOf } from '../../own-and-previous.ts';
 import type { State } from '../../state.ts';
 import { indexedReplicaOf, indexesOf } from './indexing.ts';
 
@@ -15,7 +16,7 @@ export function indexReportsOf(state: State): readonly IndexReport[] {
   if (indexManager === undefined) return [];
   const share = state.ringIndexes && {
     isSettled: state.ringIndexes.isSettled,
-    owned: state.replicas.flatMap((one) => (one?.role.kind === 'owner' ? [one.partition] : [])),
+    owned: ownOf(state).map(({ partition }) => partition),
   };
   return [...indexManager.byName.values()].map((index) => reportOf(index, indexManager, share));
 }
