@@ -45,49 +45,48 @@ export class KeyUses implements Uses {
   }
 
   touch(key: Key, now: Instant): void {
-    this.#touch(this.table.aim(key), now);
+    this.#touch(this.table.select(key), now);
   }
 
   /** Like `touch`, for a key whose name is given as a byte range. */
-  touchAt({ bytes, from, to }: Part, database: number, now: Instant): void {
+  touchAt(name: Part, database: number, now: Instant): void {
     const { policy } = this.#rules.maxmemory;
-    if (isLfu(policy) || isLrm(policy)) return this.#touch(this.table.aimAt(bytes, from, to, database), now);
-    this.table.nameAt(bytes, from, to, database);
-    this.table.putSoon(this.#timeOf(now), FIRST_FREQUENCY);
+    if (isLfu(policy) || isLrm(policy)) return this.#touch(this.table.selectBytes(name, database), now);
+    this.table.putLater(name, database, this.#timeOf(now), FIRST_FREQUENCY);
   }
 
   /** Notes that the key gets a new value. A command that counts as a use has already called `touch`. */
   written(key: Key, now: Instant): void {
-    const slot = this.table.aim(key);
+    const slot = this.table.select(key);
     if (slot === ABSENT || isLrm(this.#rules.maxmemory.policy))
-      this.table.put(slot, this.#timeOf(now), FIRST_FREQUENCY);
+      this.table.putSelected(slot, this.#timeOf(now), FIRST_FREQUENCY);
   }
 
   forget(key: Key): void {
-    const slot = this.table.aim(key);
+    const slot = this.table.select(key);
     if (slot !== ABSENT) this.table.remove(slot);
   }
 
   restore(key: Key, now: Instant, idleMs: number, frequency: number): void {
-    this.table.put(this.table.aim(key), this.#timeOf(now) - Math.min(idleMs, AGES_MS), frequency);
+    this.table.putSelected(this.table.select(key), this.#timeOf(now) - Math.min(idleMs, AGES_MS), frequency);
   }
 
   idleMsOf(key: Key, now: Instant): number {
     const { table } = this;
-    const slot = table.aim(key);
+    const slot = table.select(key);
     const usedAt = slot === ABSENT ? Math.max(this.#since, table.droppedAt) : table.timeAt(slot);
     return Math.max(0, Math.round(now - usedAt));
   }
 
   frequencyOf(key: Key, now: Instant): number {
-    return this.#frequencyAt(this.table.aim(key), now);
+    return this.#frequencyAt(this.table.select(key), now);
   }
 
   /**
    * The key with the lowest rank is evicted first. At equal frequency, the key that has been idle longer ranks lower.
    */
   rankOf(key: Key, now: Instant): number {
-    const slot = this.table.aim(key);
+    const slot = this.table.select(key);
     const frequency = isLfu(this.#rules.maxmemory.policy) ? this.#frequencyAt(slot, now) : 0;
     return frequency * AGES_MS + this.#usedAt(slot);
   }
@@ -97,7 +96,7 @@ export class KeyUses implements Uses {
     if (isLrm(policy)) return;
     const isCounted = slot !== ABSENT && isLfu(policy);
     const frequency = isCounted ? this.#raised(this.#frequencyAt(slot, now)) : FIRST_FREQUENCY;
-    this.table.put(slot, this.#timeOf(now), frequency);
+    this.table.putSelected(slot, this.#timeOf(now), frequency);
   }
 
   #raised(frequency: number): number {

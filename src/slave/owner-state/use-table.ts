@@ -3,14 +3,15 @@
  *
  *     a slot:   i32 hash (0: empty) │ i24 second hash │ u8 counter │ f64 time
  *
- * A key is identified only by 56 bits of hashes, so that its length costs nothing. Operations apply to the key last
- * selected with `aim` or `aimAt`.
+ * A key is identified only by 56 bits of hashes, so that its length costs nothing. A write takes two calls,
+ * which hash the key once: `select` finds the key's slot and remembers its hashes, and `putSelected` stores them.
  *
  * Invariant: no key that was dropped for lack of room has a later time than `droppedAt`.
  */
 import { type Key, prefixCodeOf } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { finalise } from '../../common/util/hash.ts';
+import type { Part } from '../../common/util/short-copy.ts';
 
 export const ABSENT = -1;
 
@@ -22,8 +23,8 @@ const COUNTER = 0xff;
 /** A full table samples this many keys, and drops the oldest. */
 const CANDIDATES = 16;
 
-/** The batch size of `putSoon`. Slots are seldom in the processor's cache, and it can fetch several at once. */
-const SOON_MAX = 32;
+/** The batch size of `putLater`. Slots are seldom in the processor's cache, and it can fetch several at once. */
+const BATCH_MAX = 32;
 
 const FNV_PRIME = 0x0100_0193;
 const OTHER_PRIME = 0x5bd1_e995;
@@ -35,10 +36,11 @@ export class UseTable {
   #times = new Float64Array(this.#words.buffer);
   #mask = SLOTS_MIN - 1;
   #size = 0;
+  /** The two hashes of the selected key. */
   #hash = 1;
   #check = 0;
-  /** For each `putSoon` that waits: its two hashes, its time and its counter. */
-  readonly #soon = new Float64Array(4 * SOON_MAX);
+  /** For each `putLater` that waits: its two hashes, its time and its counter. */
+  readonly #batch = new Float64Array(4 * BATCH_MAX);
   #waiting = 0;
   readonly #seed: number;
   readonly #mayGrow: (bytes: number) => boolean;
@@ -57,7 +59,7 @@ export class UseTable {
   }
 
   /** Selects a key, and returns its slot or `ABSENT`. */
-  aim(key: Key): number {
+  select(key: Key): number {
     this.#putWaiting();
     let first = this.#seed;
     let second = ~first;
@@ -66,41 +68,26 @@ export class UseTable {
       first = Math.imul(first ^ unit, FNV_PRIME);
       second = Math.imul(second ^ (second >>> 15) ^ unit, OTHER_PRIME);
     }
-    this.#aimBy(first, second);
+    this.#selectHashes(first, second);
     return this.#find();
   }
 
-  /** Like `aim`, for a key whose name is given as a byte range. */
-  aimAt(bytes: Buffer, from: number, to: number, database: number): number {
+  /** Like `select`, for a key whose name is given as a byte range. */
+  selectBytes(name: Part, database: number): number {
     this.#putWaiting();
-    this.nameAt(bytes, from, to, database);
+    this.#hashBytes(name, database);
     return this.#find();
   }
 
-  /** Selects a key for `putSoon`, without looking it up. */
-  nameAt(bytes: Buffer, from: number, to: number, database: number): void {
-    let first = this.#seed;
-    let second = ~first;
-    if (database !== 0) {
-      first = Math.imul(first ^ prefixCodeOf(database), FNV_PRIME);
-      second = Math.imul(second ^ (second >>> 15) ^ prefixCodeOf(database), OTHER_PRIME);
-    }
-    for (let at = from; at < to; at += 1) {
-      const unit = bytes[at] ?? 0;
-      first = Math.imul(first ^ unit, FNV_PRIME);
-      second = Math.imul(second ^ (second >>> 15) ^ unit, OTHER_PRIME);
-    }
-    this.#aimBy(first, second);
-  }
-
-  /** Like `put`, but deferred until the next look-up at the latest. */
-  putSoon(time: number, counter: number): void {
+  /** Stores a key's time and counter in a batch, by the next look-up at the latest. */
+  putLater(name: Part, database: number, time: number, counter: number): void {
+    this.#hashBytes(name, database);
     const at = 4 * this.#waiting;
-    this.#soon[at] = this.#hash;
-    this.#soon[at + 1] = this.#check;
-    this.#soon[at + 2] = time;
-    this.#soon[at + 3] = counter;
-    if ((this.#waiting += 1) === SOON_MAX) this.#putWaiting();
+    this.#batch[at] = this.#hash;
+    this.#batch[at + 1] = this.#check;
+    this.#batch[at + 2] = time;
+    this.#batch[at + 3] = counter;
+    if ((this.#waiting += 1) === BATCH_MAX) this.#putWaiting();
   }
 
   timeAt(slot: number): number {
@@ -111,8 +98,8 @@ export class UseTable {
     return (this.#words[4 * slot + 1] ?? 0) & COUNTER;
   }
 
-  /** Stores the time and counter of the selected key. `found` is the result of `aim`. */
-  put(found: number, time: number, counter: number): void {
+  /** Stores the time and counter of the selected key. `found` is the result of `select`. */
+  putSelected(found: number, time: number, counter: number): void {
     const slot = found === ABSENT ? this.#newSlot() : found;
     this.#words[4 * slot] = this.#hash;
     this.#words[4 * slot + 1] = this.#check | counter;
@@ -133,19 +120,35 @@ export class UseTable {
   }
 
   #putWaiting(): void {
-    const soon = this.#soon;
+    const batch = this.#batch;
     const end = 4 * this.#waiting;
     // Prefetch the slots. No read depends on another, so they overlap.
-    for (let at = 0; at < end; at += 4) this.#check ^= this.#hashAt((soon[at] ?? 0) & this.#mask);
+    for (let at = 0; at < end; at += 4) this.#check ^= this.#hashAt((batch[at] ?? 0) & this.#mask);
     for (let at = 0; at < end; at += 4) {
-      this.#hash = (soon[at] ?? 0) | 0;
-      this.#check = (soon[at + 1] ?? 0) | 0;
-      this.put(this.#find(), soon[at + 2] ?? 0, soon[at + 3] ?? 0);
+      this.#hash = (batch[at] ?? 0) | 0;
+      this.#check = (batch[at + 1] ?? 0) | 0;
+      this.putSelected(this.#find(), batch[at + 2] ?? 0, batch[at + 3] ?? 0);
     }
     this.#waiting = 0;
   }
 
-  #aimBy(first: number, second: number): void {
+  /** Selects a key by its bytes, without looking it up. */
+  #hashBytes({ bytes, from, to }: Part, database: number): void {
+    let first = this.#seed;
+    let second = ~first;
+    if (database !== 0) {
+      first = Math.imul(first ^ prefixCodeOf(database), FNV_PRIME);
+      second = Math.imul(second ^ (second >>> 15) ^ prefixCodeOf(database), OTHER_PRIME);
+    }
+    for (let at = from; at < to; at += 1) {
+      const unit = bytes[at] ?? 0;
+      first = Math.imul(first ^ unit, FNV_PRIME);
+      second = Math.imul(second ^ (second >>> 15) ^ unit, OTHER_PRIME);
+    }
+    this.#selectHashes(first, second);
+  }
+
+  #selectHashes(first: number, second: number): void {
     this.#hash = finalise(first) | 0 || 1;
     this.#check = finalise(second) & ~COUNTER;
   }

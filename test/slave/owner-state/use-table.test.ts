@@ -13,8 +13,8 @@ const steps = fc.array(fc.tuple(fc.nat(300), fc.nat(3)), { maxLength: 600, size:
 function fill(table: UseTable, all: readonly (readonly [number, number])[]): ReadonlyMap<number, number> {
   const times = new Map<number, number>();
   for (const [time, [number, kind]] of all.entries()) {
-    const slot = table.aim(key(bytesOf(number)));
-    if (kind > 0) table.put(slot, time, time % 256);
+    const slot = table.select(key(bytesOf(number)));
+    if (kind > 0) table.putSelected(slot, time, time % 256);
     else if (slot !== ABSENT) table.remove(slot);
     if (kind > 0) times.set(number, time);
     else times.delete(number);
@@ -30,7 +30,12 @@ describe('a table of uses', () => {
         const times = fill(table, all);
         for (const [number] of all) {
           const [bytes, time] = [bytesOf(number), times.get(number)];
-          const slot = table.aimAt(Buffer.concat([bytes, bytes, bytes]), bytes.length, 2 * bytes.length, 0);
+          const name = {
+            bytes: Buffer.concat([bytes, bytes, bytes]),
+            from: bytes.length,
+            to: 2 * bytes.length,
+          };
+          const slot = table.selectBytes(name, 0);
           if (time === undefined) expect(slot).to.equal(ABSENT);
           else expect([table.timeAt(slot), table.counterAt(slot)]).to.deep.equal([time, time % 256]);
         }
@@ -44,7 +49,7 @@ describe('a table of uses', () => {
       fc.property(steps, fc.integer(), (all, seed) => {
         const table = new UseTable(seed, () => false);
         for (const [number, time] of fill(table, all)) {
-          const slot = table.aim(key(bytesOf(number)));
+          const slot = table.select(key(bytesOf(number)));
           if (slot === ABSENT) expect(table.droppedAt).to.be.at.least(time);
           else expect(table.timeAt(slot)).to.equal(time);
         }
