@@ -1,7 +1,8 @@
 /** Search in a ring. */
 import type { Bug } from '../bug.ts';
 
-const SLAVE = 'src/slave/search/ring';
+const INDEXES = 'src/slave/search/ring';
+const SERVING = 'src/slave/serving/search';
 const GATEWAY = 'src/gateway/search';
 const SHARES = 'test/slave/serving/search/share-commands.test.ts';
 const SCENES = 'test/simulation/ring-search-scenes.test.ts';
@@ -12,7 +13,7 @@ export const ringSearch: readonly Bug[] = [
     rule: 'Q21',
     leavesOut: 'A delayed search brings back a definition that has been replaced.',
     test: SHARES,
-    edits: [{ file: `${SLAVE}/definitions.ts`, find: 'if (this.#isNews(name, position)) {', replace: '{' }],
+    edits: [{ file: `${INDEXES}/definitions.ts`, find: 'if (this.#isNews(name, position)) {', replace: '{' }],
   },
   {
     name: 'late-catalog-drops-a-newer-index',
@@ -21,7 +22,7 @@ export const ringSearch: readonly Bug[] = [
     test: SHARES,
     edits: [
       {
-        file: `${SLAVE}/definitions.ts`,
+        file: `${INDEXES}/definitions.ts`,
         find: 'names.has(name) || this.#later.has(name)',
         replace: 'names.has(name)',
       },
@@ -47,7 +48,7 @@ export const ringSearch: readonly Bug[] = [
     test: SHARES,
     edits: [
       {
-        file: `${SLAVE}/share-commands.ts`,
+        file: `${SERVING}/share-commands.ts`,
         find: 'return isOwnerNow(replica, this.#host.now(), since) || isConfirmedOwner(replica, since);',
         replace: 'return replica !== undefined && since !== undefined;',
       },
@@ -58,7 +59,9 @@ export const ringSearch: readonly Bug[] = [
     rule: 'Q22',
     leavesOut: 'A partition that has just come is searched before it is indexed.',
     test: SHARES,
-    edits: [{ file: `${SLAVE}/ring-indexes.ts`, find: 'isScanned: !hasIndexes', replace: 'isScanned: true' }],
+    edits: [
+      { file: `${INDEXES}/ring-indexes.ts`, find: 'isScanned: !hasIndexes', replace: 'isScanned: true' },
+    ],
   },
   {
     name: 'flushed-table-keeps-its-docs',
@@ -67,7 +70,7 @@ export const ringSearch: readonly Bug[] = [
     test: SHARES,
     edits: [
       {
-        file: `${SLAVE}/ring-indexes.ts`,
+        file: `${INDEXES}/ring-indexes.ts`,
         find: 'if (old !== undefined && hasIndexes) this.#unswept.add({ partition });',
         replace: '',
       },
@@ -79,7 +82,7 @@ export const ringSearch: readonly Bug[] = [
     leavesOut: 'A share omits a key that the next owner, whose clock is behind, has again.',
     test: SHARES,
     edits: [
-      { file: `${SLAVE}/share-host.ts`, find: 'lapses.set(partition, time);', replace: 'void lapses;' },
+      { file: `${SERVING}/share-host.ts`, find: 'lapses.set(partition, time);', replace: 'void lapses;' },
     ],
   },
   {
@@ -115,7 +118,7 @@ export const ringSearch: readonly Bug[] = [
     test: SHARES,
     edits: [
       {
-        file: `${SLAVE}/catalog-commands.ts`,
+        file: `${SERVING}/catalog-commands.ts`,
         find: 'written?.has(key(name)) === false && ',
         replace: 'written !== undefined && ',
       },
@@ -141,7 +144,7 @@ export const ringSearch: readonly Bug[] = [
     test: SHARES,
     edits: [
       {
-        file: `${SLAVE}/ring-subject.ts`,
+        file: `${INDEXES}/ring-subject.ts`,
         find: 'return { onLoaded: () => this.#readUnknown(origins, known) };',
         replace: 'return {};',
       },

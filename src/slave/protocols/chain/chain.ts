@@ -1,5 +1,5 @@
 /**
- * Chain replication (van Renesse and Schneider, OSDI 2004), with strong reads at every node (`../reads.ts`).
+ * Chain replication (van Renesse and Schneider, OSDI 2004), with strong reads at every node (`replication/reads.ts`).
  *
  *     client ─► HEAD ── entry ──► replica ── entry ──► TAIL
  *                    ◄── held ──        ◄── held ──

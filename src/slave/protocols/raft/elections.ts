@@ -5,7 +5,7 @@
  *
  * An epoch is Raft's term, a replica's fence is its current term, and to "support" a candidate is to vote for it. A
  * vote simply raises the fence, so that the member refuses all older epochs. The winner makes itself the owner of a new
- * configuration, and syncs the other members as any new owner does (`../owner.ts`).
+ * configuration, and syncs the other members as any new owner does (`replication/owner.ts`).
  *
  * Membership changes and leadership transfers also use elections (`members.ts`).
  *

@@ -1,5 +1,5 @@
 /**
- * Two-phase replication: all members vote before a write, and each of them answers strong reads (`../reads.ts`).
+ * Two-phase replication: all members vote before a write, and each answers strong reads (`replication/reads.ts`).
  *
  *     owner ── vote-request ──► every follower       first phase: unless all say yes, nothing has happened (`voting.ts`)
  *           ◄── vote ──────────
