@@ -1,14 +1,11 @@
-/**
- * The largest key, the largest value, and the largest number of clients. Some limits depend on the cluster's feature
- * version, which is raised only after all servers have been upgraded.
- */
+/** The largest key, the largest value, and the largest number of clients. */
 import { type Key, nameStartOf } from './ids.ts';
 import { scaledToAmpleMemory } from './memory/limits.ts';
 
 /** The longest key in bytes. */
 export const KEY_BYTES_MAX = 64 * 1024;
 
-/** The longest key that the store can hold verbatim. Longer keys require cluster feature version 4. */
+/** The longest key that the store can hold verbatim. */
 export const SHORT_KEY_BYTES_MAX = 1024;
 
 export const isLongKey = (key: Key): boolean =>
@@ -17,11 +14,8 @@ export const isLongKey = (key: Key): boolean =>
 /** The longest value in bytes. Every replica holds a value in memory while it writes it. */
 export const VALUE_BYTES_MAX = 128 * 1024 * 1024;
 
-/** The longest value while the cluster is below feature version 6. */
-export const EARLIER_VALUE_BYTES_MAX = 16 * 1024 * 1024;
-
-/** The maximum size of a part when data is sent in parts. Servers of every version and memory size accept it. */
-export const PART_BYTES_MAX = EARLIER_VALUE_BYTES_MAX;
+/** The maximum size of a part when data is sent in parts. Servers of every memory size accept it. */
+export const PART_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * Adds headroom to a value limit, for an element with several strings (such as a stream entry), one of which may have
@@ -46,10 +40,7 @@ export const wholeWrittenBytesMax = (): number => 1.25 * wholeBytesMax();
 /** The largest collection stored as one record; larger ones are paged. Up to this size, rewriting it all is cheaper. */
 export const RECORD_BYTES_MAX = 4_096;
 
-/**
- * The maximum number of elements in one record, and so in a collection until the cluster supports pages. A field and
- * its value count as two.
- */
+/** The maximum number of elements in one part of a collection that is sent in parts. A field and its value count as two. */
 export const ELEMENTS_MAX = 131_072;
 
 /**
@@ -57,12 +48,6 @@ export const ELEMENTS_MAX = 131_072;
  * as one message, and holds it in memory.
  */
 export const WRITTEN_BYTES_MAX = 257 << 20;
-
-/**
- * The write limit below feature version 4 of the cluster: 64 MiB, and room for keys. Those older servers accept no
- * frame above 96 MiB.
- */
-export const EARLIER_WRITTEN_BYTES_MAX = 72 << 20;
 
 /** The maximum size of the RESTORE payload for a value of this size, which adds lengths and a checksum. */
 export const payloadBytesOf = (bytes: number): number => bytes + (bytes >> 6) + 64;

@@ -57,7 +57,7 @@ describe('the numbering of writes', () => {
 
   it('understands that refusal in the words of an earlier release', () => {
     const numbering = begun();
-    const refusal = 'NOTONCE only writes to keys in one slot can be numbered; nothing was done';
+    const refusal = 'NOTONCE only writes to keys in one partition can be made idempotent; nothing was done';
     numbering.mayGoOn(refusal, ['MSET', 'a', '1'], NOW);
     expect(numbering.isPlain(['mset', 'a', '1'])).to.equal(true);
   });

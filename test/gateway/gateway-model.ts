@@ -419,7 +419,7 @@ const GOOD = /^[+$]/;
 
 const LOST = `-${uncertain('answer-lost').text}`;
 
-const SENDER: Sender = { writer: 'gateway1' as Sender['writer'], start: 1, hears: true }; // Eight characters.
+const SENDER: Sender = { writer: 'gateway1' as Sender['writer'], start: 1 }; // Eight characters.
 
 /** Where in the deeds of its partition the owner answered a read. */
 const placeOf = (reply: string): number => Number(/@(\d+)$/.exec(reply)?.[1] ?? 0);

@@ -147,8 +147,8 @@ export class CommandRulesDraft {
 }
 
 /**
- * Earlier versions accepted a rule for any name with this prefix, and their users and configuration files must stay
- * valid.
+ * A rule may name any command with this prefix, because stored users and configuration files from earlier releases may
+ * have such rules.
  */
 const OF_JSON = 'json.';
 

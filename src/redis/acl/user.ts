@@ -4,11 +4,8 @@
  *     user app on #5e88… ~app:* %R~shared:* &app:* -@all +@read +@write
  *
  * Users are immutable. They are written to the journal and sent to slaves as such lines, which never contain a
- * password, only its SHA-256. Within a selector, tabs replace blanks. So an older server without selectors skips each
- * as one unknown word, and does not add its rules to those of the root selector.
- *
- * Similarly, a database rule and the command rules after it are joined into one word with zero bytes. An older server
- * without database rules skips the whole word, so that the selector allows no commands there.
+ * password, only its SHA-256. Within a selector, tabs replace blanks, so that the selector is one word of the line.
+ * Similarly, a database rule and the command rules after it are joined into one word with zero bytes.
  */
 import { ALL, allowedBy, NONE } from './command-rules.ts';
 import type { Grant, KeyPattern, Rules, Selector, User } from '../keyspace/rights.ts';

@@ -4,9 +4,9 @@
  *     write('blpop', blpop, '…', { blocks: { timeout: (args) => timeoutOf(args.at(-1)), type: 'list', wakes: 'first', isWokenBy } })
  *
  * The command's function never blocks: it answers nil if there is nothing. The partition's owner then runs it again
- * whenever one of its keys may be ready (`slave/serving/blocking`). For keys of several partitions, and with owners of
- * an older version, the client's server retries instead (`frontend/blocking/retrying-clients.ts`). Only those retries
- * use `retry`, `probe` and `onWrongType`.
+ * whenever one of its keys may be ready (`slave/serving/blocking`). For keys of several partitions, the client's
+ * gateway retries instead (`frontend/blocking/retrying-clients.ts`). Only those retries use `retry`, `probe` and
+ * `onWrongType`.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';

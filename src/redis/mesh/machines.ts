@@ -4,7 +4,7 @@
  * all servers (protocol, M6). In a *full sync*, a server sends all its shared state to a peer.
  *
  *     ask ─► every machine that may have clients ─┬─ it answers
- *                                                 ├─ it is dead, or of an earlier version ─► it is skipped
+ *                                                 ├─ it is dead ───────────────────────────► it is skipped
  *                                                 └─ the time is over ─────────────────────► it is named as silent
  *
  * | item | name | value |

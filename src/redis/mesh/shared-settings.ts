@@ -11,7 +11,6 @@ import { decodeReply } from '../resp/scanner.ts';
 import { encodeReply } from '../resp/writer.ts';
 import type { Named, Rewrite } from '../settings/rewrites.ts';
 import type { Settings } from '../settings/settings.ts';
-import { EVENTS } from '../settings/tuning.ts';
 import { type Item, itemOf, numberIn } from './frames.ts';
 
 interface Versioned {
@@ -20,7 +19,7 @@ interface Versioned {
 }
 
 /** The kinds of server-to-server messages ("items") that `SharedSettings` handles. */
-export const SETTING_KINDS: readonly string[] = ['setting', 'events', 'rewrite'];
+export const SETTING_KINDS: readonly string[] = ['setting', 'rewrite'];
 
 const UNSET: Versioned = { version: 0, value: '' };
 
@@ -52,8 +51,8 @@ export class SharedSettings {
     if (item.kind === 'rewrite') return this.#settings.rewrites.heard(rewriteIn(item));
     const text = item.value.toString('latin1');
     const blank = text.indexOf(' ');
-    const [name, value] =
-      item.kind === 'events' ? [EVENTS, text] : [text.slice(0, blank), text.slice(blank + 1)];
+    const name = text.slice(0, blank);
+    const value = text.slice(blank + 1);
     const version = numberIn(item.name) ?? 0;
     const known = this.#latest.get(name) ?? UNSET;
     const isNewer = version > known.version || (version === known.version && value > known.value);
@@ -66,11 +65,8 @@ export class SharedSettings {
   }
 }
 
-/** `notify-keyspace-events` has its own kind of item, which earlier versions understand. */
 const settingItem = (name: string, { version, value }: Versioned): Item =>
-  name === EVENTS
-    ? itemOf('events', `${version}`, value)
-    : itemOf('setting', `${version}`, `${name} ${value}`);
+  itemOf('setting', `${version}`, `${name} ${value}`);
 
 const rewriteItem = ({ version, recordVersion, values }: Rewrite): Item => ({
   ...itemOf('rewrite', `${version} ${recordVersion}`),

@@ -8,7 +8,6 @@ import { isLoading } from '../../common/dump-load.ts';
 import type { Epoch, Partition } from '../../common/ids.ts';
 import type { FenceReply, ToSlave, MembersRequest } from '../../common/message/control.ts';
 import { after } from '../../common/time.ts';
-import { versionHas, featureVersionOf } from '../../common/feature-version.ts';
 import { changeView, viewOf } from '../../common/view.ts';
 import { NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { isUnderWay } from '../../common/move.ts';
@@ -154,13 +153,12 @@ export function askToStop(state: State, kind: NonNullable<State['stopRequest']>)
   if (state.isRegistered) state.host.out.tell({ kind });
 }
 
-function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of<'registered'>): void {
+function onRegistered(state: State, { clusterId, view }: Of<'registered'>): void {
   const { settings } = view;
   state.host.protocol = protocols[settings.replication];
   state.view = withElections(state, viewOf(clusterId, view));
   state.isRegistered = true;
   state.firstRegisteredAt ??= state.host.now;
-  state.isDamageTended = tendsDamage;
   tellDamageAgain(state);
   state.host.leaseMs = settings.promiseMs;
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
@@ -169,7 +167,6 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   // Report before answering any fence, so that a wrong clock is known before this slave is made an owner (U7).
   reportHealth(state);
   noteView(state, state.view);
-  state.host.hasGenerations = versionHas(featureVersionOf(state.view), 'table-generations');
   state.host.comparing.partitions = settings.partitions;
   state.view.configurations.forEach((configuration, index) => {
     onConfiguration(state, index as Partition, configuration); // The array is indexed by partition.
@@ -202,7 +199,6 @@ function onView(state: State, change: Of<'view'>): void {
   if (state.view === undefined) return;
   state.view = withElections(state, changeView(state.view, change));
   noteMinCopies(state);
-  state.host.hasGenerations = versionHas(featureVersionOf(state.view), 'table-generations');
   if (change.slaves.length + change.gone.length > 0) noteView(state, state.view);
   for (const { partition, configuration } of change.configurations)
     onConfiguration(state, partition, configuration);

@@ -8,7 +8,7 @@
  */
 import type { Partition } from '../../common/ids.ts';
 import type { DamageReport } from '../../common/message/control.ts';
-import { isMember, type Replica } from '../replication/replica.ts';
+import type { Replica } from '../replication/replica.ts';
 import { replicasOf, type State } from '../state.ts';
 
 /** Whether the partition has another member that is alive, as far as this slave has heard. */
@@ -37,13 +37,6 @@ export function tellDamage(state: State): void {
   if (damage === undefined || report === undefined) return;
   damage.isTold = true;
   out.tell({ kind: 'damaged', ...report });
-  if (!state.isDamageTended) leaveIfOthersLive(state);
-}
-
-/** Older coordination servers do not handle damage, so the slave decides by itself whether to rebuild. */
-function leaveIfOthersLive(state: State): void {
-  const held = replicasOf(state).filter(isMember);
-  if (held.every((replica) => hasLiveOthers(state, replica))) onRebuild(state);
 }
 
 /**

@@ -16,7 +16,7 @@
  * After a `GETDEL`, the reply is the only copy of the value. The partition also keeps such replies in a *reply cache*
  * for each gateway, until that gateway confirms them (`PIAZZA HEARD`, E10). The reply cache is stored as an extra dedup
  * entry. To drop replies, that entry is rewritten under a higher start number with only the remaining replies. So all
- * replicas drop them at the same log entry, even slaves of the previous version.
+ * replicas drop them at the same log entry.
  *
  *     GETDEL 7, 8, 9     reply cache, start 1   7: "a"   8: "b"   9: "c"
  *     HEARD 8            reply cache, start 2   9: "c"
@@ -61,8 +61,6 @@ export interface Once {
   readonly number: number;
   /** The number of the previous write on the same link, or 0 for the writer's first write there. */
   readonly after: number;
-  /** Whether the writer confirms received replies (`PIAZZA HEARD`). Older gateways do not. */
-  readonly hears?: boolean | undefined;
   /** The RESP version of the request, in which the reply is kept. The default is 2. */
   readonly protocol?: 2 | 3;
 }
@@ -127,10 +125,7 @@ export const onceOfClient = ({ writer, number }: { writer: string; number: numbe
 export const costToKeep = (once: Once, bytes: number): number =>
   bytes <= REPLY_BYTES_MAX && isOfClient(once) ? 0 : bytes + REPLY_COST;
 
-/**
- * Whether a start number is a client's rather than a gateway's. Also true for reply caches, which slaves of the
- * previous version treat as clients.
- */
+/** Whether a start number is a client's rather than a gateway's. Also true for reply caches. */
 const isOfClient = ({ start }: Pick<Once, 'start'>): boolean => start >= CLIENTS_FROM;
 
 /** The lowest start number of a reply cache. A client's write number has at most 13 digits, so clients stay below. */
@@ -149,10 +144,9 @@ const replyCacheOf = (writer: WriterId): WriterId =>
 export const deliveriesOf = ({
   writer,
   start,
-}: Pick<Once, 'writer' | 'start'>): Pick<Once, 'writer' | 'start' | 'hears'> => ({
+}: Pick<Once, 'writer' | 'start'>): Pick<Once, 'writer' | 'start'> => ({
   writer: (String.fromCharCode(writer.charCodeAt(0) ^ 0x0f) + writer.slice(1)) as WriterId, // Eight bytes, too.
   start,
-  hears: true,
 });
 
 const NO_LIST_BYTES = encodeReply(NO_LIST, 2);
@@ -201,11 +195,11 @@ export class DedupTable {
    * that there is room.
    */
   note(once: Once, reply: Reply, at: Stamp, isTaken = false): void {
-    const { writer, number, hears, protocol = 2 } = once;
+    const { writer, number, protocol = 2 } = once;
     const dedupEntry = this.#markDone(once, at);
     if (isOk(reply)) return;
     const isHere = weightOf(reply) <= REPLY_BYTES_MAX || (isTaken && isOfClient(dedupEntry));
-    const isCached = isTaken && hears === true;
+    const isCached = isTaken && !isOfClient(dedupEntry);
     const encoded = isHere || isCached ? encodeReply(reply, protocol) : TOO_LONG;
     this.#keep(dedupEntry, number, isHere ? encoded : TOO_LONG);
     if (isCached) this.#cacheReply(writer, number, encoded, at);
@@ -241,13 +235,11 @@ export class DedupTable {
       .filter(({ number }) => number > heard);
   }
 
-  #markDone({ writer, start, number, hears }: Once, at: Stamp): DedupEntry {
+  #markDone({ writer, start, number }: Once, at: Stamp): DedupEntry {
     const dedupEntry = this.#dedupEntryOf(writer, start, at);
     // Another replica may still hold the reply cache of the writer's previous incarnation, even if this replica does
     // not.
-    const isNewStart = dedupEntry.done === 0 && !isOfClient(dedupEntry);
-    if (isNewStart && (hears === true || this.#dedupEntries.has(replyCacheOf(writer))))
-      this.#restartReplyCache(writer, at);
+    if (dedupEntry.done === 0 && !isOfClient(dedupEntry)) this.#restartReplyCache(writer, at);
     this.#setDone(dedupEntry, number);
     return dedupEntry;
   }
@@ -270,7 +262,7 @@ export class DedupTable {
 
   #cacheReply(writer: WriterId, number: number, reply: Buffer, at: Stamp): void {
     const known = this.#find(replyCacheOf(writer));
-    // An owner of an earlier release may have left `done` at its value from the writer's previous start.
+    // In a reply cache that an earlier release has stored, `done` may still be that of the writer's previous start.
     const replyCache =
       known !== undefined && known.done < number ? known : this.#restartReplyCache(writer, at);
     replyCache.at = laterStamp(replyCache.at, at);

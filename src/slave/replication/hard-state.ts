@@ -290,7 +290,7 @@ function raiseFloor(replica: Replica): void {
 function startAnew(replica: Replica, base: Position, host: Host): void {
   giveUpAll(replica, host);
   raiseFloor(replica);
-  replica.table = afterWipe(replica.table, base, host.hasGenerations);
+  replica.table = afterWipe(replica.table, base);
   replica.clock = NEW_CLOCK;
   replica.former = undefined;
   const leftovers = [...replica.table.leftovers];

@@ -13,9 +13,9 @@ import type { Position } from '../log/position.ts';
 import { tableIdsOf, type TableId } from '../log/store-layout.ts';
 import { emptyTable, type Table } from './tables.ts';
 
-/** The empty table after a wipe. Without `hasGenerations`, the store format requires it to reuse the old table's id. */
-export function afterWipe(table: Table, at: Position, hasGenerations: boolean): Table {
-  const next = successorOf(table, hasGenerations);
+/** The empty table after a wipe. */
+export function afterWipe(table: Table, at: Position): Table {
+  const next = successorOf(table);
   next.applied = next.checkpointed = at;
   return { ...next, incarnation: table.incarnation + 1 };
 }
@@ -28,7 +28,7 @@ export function afterFlush(table: Table, seq: number): Table {
   const { applied, checkpointed, stamp, dedupTable, hasPages, isDamaged } = table;
   const exactFrom = Math.max(table.exactFrom, seq);
   return {
-    ...successorOf(table, true),
+    ...successorOf(table),
     applied,
     checkpointed,
     stamp,
@@ -39,10 +39,10 @@ export function afterFlush(table: Table, seq: number): Table {
   };
 }
 
-function successorOf(table: Table, hasGenerations: boolean): Table {
+function successorOf(table: Table): Table {
   const { partition, incarnation, leftovers } = table;
   if (table.isStored) leftovers.push({ id: table.id, records: table.count, isObsolete: false });
-  const id = hasGenerations ? bestIdOf(table) : table.id;
+  const id = bestIdOf(table);
   const next = emptyTable(partition, undefined, incarnation, id);
   return { ...next, leftovers, hasLeftovers: hasLeftovers(table, id), cacheTag: table.cacheTag + 1 };
 }

@@ -168,7 +168,7 @@ export function confirmTable(table: Table, all: AllCounted): void {
   const found = all.get(table.id) ?? new TableAudit().result;
   table.assumed = undefined;
   checkSum(partition, found, assumed);
-  // An earlier release may have computed record sizes differently.
+  // In totals that an earlier release has stored, the sizes of records may have been computed differently.
   table.bytes += found.bytes - assumed.bytes;
   table.paged.complete(found.paged);
 }

@@ -167,8 +167,8 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: ACCOUNTS,
-        find: '    const isCached = isTaken && hears === true;\n',
-        replace: '    const isCached = isTaken && hears === true && isHere;\n',
+        find: '    const isCached = isTaken && !isOfClient(dedupEntry);\n',
+        replace: '    const isCached = isTaken && !isOfClient(dedupEntry) && isHere;\n',
       },
     ],
   },

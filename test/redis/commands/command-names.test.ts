@@ -8,7 +8,7 @@ describe('the names of commands', () => {
       ['config', 'a=b, \xff'],
       ['flushall', ''],
     ]);
-    const args = ['HEARD', ...names.words].map((arg) => Buffer.from(arg));
+    const args = ['FLUSH', ...names.words].map((arg) => Buffer.from(arg));
     expect(CommandNames.among(args).renames).to.deep.equal(names.renames);
     expect(CommandNames.among(args.slice(0, 1)).areReal).to.equal(true);
   });

@@ -13,7 +13,6 @@ import {
   K3,
   P,
   type SlaveBench,
-  wireView,
 } from '../../support/fakes/slave-bench.ts';
 import { hide, scrub, spoil } from '../../support/fakes/table-damage.ts';
 import { fillTable, grow, grown, pair, valueAt } from '../migration/growing.ts';
@@ -229,12 +228,6 @@ describe('a damaged slave with another member', () => {
     b.feed({ kind: 'damaged', why: 'a page is damaged' });
     expect(effectsOf(b, 'rebuild')).to.equal(0);
     b.control({ kind: 'rebuild' });
-    expect(effectsOf(b, 'rebuild')).to.equal(1);
-  });
-
-  it('decides itself under a coordination server of an earlier version', () => {
-    b.control({ kind: 'registered', clusterId: 'c'.repeat(32), view: wireView(configuration(3, 'ab')) });
-    b.feed({ kind: 'damaged', why: 'a page is damaged' });
     expect(effectsOf(b, 'rebuild')).to.equal(1);
   });
 });

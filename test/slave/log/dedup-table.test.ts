@@ -6,7 +6,7 @@ import { uncertain } from '../../../src/common/fault.ts';
 import { NO_LIST, OK, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { UNTIL_MS_MAX } from '../../../src/redis/commands/piazza/once.ts';
-import { areDedupEntries, type WriterId } from '../../../src/slave/log/dedup-lines.ts';
+import { areDedupEntries, HEAD_BYTES, type WriterId } from '../../../src/slave/log/dedup-lines.ts';
 import { DedupTable, costToKeep, type Once, onceOfClient } from '../../../src/slave/log/dedup-table.ts';
 
 const G = 'gateway1' as WriterId; // Eight characters.
@@ -87,7 +87,9 @@ describe('dedup entries of gateways', () => {
     dedupTable.takeUnlogged();
     dedupTable.forgetIdle(stamp(NOW + 1), 0);
     expect(dedupTable.judge(once(5_000))).to.deep.equal(LOST);
-    expect(dedupTable.encode().length, 'one mark instead of the answers').to.equal(30);
+    expect(dedupTable.encode().length, 'one mark instead of the answers, and an empty reply cache').to.equal(
+      30 + HEAD_BYTES,
+    );
   });
 
   it("remember a client's write for as long as it may come again (O2)", () => {
@@ -101,7 +103,6 @@ describe('dedup entries of gateways', () => {
   });
 
   describe('whose replies have taken something away (E10)', () => {
-    const hears = { hears: true };
     const value = (name: string, length = 60_000): Buffer => Buffer.alloc(length, name);
 
     /** Takes in what the next entry says, as a copy does. */
@@ -110,7 +111,7 @@ describe('dedup entries of gateways', () => {
     it('keep them whatever their size, until the gateway has heard them, here and at the copies', () => {
       const copy = new DedupTable();
       for (const number of [1, 2, 3]) {
-        dedupTable.note(once(number, 0, hears), value(`${number}`), NOW, true);
+        dedupTable.note(once(number), value(`${number}`), NOW, true);
         follow(copy);
       }
       for (const known of [dedupTable, copy, dedupTable.copy()])
@@ -127,7 +128,7 @@ describe('dedup entries of gateways', () => {
 
     it('keep short ones, too, however many are on their way', () => {
       for (let number = 1; number <= 3_000; number += 1)
-        dedupTable.note(once(number, 0, hears), value('x', 10), NOW, true);
+        dedupTable.note(once(number), value('x', 10), NOW, true);
       const copy = follow(new DedupTable());
       for (const known of [dedupTable, copy])
         expect(known.judge(once(1))).to.deep.equal(done(value('x', 10)));
@@ -135,7 +136,7 @@ describe('dedup entries of gateways', () => {
 
     it('keep them at each length around what 16 bits can say, and far above', () => {
       const lengths = [65_521, 65_522, 65_523, 65_524, 65_525, 65_526, 1 << 20];
-      for (const length of lengths) dedupTable.note(once(length, 0, hears), value('a', length), NOW, true);
+      for (const length of lengths) dedupTable.note(once(length), value('a', length), NOW, true);
       for (const known of [follow(new DedupTable()), dedupTable.copy()])
         for (const length of lengths)
           expect(known.judge(once(length))).to.deep.equal(done(value('a', length)));
@@ -149,7 +150,7 @@ describe('dedup entries of gateways', () => {
     });
 
     it('log what is left once more only when as much is forgotten', () => {
-      for (const number of [1, 2, 3]) dedupTable.note(once(number, 0, hears), value('a', 1 << 20), NOW, true);
+      for (const number of [1, 2, 3]) dedupTable.note(once(number), value('a', 1 << 20), NOW, true);
       dedupTable.takeUnlogged();
       expect([1, 2, 3].map((number) => dedupTable.hear(once(0), number, NOW))).to.deep.equal([
         false,
@@ -160,11 +161,11 @@ describe('dedup entries of gateways', () => {
     });
 
     it('reach a learner with the last part of a snapshot, though the log has brought later ones', () => {
-      dedupTable.note(once(1, 0, hears), value('a', 70_000), NOW, true);
+      dedupTable.note(once(1), value('a', 70_000), NOW, true);
       dedupTable.takeUnlogged();
       const learner = taken(dedupTable.encodeShort());
       expect(dedupTable.encodeShort().length).to.be.below(100);
-      dedupTable.note(once(2, 0, hears), value('b'), NOW, true);
+      dedupTable.note(once(2), value('b'), NOW, true);
       follow(learner);
       learner.takeWhole(dedupTable.encode(), NOW);
       expect(learner.judge(once(1))).to.deep.equal(done(value('a', 70_000)));
@@ -173,9 +174,9 @@ describe('dedup entries of gateways', () => {
     });
 
     it('do not give them to a newer start of the gateway, or let an older one forget them', () => {
-      dedupTable.note(once(5, 0, hears), value('old'), NOW, true);
+      dedupTable.note(once(5), value('old'), NOW, true);
       const copy = follow(new DedupTable());
-      const newer = { ...hears, start: 2 };
+      const newer = { start: 2 };
       dedupTable.note(once(5, 0, newer), value('not taken'), NOW);
       dedupTable.note(once(6, 0, newer), value('new'), NOW, true);
       follow(copy);
@@ -192,7 +193,7 @@ describe('dedup entries of gateways', () => {
       });
       const law = fc.property(steps, (all) => {
         const [owner, follower] = [new DedupTable(), new DedupTable()];
-        let last = once(0, 0, hears);
+        let last = once(0);
         let owed: Once[] = [];
         for (const step of [...all, 'log']) {
           if (step === 'restart') [last, owed] = [{ ...last, start: last.start + 1, number: 0 }, []];
@@ -211,30 +212,22 @@ describe('dedup entries of gateways', () => {
     });
 
     it('are dropped for a newer start also by a copy that has not forgotten an idle reply cache yet', () => {
-      dedupTable.note(once(2, 0, hears), value('old'), NOW, true);
+      dedupTable.note(once(2), value('old'), NOW, true);
       const copy = follow(new DedupTable());
-      const [later, newer] = [stamp(NOW + 200_000), { ...hears, start: 2 }];
+      const [later, newer] = [stamp(NOW + 200_000), { start: 2 }];
       dedupTable.forgetIdle(later, 30_000);
       dedupTable.note(once(2, 0, newer), value('not taken'), later);
       expect(follow(copy).judge(once(2, 0, newer))).to.deep.equal(LOST);
     });
 
     it('know the next ones, though a copy has not forgotten an idle reply cache yet', () => {
-      dedupTable.note(once(1, 0, hears), value('a'), NOW, true);
+      dedupTable.note(once(1), value('a'), NOW, true);
       const copy = follow(new DedupTable());
       const later = stamp(NOW + 200_000);
       dedupTable.forgetIdle(later, 30_000);
       expect(dedupTable.kept.replyCaches).to.equal(0);
-      dedupTable.note(once(2, 0, hears), value('b'), later, true);
+      dedupTable.note(once(2), value('b'), later, true);
       expect(follow(copy).judge(once(2))).to.deep.equal(done(value('b')));
-    });
-
-    it('keep short ones only for gateways that do not say what they have heard', () => {
-      dedupTable.note(once(1), value('a'), NOW, true);
-      dedupTable.note(once(2), value('b', 10), NOW, true);
-      expect(dedupTable.judge(once(1))).to.deep.equal(LOST);
-      expect(dedupTable.judge(once(2))).to.deep.equal(done(value('b', 10)));
-      expect(dedupTable.kept.replyCaches).to.equal(0);
     });
 
     it('keep the last one of a client that numbers its writes, until its next write', () => {
@@ -249,8 +242,8 @@ describe('dedup entries of gateways', () => {
     it('have room for 16 MiB for each gateway', () => {
       let number = 0;
       const one = value('x');
-      while (dedupTable.canKeep(once(number, 0, hears), costToKeep(once(number), one.length + 24)))
-        dedupTable.note(once((number += 1), 0, hears), one, NOW, true);
+      while (dedupTable.canKeep(once(number), costToKeep(once(number), one.length + 24)))
+        dedupTable.note(once((number += 1)), one, NOW, true);
       expect(number).to.equal(Math.floor((16 << 20) / 60_300));
       expect(dedupTable.canKeep(once(1, 0, { writer: OTHER }), 60_000), 'another gateway').to.equal(true);
       dedupTable.hear(once(0), 10, NOW);
@@ -285,7 +278,7 @@ describe('dedup entries of gateways', () => {
   });
 
   it('are told from all other bytes without harm', () => {
-    dedupTable.note(once(1), 7, NOW);
+    dedupTable.note(onceOfClient({ writer: G, number: 1 }), 7, NOW);
     const bytes = dedupTable.encode();
     for (let length = 1; length < bytes.length; length += 1)
       expect(areDedupEntries(bytes, 0, length), `${length} bytes`).to.equal(false);

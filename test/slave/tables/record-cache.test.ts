@@ -60,7 +60,7 @@ describe('the cache of records', () => {
     const cache = new RecordCache(20_000);
     const read = (table: Table): string | undefined =>
       cache.read(store, table, FIRST)?.value.toString('latin1', 0, 1);
-    expect([one, other, one, afterWipe(one, one.applied, false)].map(read)).to.deep.equal([
+    expect([one, other, one, afterWipe(one, one.applied)].map(read)).to.deep.equal([
       '1',
       '2',
       '1',

@@ -301,8 +301,13 @@ describe('a part of a snapshot', () => {
   });
 });
 
-describe('a table that was wiped in a store without generations', () => {
-  const wiped = (table, at) => afterWipe(table, at, false);
+describe('a table that was wiped and has the id of an old table', () => {
+  /** The other ids are taken by larger leftovers, and the oldest of all has the id of the wiped table. */
+  function wiped(table, at) {
+    let next = afterWipe(table, at);
+    while (next.id !== table.id) next = afterWipe({ ...next, isStored: true, count: 1_000 }, at);
+    return next;
+  }
 
   it('shows nothing of the one before, whatever of that still lies in the store', () => {
     const { store, table: before } = stored();
@@ -324,7 +329,7 @@ describe('a table that was wiped in a store without generations', () => {
   });
 
   it('leaves nothing to clear if nothing was ever stored', () => {
-    const table = wiped(wiped(emptyTable(P), { epoch: epoch(5), seq: 9 }), {
+    const table = afterWipe(afterWipe(emptyTable(P), { epoch: epoch(5), seq: 9 }), {
       epoch: epoch(5),
       seq: 9,
     });

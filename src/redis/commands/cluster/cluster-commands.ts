@@ -16,7 +16,8 @@
  *
  * In NODES, a replica has a single master, and clients read all of that master's slots from it. So a slave's read port
  * is listed as a replica of its own main port: only the slots that the slave owns are certain to be readable there. A
- * slave of an older version has no read port, and serves replica reads on its main port.
+ * slave whose record an earlier release has stored may have no read port until it registers again. Its main port is
+ * listed instead.
  *
  * A gateway appears only in its own reply to NODES. It owns no slot, so no client is ever redirected to it.
  */

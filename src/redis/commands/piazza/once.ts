@@ -43,9 +43,7 @@ const keylessWhenNumbered = fault(
   'in a ring, a script can be made idempotent only if it declares a key',
 );
 
-/** Compares only the start of the error, because earlier releases end it differently. */
-export const isNotNumbered = (error: string): boolean =>
-  error.startsWith('NOTONCE only writes to keys in one ');
+export const isNotNumbered = (error: string): boolean => error === notNumbered.text;
 
 /** Parses the arguments after `PIAZZA ONCE`. */
 export function numberedWriteIn(

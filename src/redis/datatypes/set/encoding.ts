@@ -6,8 +6,8 @@
  *
  * An intset with too many members becomes a hash table directly. A set never returns to an earlier encoding.
  *
- * A stored set has flags that say whether it is an intset or a hash table. Earlier versions of Piazza did not write the
- * hash table flag, so if that flag is not set, the encoding is inferred from the members.
+ * A stored set has flags that say whether it is an intset or a hash table. Sets that earlier releases have stored
+ * lack the hash table flag, so if that flag is not set, the encoding is inferred from the members.
  */
 import { integerOf } from '../../resp/parse/integer.ts';
 import { type EncodingLimits, exceeds } from '../../keyspace/encoding-limits.ts';

@@ -40,7 +40,7 @@ export interface OwnClientsDeps extends SessionDeps {
   readonly subscribers: Subscribers;
 }
 
-const unknownQuestion = new Failure('ERR another machine does not support this: upgrade it first');
+const unknownQuestion = new Failure('ERR invalid request from another machine');
 
 export const argsOf = (...args: readonly string[]): readonly Buffer[] => args.map((arg) => Buffer.from(arg));
 

@@ -43,9 +43,7 @@ export function mergedInfo(
     // For `Keyspace`, the local replica is more accurate than a stale report from the master.
     const isMasters =
       title === 'Keyspace' ? master?.isFresh === true : OF_MASTER.includes(title) || isOfSearch(title);
-    // A master of an earlier version lacks some sections.
-    const ofMaster = isMasters ? fieldsOf(master?.sections ?? own, title) : fields;
-    const base = ofMaster.length === 0 && isOfSearch(title) ? fields : ofMaster;
+    const base = isMasters ? fieldsOf(master?.sections ?? own, title) : fields;
     return [title, base.map((field) => together(field, ofAll))];
   });
 }

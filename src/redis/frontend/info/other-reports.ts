@@ -5,11 +5,11 @@
  * INFO commands puts little load on the other servers. If a server does not answer, its last report is used until it is
  * declared dead.
  */
-import { isList, type Reply } from '../../../common/reply.ts';
+import type { Reply } from '../../../common/reply.ts';
 import type { Machines } from '../../mesh/machines.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
 import type { InfoSection } from './info.ts';
-import { fieldsOf, type MachineInfo } from './merged-info.ts';
+import type { MachineInfo } from './merged-info.ts';
 import { type Details, type Report, reportIn } from './report.ts';
 
 /**
@@ -18,27 +18,16 @@ import { type Details, type Report, reportIn } from './report.ts';
  */
 const WAIT_MS = 400;
 
-/** The counters at the start of every reply. Servers of an older version send only these, without the JSON report. */
-const COUNTS = ['connected_clients', 'blocked_clients', 'tracking_clients'];
-
 interface Known extends MachineInfo {
   readonly blockingKeys: BlockingKeys;
   readonly details: Details | undefined;
 }
 
-export function answerWith(report: Report): Reply {
-  const clients = new Map(fieldsOf(report.sections, 'Clients'));
-  return [...COUNTS.map((name) => Number(clients.get(name) ?? 0)), Buffer.from(JSON.stringify(report))];
-}
+export const answerWith = (report: Report): Reply => Buffer.from(JSON.stringify(report));
 
-function reportInReply(reply: Reply): Report {
-  const parts = isList(reply) ? reply : [];
-  const json = parts[COUNTS.length];
-  const counts = COUNTS.map((name, at) => [name, typeof parts[at] === 'number' ? parts[at] : 0] as const);
-  return (
-    (Buffer.isBuffer(json) ? reportIn(json.toString()) : undefined) ?? { sections: [['Clients', counts]] }
-  );
-}
+/** A reply that is no valid report counts as a report without sections. */
+const reportInReply = (reply: Reply): Report =>
+  (Buffer.isBuffer(reply) ? reportIn(reply.toString()) : undefined) ?? { sections: [] };
 
 export class OtherReports {
   readonly #machines: Machines;

@@ -25,7 +25,7 @@ import { TrackedKeys } from './tracked-keys.ts';
 
 /** What tracking needs from the slave or the gateway. */
 export interface TrackingHost {
-  /** This server's name in marks. Undefined while there may be slaves that do not support marks. */
+  /** This server's name in marks. Undefined on a server that marks no commands. */
   name(): string | undefined;
   /** Called when a client has turned tracking on or off. */
   listen(): void;

@@ -6,8 +6,8 @@
  *     elements    b   c   a
  *     arrivals    1   5   0        listed as a, b, c
  *
- * A new value for a field changes no row. Earlier versions of Piazza do not know this tree, and drop it when they
- * change the collection. The elements are then listed in page order, followed by those that are added later.
+ * A new value for a field changes no row. A collection that an earlier release has stored may lack this tree. Its
+ * elements are then listed in page order, followed by those that are added later.
  *
  * Invariant: both trees have the same size.
  */

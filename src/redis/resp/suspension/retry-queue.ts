@@ -1,9 +1,9 @@
 /**
  * Suspended commands that their owner could not begin, and that wait for its notice to be sent again.
  *
- * A notice is only a hint: it is lost with its link, and neither a new owner nor an older version sends it. So a command
- * is also sent again after a tenth of the time that it has waited. It is not sent while its `isPaused` holds, and
- * ends at its deadline, when its connection ends, or when its user may no longer run it.
+ * A notice is only a hint: it is lost with its link, and a new owner does not send it. So a command is also sent again
+ * after a tenth of the time that it has waited. It is not sent while its `isPaused` holds, and ends at its deadline,
+ * when its connection ends, or when its user may no longer run it.
  */
 import type { Failure } from '../../../common/reply.ts';
 import type { Clock } from '../../../common/runner.ts';

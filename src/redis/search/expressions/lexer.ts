@@ -2,7 +2,7 @@
  * Tokenizes an expression. As in RediSearch, unknown punctuation is skipped, and a minus before a digit is part of the
  * number.
  *
- * Replicas of other versions parse the stored FILTER of an index, so all versions must accept the same expressions.
+ * The FILTER of an index is stored as text, so every expression that a release has accepted must stay valid.
  */
 
 export interface Token {

@@ -1,7 +1,6 @@
 /**
  * Builds a page of a backup. A partition's first page includes the search catalog, if any, so that index definitions
- * and documents are from the same instant (protocol, Q3). An older client without search rejects such a page, instead
- * of making a backup that lacks the indexes.
+ * and documents are from the same instant (protocol, Q3).
  */
 import { isList, type Reply } from '../../../common/reply.ts';
 import { storedPageOf, type StoredPart, type StoredPlace } from '../reads/scan.ts';

@@ -4,7 +4,6 @@
 import { MEANT_FOR } from '../../../common/address.ts';
 import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/resp/errors.ts';
-import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import type { WriterId } from '../../log/dedup-lines.ts';
 import type { Sender } from '../links/link-order.ts';
 
@@ -18,12 +17,12 @@ export function numberIn(bytes: Buffer | undefined): number | undefined {
   return number < 2 ** 48 ? number : undefined;
 }
 
-export function senderIn([id, start, arg]: readonly Buffer[]): Sender | undefined {
+export function senderIn([id, start]: readonly Buffer[]): Sender | undefined {
   const text = textOf(id);
   const number = numberIn(start);
   if (!/^[0-9a-f]{16}$/.test(text) || number === undefined) return undefined;
   const writer = Buffer.from(text, 'hex').toString('latin1') as WriterId; // Eight bytes.
-  return { writer, start: number, hears: arg !== undefined && isKeyword(arg, 'heard') };
+  return { writer, start: number };
 }
 
 export const notThatSlave = new Failure('ERR this is not the slave that was meant');

@@ -122,7 +122,7 @@ export class LinkLane<Command extends Ordered> {
 }
 
 /** Identifies the gateway process at the other end: its id and start number. */
-export type Sender = Pick<Once, 'writer' | 'start' | 'hears'>;
+export type Sender = Pick<Once, 'writer' | 'start'>;
 
 /** The lanes of one link. */
 export class LinkOrder<Command extends Ordered> {
@@ -147,9 +147,9 @@ export class LinkOrder<Command extends Ordered> {
   /** The write's identity for deduplication. Call it once for each write given to the state machine. */
   onceOf(lane: LinkLane<Command>, place: number): Once {
     const again = this.#again.place === place ? this.#again.number : undefined;
-    const { writer, start, hears } = this.#sender;
+    const { writer, start } = this.#sender;
     const after = lane.lastNumber;
-    return { writer, start, number: lane.number(place, again), after, hears };
+    return { writer, start, number: lane.number(place, again), after };
   }
 
   lane(partition: Partition): LinkLane<Command> {

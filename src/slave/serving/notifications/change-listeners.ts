@@ -25,16 +25,14 @@ interface Subscriptions {
 /** The memory limit for a link's subscribed keys. Beyond it, the link is notified of all changes. */
 const BYTES_MAX = 64 << 20;
 
-const LOOKS: ReadonlySet<string | undefined> = new Set(['keymiss', 'new']);
+/** The events `keymiss` and `new` are no changes of their own, and so wake no blocked client. */
+const mayWake = ({ events: [event] }: KeyChange): boolean => event !== 'keymiss' && event !== 'new';
 
 const BLOCKED = new Simple('BLOCKED');
 
 export class ChangeListeners {
-  /**
-   * The links that want all changes, each with the name by which its gateway tags (marks) commands for CLIENT TRACKING.
-   * Gateways of older versions have no name.
-   */
-  readonly #ofAll = new Map<Link, string | undefined>();
+  /** The links that want all changes, each with the name by which its gateway marks commands for CLIENT TRACKING. */
+  readonly #ofAll = new Map<Link, string>();
   readonly #ofKeys = new Map<Link, Subscriptions>();
 
   get wantAll(): boolean {
@@ -45,10 +43,10 @@ export class ChangeListeners {
     return this.#ofKeys.size > 0;
   }
 
-  /** `PIAZZA CHANGES ON [name] | OFF` */
-  listen(link: Link, [arg = EMPTY, name]: readonly Buffer[]): Reply {
+  /** `PIAZZA CHANGES ON name | OFF` */
+  listen(link: Link, [arg = EMPTY, name = EMPTY]: readonly Buffer[]): Reply {
     const isWanted = isKeyword(arg, 'on');
-    if (isWanted) this.#ofAll.set(link, name?.toString('latin1'));
+    if (isWanted) this.#ofAll.set(link, name.toString('latin1'));
     else this.#ofAll.delete(link);
     return new Simple(isWanted ? 'ON' : 'OFF');
   }
@@ -74,32 +72,30 @@ export class ChangeListeners {
   }
 
   tell(changes: readonly KeyChange[]): void {
-    // If no change is marked, all named gateways get the same bytes.
-    const shared = new Map<boolean, Buffer | undefined>();
-    const isMarked = changes.some(({ by }) => by !== undefined);
-    for (const [link, name] of this.#ofAll) {
-      const isNamed = name !== undefined;
-      if (isMarked || !shared.has(isNamed)) shared.set(isNamed, reportOf(changes, name));
-      const bytes = shared.get(isNamed);
-      if (bytes !== undefined) link.push(bytes);
-    }
+    this.#tellAll(changes);
     for (const [link, { keys, bytes }] of this.#ofKeys) {
       if (this.#ofAll.has(link)) continue;
       const wanted =
         bytes > BYTES_MAX ? changes : changes.filter((change) => keys.has(change.key) || isSwap(change));
-      const report = reportOf(wanted, undefined);
+      const report = reportOf(wanted.filter(mayWake), undefined);
+      if (report !== undefined) link.push(report);
+    }
+  }
+
+  #tellAll(changes: readonly KeyChange[]): void {
+    if (this.#ofAll.size === 0) return;
+    // If no change is marked, all gateways get the same bytes.
+    const isMarked = changes.some(({ by }) => by !== undefined);
+    const shared = isMarked ? undefined : reportOf(changes, undefined);
+    for (const [link, name] of this.#ofAll) {
+      const report = isMarked ? reportOf(changes, name) : shared;
       if (report !== undefined) link.push(report);
     }
   }
 }
 
-/**
- * Encodes the changes that concern a gateway, if any. `keymiss` and `new` events are omitted for an older (unnamed)
- * gateway, which would mistake them for changes.
- */
+/** Encodes the changes that concern the gateway of this name, if any. */
 function reportOf(changes: readonly KeyChange[], name: string | undefined): Buffer | undefined {
-  const theirs = changes.filter((change) =>
-    isReport(change) ? isMarkOf(change.by, name) : name !== undefined || !LOOKS.has(change.events[0]),
-  );
+  const theirs = changes.filter((change) => !isReport(change) || isMarkOf(change.by, name));
   return theirs.length === 0 ? undefined : encodeReply(argsOfChanges(theirs, name), 2);
 }

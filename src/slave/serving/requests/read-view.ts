@@ -6,7 +6,6 @@
  */
 import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
-import { type Feature, supports } from '../../../common/feature-version.ts';
 import { databasesOf } from '../../../redis/keyspace/database.ts';
 import type { EncodingLimits } from '../../../redis/keyspace/encoding-limits.ts';
 import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
@@ -14,7 +13,6 @@ import { spansPartitions } from '../../../redis/keyspace/locks/steps.ts';
 import type { TypeOfRecord } from '../../../redis/keyspace/stored-type.ts';
 import type { ReadView, Scripts, WriteSet } from '../../../redis/keyspace/write-set.ts';
 import type { Time } from '../../../redis/keyspace/time.ts';
-import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../../common/limits.ts';
 import { DumpedKeys } from '../../../redis/keyspace/dumped-keys.ts';
 import { scriptTimeLimitMsFor } from '../../../common/busy.ts';
 import { isHidden, type Key, databaseOf, INDEXES } from '../../../common/ids.ts';
@@ -94,23 +92,6 @@ export class PartitionReadView implements ReadView {
     return this.#state.view?.settings.partitions === 1;
   }
 
-  get hasStringsOnly(): boolean {
-    const { view } = this.#state;
-    return view !== undefined && !supports(view, 'collections');
-  }
-
-  get hasShortKeysOnly(): boolean {
-    const { view } = this.#state;
-    return view !== undefined && !supports(view, 'long-keys');
-  }
-
-  get writtenBytesMax(): number {
-    const { view } = this.#state;
-    return view === undefined || supports(view, 'large-writes')
-      ? WRITTEN_BYTES_MAX
-      : EARLIER_WRITTEN_BYTES_MAX;
-  }
-
   get stringBytesMax(): number | undefined {
     return this.#state.stringBytesMax;
   }
@@ -128,13 +109,7 @@ export class PartitionReadView implements ReadView {
   }
 
   get recordBytes(): number {
-    const { view, host } = this.#state;
-    return view === undefined || supports(view, 'paged-collections') ? host.limits.recordBytes : Infinity;
-  }
-
-  supports(feature: Feature): boolean {
-    const { view } = this.#state;
-    return view === undefined || supports(view, feature);
+    return this.#state.host.limits.recordBytes;
   }
 
   get wantsChanges(): boolean {
@@ -215,7 +190,7 @@ export class PartitionReadView implements ReadView {
     const { prepared, table } = this.#replica;
     const { host } = this.#state;
     const isInMemory = !host.tables.isLarge || prepared.has(key) || table.memtables.has(key);
-    if (!isInMemory || !this.supports('patches')) return undefined;
+    if (!isInMemory) return undefined;
     return unlessBroken(host, table, () => this.find(key))?.value;
   }
 
@@ -297,7 +272,7 @@ export class PartitionReadView implements ReadView {
   holds(key: Key): boolean {
     const sharding = this.#state.view?.settings ?? UNSHARDED;
     if (sharding.partitions === 1 || partitionOfKey(key, sharding) === this.#replica.partition) return true;
-    this.hasSpanned = this.#maySpan && this.supports('cross-partition-transactions');
+    this.hasSpanned = this.#maySpan;
     if (this.hasSpanned) throw SPANS;
     return false;
   }

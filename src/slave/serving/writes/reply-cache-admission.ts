@@ -76,7 +76,7 @@ export class ReplyCacheAdmission {
    */
   #reserveFor({ once, own }: Write, dedupTable: DedupTable, bytes: number): Failure | undefined {
     if (own !== undefined) return this.#reserve(dedupTable, own.once, bytes, OF_CLIENTS) ? undefined : noRoom;
-    return once?.hears !== true || this.#reserve(dedupTable, once, bytes, OF_GATEWAYS) ? undefined : notHeard;
+    return once === undefined || this.#reserve(dedupTable, once, bytes, OF_GATEWAYS) ? undefined : notHeard;
   }
 
   #reserve(dedupTable: DedupTable, writer: Once, bytes: number, [short, long]: Kinds): boolean {

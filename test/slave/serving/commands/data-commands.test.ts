@@ -66,7 +66,7 @@ class Scene {
   /** The same, and it sends commands ahead. */
   keepOrder(): void {
     this.greet();
-    this.#client.order = new LinkOrder({ writer: 'gateway1' as WriterId, start: 1, hears: true }); // Eight characters.
+    this.#client.order = new LinkOrder({ writer: 'gateway1' as WriterId, start: 1 }); // Eight characters.
   }
 
   /** Returns the ticket. */

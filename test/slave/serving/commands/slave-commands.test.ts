@@ -154,7 +154,7 @@ describe('commands at a slave', () => {
 
   it('tell the gateway which keys change, as long as it asks', () => {
     const gateway = new DispatcherClient(slave.dispatcher, { id: 8 });
-    expect(say(gateway, 'PIAZZA RELAY', 'PIAZZA CHANGES ON')).to.deep.equal(['+OK', '+ON']);
+    expect(say(gateway, 'PIAZZA RELAY', 'PIAZZA CHANGES ON g')).to.deep.equal(['+OK', '+ON']);
     say(client, `SET ${K1} x`);
     expect(gateway.heard().join()).to.include(` ${K1}`);
     expect(say(gateway, 'PIAZZA CHANGES OFF')).to.deep.equal(['+OFF']);

@@ -113,7 +113,7 @@ describe('a lane of a gateway’s link', () => {
   });
 
   it('numbers writes by their place on the link, after what RESUME has said', () => {
-    const sender = { writer: 'gateway1' as WriterId, start: 4, hears: true }; // Eight characters.
+    const sender = { writer: 'gateway1' as WriterId, start: 4 }; // Eight characters.
     const order = new LinkOrder(sender);
     const lane = order.lane(partition(2));
     lane.resume(7, 100);

@@ -81,7 +81,7 @@ describe('a write that comes again', () => {
 
 describe('a value that was taken away', () => {
   const value = 'x'.repeat(60_000);
-  const gateway = { writer: GATEWAY, start: 1, hears: true };
+  const gateway = { writer: GATEWAY, start: 1 };
 
   function take(bench: SlaveBench, text: string, number: number): string | undefined {
     const request = bench.request(text, { once: { ...gateway, number, after: 0 } });

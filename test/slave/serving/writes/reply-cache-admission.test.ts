@@ -15,7 +15,7 @@ import {
   WALL_AT_START,
 } from '../../../support/fakes/slave-bench.ts';
 
-const GATEWAY = { writer: 'gateway1' as WriterId, start: 1, after: 0, hears: true }; // Eight characters.
+const GATEWAY = { writer: 'gateway1' as WriterId, start: 1, after: 0 }; // Eight characters.
 const VALUE = Buffer.alloc(60_000);
 const REMOVAL = [{ kind: 'delete', key: K1 }] as const;
 
