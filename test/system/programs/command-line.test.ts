@@ -50,6 +50,17 @@ describe('the command line', () => {
     }
   });
 
+  it('reads a file from Windows, and names bytes of another encoding', async () => {
+    const name = join(folder, 'windows.json');
+    for (const encoding of ['utf8', 'utf16le'] as const) {
+      await writeFile(name, '\ufeff{\r\n"port": 7200\r\n}', encoding);
+      const outcome = readCommandLine('coordination-server', ['--config', name], {});
+      expect(outcome).to.have.nested.property('config.port', 7200);
+    }
+    await writeFile(name, '{ "dir": "müller" }', 'latin1');
+    expect(complaints('--config', name)[0]).to.contain('has bytes that are not UTF-8');
+  });
+
   it('complains about a file that is not there, or is not JSON', async () => {
     expect(complaints('--config', join(folder, 'none.json'))[0]).to.match(/^--config .*none\.json: ENOENT/);
     expect(complaints('--config', await file('{ port: 1 }'))[0]).to.match(/piazza\.json: not valid JSON: /);
