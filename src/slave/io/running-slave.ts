@@ -64,8 +64,8 @@ export interface RunningSlave extends Running {
   /** Stops accepting client commands. Resolves when the accepted commands are answered. */
   dismissClients(): Promise<void>;
   /**
-   * Stops the slave. Unlike `stop`, it never drains the slave (moves its partitions away) first. The cluster is
-   * notified only if this slave has stepped down.
+   * Stops the slave, after `dismissClients`. Unlike `stop`, it never drains the slave (moves its partitions away) first.
+   * The cluster is notified only if this slave has stepped down.
    */
   close(): Promise<void>;
 }
