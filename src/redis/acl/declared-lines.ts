@@ -1,9 +1,9 @@
 /**
  * The user definitions from a server's ACL file or `redis.conf`, as it reports them to the leader (protocol, S4).
  *
- * When a server's `lines` change, a leader of 0.4 or earlier assumes that its file was edited, and discards the changes
- * made at run time. So an upgrade must not change the `lines` of an unchanged file. Earlier versions drop redundant rules, such as
- * `+get` after `+@all`, so `lines` omits them too, and `fullLines` has the complete text.
+ * `lines` omits redundant rules, such as `+get` after `+@all`, and `fullLines` has the complete text. The metadata log
+ * stores a fingerprint of `lines`, which must stay the same for an unchanged file: otherwise the file would count as
+ * edited, and the changes made at run time would be discarded.
  */
 import type { DeclaredLines } from '../../common/message/servers.ts';
 

@@ -15,7 +15,7 @@
 import {
   ALL_DATABASES,
   DATABASES_MAX,
-  EARLIER_DATABASES_MAX as FEW,
+  LOW_DATABASES,
   FIELD_NOTES,
   APPLIED_OFFSETS,
   PAGES,
@@ -24,11 +24,11 @@ import {
 
 /** Ranges of database numbers, in the order of their codes. */
 const RUNS = [
-  { from: 0, to: FEW },
-  { from: PAGES, to: FIELD_NOTES + FEW },
+  { from: 0, to: LOW_DATABASES },
+  { from: PAGES, to: FIELD_NOTES + LOW_DATABASES },
   { from: APPLIED_OFFSETS, to: INDEXES },
-  { from: FEW, to: DATABASES_MAX },
-  { from: FIELD_NOTES + FEW, to: APPLIED_OFFSETS },
+  { from: LOW_DATABASES, to: DATABASES_MAX },
+  { from: FIELD_NOTES + LOW_DATABASES, to: APPLIED_OFFSETS },
   { from: INDEXES, to: ALL_DATABASES },
 ] as const;
 

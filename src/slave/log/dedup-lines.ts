@@ -6,7 +6,7 @@
  *     entry     8 bytes: the writer │ u48 start │ u48 done │ u16 replies │ reply …
  *     reply     u48 number │ u16 length │ RESP2      length 65,535: the reply was too long to keep
  *                                                           65,534: this and all earlier replies were dropped
- *                                                           65,533: a u32 length follows (from feature version 4 on)
+ *                                                           65,533: a u32 length follows
  *                                                                0: OK
  */
 import type { Brand } from '../../common/ids.ts';

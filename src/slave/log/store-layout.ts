@@ -32,7 +32,7 @@ import {
   type Brand,
   databaseOf,
   DATABASES_MAX,
-  EARLIER_DATABASES_MAX,
+  LOW_DATABASES,
   type Key,
   keyElsewhere,
   nameOf,
@@ -52,7 +52,7 @@ export type TableId = Brand<number, 'TableId'>;
 /** A partition has up to three tables: the one that a restart would recover, the current one, and one being deleted. */
 const GENERATIONS = 3;
 
-/** The id of a partition's first generation, which is its only table without the feature `table-generations`. */
+/** The id of a partition's first generation. Directories from earlier releases may have no other. */
 export const firstIdOf = (index: Partition): TableId => index as number as TableId;
 
 export const tableIdsOf = (index: Partition): readonly TableId[] =>
@@ -243,8 +243,8 @@ export const databaseSpan = (index: TableId, database: number): Span => ({
 
 /** The key ranges of client-visible databases. Internal records lie between the two ranges, and after them. */
 export const visibleSpans = (index: TableId): readonly Span[] => [
-  { from: databaseSpan(index, 0).from, to: databaseSpan(index, EARLIER_DATABASES_MAX - 1).to },
-  { from: databaseSpan(index, EARLIER_DATABASES_MAX).from, to: databaseSpan(index, DATABASES_MAX - 1).to },
+  { from: databaseSpan(index, 0).from, to: databaseSpan(index, LOW_DATABASES - 1).to },
+  { from: databaseSpan(index, LOW_DATABASES).from, to: databaseSpan(index, DATABASES_MAX - 1).to },
 ];
 
 /** The keys of a slot in one database. */

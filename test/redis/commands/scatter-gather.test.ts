@@ -25,7 +25,6 @@ class Ring {
   /** Deletions in these partitions are refused. */
   readonly down = new Set<number>();
   questions = 0;
-  /** Whether servers of the version before may hold the data. */
   /** Whether the client may see a key. */
   isVisible: ((name: string) => boolean) | undefined;
 

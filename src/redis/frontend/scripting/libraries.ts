@@ -35,7 +35,6 @@ export type Policy = 'append' | 'replace' | 'flush';
 
 /**
  * The maximum total size of all libraries. They are sent to each server in one message, and compiled at every start.
- * Servers of all versions accept a text of this length.
  */
 export const LIBRARIES_BYTES_MAX = 8 << 20;
 export const FUNCTIONS_MAX = 100_000;

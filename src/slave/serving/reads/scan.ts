@@ -14,7 +14,7 @@ import type { ScanPosition } from '../../../redis/keyspace/cursor-table.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { DatabaseCounts, type Keyspace } from '../../../common/database-counts.ts';
 import {
-  EARLIER_DATABASES_MAX,
+  LOW_DATABASES,
   type Key,
   keyBytes,
   keyIn,
@@ -338,7 +338,7 @@ const limitOf = ({ limitFor }: StoredPart, span: Span): RangeLimit | undefined =
   limitFor === undefined ? STORED_PAGE : limitFor(span, STORED_PAGE);
 
 function beginCheck({ check, databases, database }: StoredPart, from: Buffer): void {
-  if (databases.map.isSwapped || database >= EARLIER_DATABASES_MAX) check?.leaveReader();
+  if (databases.map.isSwapped || database >= LOW_DATABASES) check?.leaveReader();
   check?.beginAt(from);
 }
 

@@ -252,12 +252,12 @@ describe('the clients of three machines', () => {
     });
   });
 
-  it('leave out a server of an earlier version', () => {
-    const earlier = start(false);
+  it('leave out a server that takes no part', () => {
+    const outsider = start(false);
     world.connect();
-    at(earlier, 5);
-    expect(idsIn(ask(admin, 'CLIENT LIST', earlier))).to.deep.equal([20]);
-    expect(ask(admin, 'CLIENT PAUSE 10 WRITE', earlier)).to.equal('+OK');
+    at(outsider, 5);
+    expect(idsIn(ask(admin, 'CLIENT LIST', outsider))).to.deep.equal([20]);
+    expect(ask(admin, 'CLIENT PAUSE 10 WRITE', outsider)).to.equal('+OK');
   });
 
   it('are listed, counted, unblocked and paused in a transaction', () => {
