@@ -349,7 +349,7 @@ const toServer = union<ToServer>({
 });
 
 const toSlave = union<ToSlave>({
-  registered: { clusterId: name, view, tendsDamage: optional(flag), heartbeatKey: optional(phrase) },
+  registered: { clusterId: name, view, heartbeatKey: optional(phrase) },
   refused: {
     mustResign: optional(flag),
     why: phrase,

@@ -292,8 +292,6 @@ export interface Welcome {
   readonly kind: 'registered';
   readonly clusterId: string;
   readonly view: WireView;
-  /** Whether the coordination server decides what becomes of damaged slaves. Earlier versions do not. */
-  readonly tendsDamage?: boolean | undefined;
   /** The key, in hex, that signs the slave's heartbeats until it restarts. It is added when the message is sent. */
   readonly heartbeatKey?: string | undefined;
 }

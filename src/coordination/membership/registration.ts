@@ -440,7 +440,6 @@ function welcome(state: State, link: LinkId, message: Registration): boolean {
     kind: 'registered',
     clusterId: state.view.clusterId,
     view: wireOf(state.view),
-    tendsDamage: true,
   });
   for (const { partition, configuration } of message.adopted) {
     if (configuration.epoch > (state.view.configurations[partition]?.epoch ?? Infinity))

@@ -134,7 +134,7 @@ export class CountedRing {
     const benches = names.map((name) => new SlaveBench(name, { settings: view.settings }));
     for (const bench of benches) {
       bench.open(...names.filter((name) => name !== bench.name));
-      bench.control({ kind: 'registered', clusterId: CLUSTER_ID, view, tendsDamage: true });
+      bench.control({ kind: 'registered', clusterId: CLUSTER_ID, view });
     }
     exchange(benches);
     for (const bench of benches) this.#link(bench);

@@ -271,7 +271,7 @@ export class SlaveBench {
   /** The coordination server welcomes it with this configuration of the first partition. */
   register(first: Configuration): void {
     const view = wireView(first, this.settings);
-    this.control({ kind: 'registered', clusterId: 'c'.repeat(32), view, tendsDamage: true });
+    this.control({ kind: 'registered', clusterId: 'c'.repeat(32), view });
     this.persist();
   }
 
