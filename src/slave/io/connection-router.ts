@@ -1,7 +1,7 @@
 /**
  * Routes each connection to the dispatcher that serves it.
  *
- *     a server, whose first command is PIAZZA GATEWAY, READER or RELAY ─► the slave
+ *     a server, whose first command is PIAZZA GATEWAY, READER or MESH  ─► the slave
  *     a client at the port for reads                                  ─► the slave, unless the gateway acts as one Redis
  *     any other client ─► the gateway in this process, if there is one; otherwise the slave
  *

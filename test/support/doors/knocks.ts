@@ -45,7 +45,12 @@ export async function repliesTo(caller: Caller, lines: readonly string[]): Promi
 /** `in`: no guard has refused the command, whatever else became of it. */
 export function outcomeOf(reply: string): string {
   if (reply === '' || reply.includes('encrypted connections only')) return 'closed';
-  if (/only servers of this cluster|^-ERR unknown (PIAZZA )?subcommand/i.test(reply)) return 'internal';
+  if (
+    /only servers of this cluster|not the server that you want|^-ERR unknown (PIAZZA )?subcommand/i.test(
+      reply,
+    )
+  )
+    return 'internal';
   return /^-(NOAUTH|NOPERM|DENIED) /.exec(reply)?.[1] ?? 'in';
 }
 

@@ -178,9 +178,9 @@ export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?:
   // These wrap a command, which needs the permission.
   ...each<[string]>('trace once in', ['NOAUTH NOPERM NOPERM in']),
   ...each<[string]>('help', ['NOAUTH in in in']),
-  ...each<[string]>('gateway reader relay', ['internal internal internal internal']),
+  ...each<[string]>('gateway reader mesh', ['internal internal internal internal']),
   ...each<[string]>(
-    'resume again heard transact steps watch three as at script part scanpart keyspart cursorpart seriespart databases flush deliver blocked changes',
+    'resume again heard transact steps watch three as at script part scanpart keyspart cursorpart seriespart databases flush blocked changes',
     ['NOAUTH NOPERM NOPERM internal'],
   ),
   ...each<[string]>('unwatch block unblock delivered unblockall served', ['NOAUTH NOPERM NOPERM internal']),

@@ -280,7 +280,7 @@ describe('a cluster with a certificate', function () {
       tls,
       password: PASSWORD,
     });
-    for (const args of [['GATEWAY', '0123456789abcdef', '9'], ['RELAY'], ['SCANPART', '0', '', '9']])
+    for (const args of [['GATEWAY', '0123456789abcdef', '9'], ['READER'], ['SCANPART', '0', '', '9']])
       expect(String(await stranger.call('PIAZZA', ...args).catch((error: unknown) => error))).to.include(
         'only servers of this cluster may send this',
       );

@@ -1,36 +1,23 @@
 /**
  * An incoming connection of the pub/sub mesh (`mesh/mesh.ts`), which another server has opened to our client port.
  *
- *     PIAZZA RELAY MESH from to ─► +MESH ─► frames in both directions, none of them answered
- *
- * Slaves of the previous release have no mesh: they take this greeting for a plain `PIAZZA RELAY`, and answer `+OK`.
+ *     PIAZZA MESH from to ─► +OK ─► frames in both directions, none of them answered
  *
  * `to` must be the unique name of this server process. Only other servers know a gateway's name, so a client cannot
  * pose as a server by sending the greeting, and thereby bypass the gateway's password.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { Failure, type Reply, Simple } from '../../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { textOf } from '../../resp/errors.ts';
-import { isKeyword } from '../../resp/parse/keyword.ts';
 import type { Request } from '../../resp/request.ts';
 import { encodeCommand } from '../../resp/writer.ts';
 import { type Frame, frameIn, argsOfFrame } from '../../mesh/frames.ts';
 import type { Link } from '../../mesh/mesh.ts';
 import type { PubSub } from './pubsub.ts';
 
-export const WELCOME = new Simple('MESH');
 export const notThatServer = new Failure('ERR this is not the server that you want to reach');
 
-export const meshGreetingOf = (from: string, to: string): readonly string[] => [
-  'PIAZZA',
-  'RELAY',
-  'MESH',
-  from,
-  to,
-];
-
-export const isMeshGreeting = ([, first = EMPTY, second = EMPTY]: readonly Buffer[]): boolean =>
-  isKeyword(first, 'relay') && isKeyword(second, 'mesh');
+export const meshGreetingOf = (from: string, to: string): readonly string[] => ['PIAZZA', 'MESH', from, to];
 
 export interface LinkConnection {
   /** Whether a server of the cluster is at the other end, as far as that can be known. */
@@ -53,9 +40,9 @@ export class AcceptedLink implements Link {
     connection: LinkConnection,
     args: readonly Buffer[],
   ): AcceptedLink | undefined {
-    const [, , , from, to] = args;
+    const [, , from, to] = args;
     const isForUs = to !== undefined && textOf(to) === pubsub.name;
-    connection.reply(isForUs ? WELCOME : notThatServer);
+    connection.reply(isForUs ? OK : notThatServer);
     return isForUs ? new AcceptedLink(pubsub, textOf(from), connection) : undefined;
   }
 

@@ -1,10 +1,9 @@
 /**
- * Encodes the messages that the gateway and the slaves exchange on behalf of their clients.
+ * Encodes the reports of changed keys that slaves send to gateways.
  *
- * In the examples, `news` is a channel, and `colour` and `size` are keys, each followed by its keyspace events. A mark
- * is the id that a gateway gives a command for client-side caching.
+ * In the examples, `colour` and `size` are keys, each followed by its keyspace events. A mark is the id that a gateway
+ * gives a command for client-side caching.
  *
- *     PIAZZA DELIVER channel news hello         a published message; slaves leave out the first two arguments
  *     changes colour "set expire" size ""       changed keys, from a slave; replicas report them without events
  *     changes colour "2 set"                    the same in database 2
  *     changes colour "2 @mark set"              the same by a command that this gateway has marked
@@ -13,26 +12,7 @@ import { databaseOf, type Key, key, keyBytes, keyIn } from '../../../common/ids.
 import type { KeyChange } from '../../../common/key-change.ts';
 import { isMarkOf, markIn } from '../../../common/mark.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import type { Message } from '../../../common/pubsub.ts';
 import type { Reply } from '../../../common/reply.ts';
-
-export const argsOf = ({ isShard, channel, payload }: Message): readonly Buffer[] => [
-  Buffer.from(isShard ? 'shard' : 'channel'),
-  channel,
-  payload,
-];
-
-/** Undefined if these arguments are not a valid message. */
-export function messageOf(args: readonly Reply[]): Message | undefined {
-  const [space, channel, payload] = args;
-  if (args.length !== 3 || !Buffer.isBuffer(space) || !Buffer.isBuffer(channel) || !Buffer.isBuffer(payload))
-    return undefined;
-  const name = space.toString('latin1');
-  return name === 'channel' || name === 'shard' ? { isShard: name === 'shard', channel, payload } : undefined;
-}
-
-/** Approximately the memory that a message needs while it waits. */
-export const weightOf = ({ channel, payload }: Message): number => 128 + channel.length + payload.length;
 
 /** Approximately the memory that a key's name needs while it waits. */
 export const weightOfKey = ({ length }: Key): number => 64 + length;

@@ -10,7 +10,7 @@ import { isKeyword } from '../../resp/parse/keyword.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Request } from '../../resp/request.ts';
-import { AcceptedLink, isMeshGreeting, notThatServer } from '../pubsub/accepted-link.ts';
+import { AcceptedLink, notThatServer } from '../pubsub/accepted-link.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import type { ClientPause } from '../client/client-pause.ts';
 import type { AclGuard } from './acl-guard.ts';
@@ -36,6 +36,7 @@ export class UnknownCommands<C extends Client> {
   readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
     help: (client, args) => client.connection.reply(this.#help(client, args)),
     in: (client, args) => this.#runElsewhere(client, args),
+    mesh: (client, args) => this.#greet(client, args),
     visitor: (client, [, , address]) => visit(client, textOf(address)),
   };
 
@@ -54,7 +55,6 @@ export class UnknownCommands<C extends Client> {
     if (arg === undefined) return connection.reply(wrongArity('piazza'));
     const row = piazzaSubcommandOf(arg);
     if (isHandledAt(row, 'session')) return this.#piazza[row.name](client, args);
-    if (isMeshGreeting(args)) return this.#greet(client, args);
     const denial = client.isServer ? undefined : this.#deps.aclGuard.refusalOfOurs(client, arg, args);
     if (denial !== undefined) connection.reply(denial);
     else if (client.isServer || !this.#deps.server.pause.holdsCarried(connection, args))

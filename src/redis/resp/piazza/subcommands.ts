@@ -143,7 +143,10 @@ const rows = {
 
   gateway: greeting('id start [HEARD]', "For clients' commands, whose order must survive a failover (E1)"),
   reader: greeting('', 'For reads that a replica may answer'),
-  relay: greeting('', 'For published messages'),
+  mesh: {
+    ...greeting('from to', 'For published messages, and the scripts and settings that servers share (M1)'),
+    at: ['session'],
+  },
   resume: internal(
     'partition number',
     "Stops refusing the partition's commands, which the gateway resends in order",
@@ -184,7 +187,6 @@ const rows = {
     'partition [database]',
     'Empties the partition, unless another database than this one has keys',
   ),
-  deliver: internal('...', 'A published message'),
   blocked: internal(
     '[database key ...]',
     'Adds keys whose changes the slave reports; without arguments, clears them',
@@ -225,7 +227,8 @@ export const isHandledAt = <H extends Handler>(
 ): row is PiazzaSubcommand<NameAt<H>> => row?.at.includes(place) === true;
 
 /** Whether clients can send the subcommand to the gateway. */
-export const isForClients = ({ at }: PiazzaSubcommand): boolean => at.some((place) => place !== 'slave');
+export const isForClients = ({ at, isGreeting }: PiazzaSubcommand): boolean =>
+  isGreeting !== true && at.some((place) => place !== 'slave');
 
 export const usageOf = ({ name, syntax }: PiazzaSubcommand): string =>
   `${name.toUpperCase()} ${syntax}`.trim();

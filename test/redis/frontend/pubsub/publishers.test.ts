@@ -89,7 +89,7 @@ describe('a connection that publishes', () => {
   });
 
   it('cannot pass for a server without knowing the name of this one', () => {
-    expect(client.say('PIAZZA RELAY MESH me somebody', 'PING')).to.deep.equal([
+    expect(client.say('PIAZZA MESH me somebody', 'PING')).to.deep.equal([
       '-ERR this is not the server that you want to reach',
       '+PONG',
     ]);

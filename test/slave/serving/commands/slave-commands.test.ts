@@ -126,10 +126,9 @@ describe('commands at a slave', () => {
     const theirs = [
       'GATEWAY 0123456789abcdef 1',
       'reader',
-      'RELAY',
       'AGAIN 1',
       'SCANPART 0  9',
-      'deliver',
+      'changes',
       'SNAPSHOT OPEN 0 0123456789abcdef',
     ];
     const replies = say(stranger, ...theirs.map((args) => `PIAZZA ${args}`));
@@ -141,7 +140,7 @@ describe('commands at a slave', () => {
   it('of servers are refused to a visitor, whose connection has shown the secret', () => {
     const visitor = new DispatcherClient(slave.dispatcher, { id: 8, isFromServer: true });
     expect(say(visitor, 'PIAZZA VISITOR', 'RESET')).to.deep.equal(['+OK', '+RESET']);
-    for (const args of ['READER', 'IN 0 PIAZZA READER', 'RELAY MESH a b', 'AS default GET a'])
+    for (const args of ['READER', 'IN 0 PIAZZA READER', 'MESH a b', 'AS default GET a'])
       expect(say(visitor, `PIAZZA ${args}`)[0], args).to.match(/^-ERR (only servers|this is not the server)/);
     expect(say(visitor, 'ACL WHOAMI')).to.deep.equal(['$7 default']);
   });
@@ -154,7 +153,7 @@ describe('commands at a slave', () => {
 
   it('tell the gateway which keys change, as long as it asks', () => {
     const gateway = new DispatcherClient(slave.dispatcher, { id: 8 });
-    expect(say(gateway, 'PIAZZA RELAY', 'PIAZZA CHANGES ON g')).to.deep.equal(['+OK', '+ON']);
+    expect(say(gateway, 'PIAZZA READER', 'PIAZZA CHANGES ON g')).to.deep.equal(['+OK', '+ON']);
     say(client, `SET ${K1} x`);
     expect(gateway.heard().join()).to.include(` ${K1}`);
     expect(say(gateway, 'PIAZZA CHANGES OFF')).to.deep.equal(['+OFF']);
