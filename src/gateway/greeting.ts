@@ -2,7 +2,6 @@
  * How a gateway introduces itself to a slave. This is outside `io/` because the simulator uses it, and cannot load
  * sockets in a browser.
  */
-import { ORIGINS } from '../redis/resp/users-errors.ts';
 import { REAL_NAMES } from '../redis/commands/command-names.ts';
 
 /** A gateway's identity, by which slaves recognize the writes that they have already done (protocol, E1). */
@@ -16,10 +15,8 @@ export interface GatewayName {
 const ID_DIGITS = 16;
 
 /**
- * The first command on a command link. Its flags tell the slave that the gateway acknowledges replies (`HEARD`, see
- * `gateway/reply-acks.ts`), fetches long replies in parts (`PARTS`), is told which errors a user has worded
- * (`ORIGINS`), and lets scripts and transactions delete all keys (`FLUSH`). `names` lists the renamed commands, which
- * also apply inside scripts (S6).
+ * The first command on a command link. `FLUSH` tells the slave that the gateway lets scripts and transactions delete
+ * all keys. `names` lists the renamed commands, which also apply inside scripts (S6).
  */
 export const greetingOf = (
   { id, start }: GatewayName,
@@ -30,9 +27,6 @@ export const greetingOf = (
   'GATEWAY',
   id.slice(0, ID_DIGITS),
   `${start}`,
-  'HEARD',
-  'PARTS',
-  ORIGINS,
   ...(allowFlush ? ['FLUSH'] : []),
   ...names.words,
 ];
@@ -41,7 +35,5 @@ export const greetingOf = (
 export const readerGreetingOf = (names = REAL_NAMES): readonly string[] => [
   'PIAZZA',
   'READER',
-  'PARTS',
-  ORIGINS,
   ...names.words,
 ];

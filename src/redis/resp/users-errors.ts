@@ -1,12 +1,9 @@
 /**
- * Carries the origin of an error from a slave to a gateway (protocol, L3). If the gateway has asked for it, an error
- * that a user has worded travels as a RESP3 bulk error, a form that no text can imitate.
+ * Carries the origin of an error from a slave to a gateway (protocol, L3). An error that a user has worded travels
+ * as a RESP3 bulk error, a form that no text can imitate.
  */
 import { Failure } from '../../common/reply.ts';
 import { SIGN } from './sign.ts';
-
-/** The word in a gateway's greeting that asks for this form. Earlier slaves ignore it. */
-export const ORIGINS = 'ORIGINS';
 
 const LF = 0x0a;
 

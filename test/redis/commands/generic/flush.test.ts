@@ -56,7 +56,7 @@ describe('a flush in a script', () => {
   });
 
   it('needs --allow-flush at the gateway through which it comes, whatever the slave has', () => {
-    const greeting = 'PIAZZA GATEWAY 0123456789abcdef 1 HEARD';
+    const greeting = 'PIAZZA GATEWAY 0123456789abcdef 1';
     const strict = populated(new SlaveDispatcher({ allowFlush: true }));
     expect(strict.say(greeting, 'PIAZZA RESUME 0 0', SCRIPT)[2]).to.contain('--allow-flush yes');
     const lenient = populated(new SlaveDispatcher({ allowFlush: false }));

@@ -11,7 +11,7 @@ function overtaken(since: number) {
     const gateway = new DispatcherClient(owner.commands.dispatcher, { id });
     // The test answers a probe when it wants to.
     Object.assign(gateway.connection, { notify: () => undefined });
-    gateway.say(`PIAZZA GATEWAY 0123456789abcde${id} 1 HEARD`, 'PIAZZA RESUME 0 0');
+    gateway.say(`PIAZZA GATEWAY 0123456789abcde${id} 1`, 'PIAZZA RESUME 0 0');
     return gateway;
   });
   silent.say('PIAZZA BLOCK 1 0 BLPOP q 0');

@@ -176,7 +176,7 @@ describe('commands at a slave', () => {
   it('that took a value away are known until the gateway has heard the reply', () => {
     const gateway = (id: number): DispatcherClient => {
       const link = new DispatcherClient(slave.dispatcher, { id });
-      say(link, 'PIAZZA GATEWAY 0123456789abcdef 1 HEARD', 'PIAZZA RESUME 0 7');
+      say(link, 'PIAZZA GATEWAY 0123456789abcdef 1', 'PIAZZA RESUME 0 7');
       return link;
     };
     const value = 'x'.repeat(2_000);
@@ -194,7 +194,7 @@ describe('commands at a slave', () => {
   it('that took a value away in a transaction, too', () => {
     const value = 'x'.repeat(2_000);
     say(client, `SET ${K1} ${value}`);
-    const args = ['PIAZZA GATEWAY 0123456789abcdef 1 HEARD', 'PIAZZA RESUME 0 7'];
+    const args = ['PIAZZA GATEWAY 0123456789abcdef 1', 'PIAZZA RESUME 0 7'];
     const transact = `PIAZZA TRANSACT ${slotOf(key(Buffer.from(K1)))} 0 ${packed(`GET ${K1}`, `DEL ${K1}`)}`;
     const reply = say(new DispatcherClient(slave.dispatcher, { id: 8 }), ...args, transact).at(-1);
     expect(reply).to.include(value);

@@ -51,7 +51,7 @@ describe('a long reply of a slave', () => {
 
     beforeEach(() => {
       gateway = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
-      ask('PIAZZA GATEWAY 0123456789abcdef 1 HEARD PARTS');
+      ask('PIAZZA GATEWAY 0123456789abcdef 1');
     });
 
     it('is announced, and given in parts, while its key is changed', () => {
@@ -80,14 +80,6 @@ describe('a long reply of a slave', () => {
       expect(ask(`PIAZZA PART ${names[0]} 0`)).to.match(/^-CLUSTERDOWN/);
       scene.bench.tick();
       expect(announced()).to.not.equal('');
-    });
-
-    it('is one reply if the gateway is of the version before', () => {
-      gateway = new DispatcherClient(scene.slave.dispatcher, { id: 9 });
-      ask('PIAZZA GATEWAY 0123456789abcdee 1 HEARD');
-      expect(ask(`LRANGE ${K1} 0 -1`)).to.equal('');
-      scene.say('PING');
-      expect(gateway.heard()).to.deep.equal([whole]);
     });
   });
 });
