@@ -15,7 +15,7 @@ import { Deque } from '../common/util/deque.ts';
 import { KeyMap } from '../common/util/key-map.ts';
 import type { View } from '../common/view.ts';
 import { encodeCommand } from '../redis/resp/writer.ts';
-import { changesFrom, weightOfKey } from '../redis/frontend/pubsub/relayed.ts';
+import { changesFrom, weightOfKey } from '../redis/frontend/pubsub/change-reports.ts';
 import { CatchUp } from './catch-up.ts';
 import type { ChangeRelay } from './commands/gateway-host.ts';
 import { ChangeSubscription } from './change-subscription.ts';

@@ -11,7 +11,7 @@ import { KeyMap } from '../../../common/util/key-map.ts';
 import { databaseFrom } from '../../../redis/keyspace/database.ts';
 import { isKeyword } from '../../../redis/resp/parse/keyword.ts';
 import { encodeReply } from '../../../redis/resp/writer.ts';
-import { weightOfKey, argsOfChanges } from '../../../redis/frontend/pubsub/relayed.ts';
+import { weightOfKey, argsOfChanges } from '../../../redis/frontend/pubsub/change-reports.ts';
 
 interface Link {
   push(bytes: Buffer): void;
