@@ -4,6 +4,8 @@
  *
  * The parser builds no tree, and takes time linear in the length of the text.
  */
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+
 import { noteWork } from '../../../../common/memory/drawing.ts';
 import { Failure } from '../../../../common/reply.ts';
 import { putBytes } from '../../../../common/util/short-copy.ts';
@@ -33,12 +35,10 @@ const UTF16 = new Failure('ERR the JSON text is in UTF-16: save it as UTF-8');
 
 /** Parses a JSON text. A byte order mark, which Windows editors write, is skipped. */
 export function compact(input: Buffer): Compact | Failure {
-  const first = input[0];
-  const second = input[1];
-  if ((first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff)) return UTF16;
-  const hasMark = first === 0xef && second === 0xbb && input[2] === 0xbf;
+  const encoding = getBOMEncoding(input);
+  if (encoding === 'utf-16le' || encoding === 'utf-16be') return UTF16;
   try {
-    return new JsonParser(hasMark ? input.subarray(3) : input).parse();
+    return new JsonParser(encoding === 'utf-8' ? input.subarray(3) : input).parse();
   } catch (error) {
     if (error instanceof JsonSyntaxError) return new Failure(error.message);
     throw error;
