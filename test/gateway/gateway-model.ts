@@ -6,8 +6,8 @@ import { encodeReply } from '../../src/redis/resp/writer.ts';
 import type { NamedText } from '../../src/redis/frontend/scripting/script-cache.ts';
 import { stamp } from '../../src/common/time.ts';
 import type { View } from '../../src/common/view.ts';
-import { DedupTable } from '../../src/slave/log/dedup-table.ts';
-import { LinkOrder, type Ordered, OVERTAKEN, type Sender } from '../../src/slave/serving/links/link-order.ts';
+import { DedupTable, type Sender } from '../../src/slave/log/dedup-table.ts';
+import { LinkOrder, type Ordered, OVERTAKEN } from '../../src/slave/serving/links/link-order.ts';
 import {
   type AtFollower,
   CLIENTS,

@@ -65,6 +65,9 @@ export interface Once {
   readonly protocol?: 2 | 3;
 }
 
+/** Identifies the gateway process that sends writes: its id and start number. */
+export type Sender = Pick<Once, 'writer' | 'start'>;
+
 interface DedupEntry extends Lines {
   done: number;
   /** The value of `done` as of the last log entry. Used only where writes are evaluated. */

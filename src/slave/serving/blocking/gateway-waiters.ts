@@ -11,12 +11,11 @@ import { encodeNotice, type Notice } from '../../../redis/frontend/blocking/link
 import { checkCommand } from '../../../redis/commands/check.ts';
 import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import type { Answering } from '../../../redis/frontend/session/local-slave.ts';
-import { type DedupTable, deliveriesOf } from '../../log/dedup-table.ts';
+import { type DedupTable, deliveriesOf, type Sender } from '../../log/dedup-table.ts';
 import { waitersOf } from '../../replication/role.ts';
 import { badNumber, numberIn } from '../commands/greeting.ts';
 import type { Client } from '../links/client.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
-import type { Sender } from '../links/link-order.ts';
 import { partitionWrite } from '../requests/request.ts';
 import { dedupTableOf } from '../writes/write-batch.ts';
 import type { BlockingCommands, Caller } from './blocking-commands.ts';

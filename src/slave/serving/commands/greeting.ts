@@ -5,7 +5,7 @@ import { MEANT_FOR } from '../../../common/address.ts';
 import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/resp/errors.ts';
 import type { WriterId } from '../../log/dedup-lines.ts';
-import type { Sender } from '../links/link-order.ts';
+import type { Sender } from '../../log/dedup-table.ts';
 
 export const badNumber = new Failure('ERR a write has a number from 0 to 2^48 - 1');
 export const badGreeting = new Failure('ERR a gateway must send its id (16 hex digits) and its start number');

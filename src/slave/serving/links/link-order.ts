@@ -23,7 +23,7 @@
 import { refusalIn, uncertain } from '../../../common/fault.ts';
 import type { Partition } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import type { Once } from '../../log/dedup-table.ts';
+import type { Once, Sender } from '../../log/dedup-table.ts';
 import { TRYAGAIN } from '../../replication/history.ts';
 
 /** A command that is pending in the state machine, or was answered in the current step. */
@@ -120,9 +120,6 @@ export class LinkLane<Command extends Ordered> {
     return Math.max(this.#lastDone, last?.ticket ?? 0);
   }
 }
-
-/** Identifies the gateway process at the other end: its id and start number. */
-export type Sender = Pick<Once, 'writer' | 'start'>;
 
 /** The lanes of one link. */
 export class LinkOrder<Command extends Ordered> {

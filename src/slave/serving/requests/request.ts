@@ -5,12 +5,11 @@ import type { User } from '../../../redis/keyspace/rights.ts';
 import type { Run } from '../../../redis/commands/registry.ts';
 import type { Key, Partition, Slot } from '../../../common/ids.ts';
 import type { Reply } from '../../../common/reply.ts';
-import type { Once } from '../../log/dedup-table.ts';
+import type { Once, Sender } from '../../log/dedup-table.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import type { Write } from '../../../redis/keyspace/write-set.ts';
 import type { View } from '../../../common/view.ts';
 import type { Waiter } from '../../owner-state/waiters.ts';
-import type { Sender } from '../links/link-order.ts';
 import type { Trace } from '../../replication/tracing.ts';
 import type { Instant, Stamp } from '../../../common/time.ts';
 
