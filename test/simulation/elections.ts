@@ -60,7 +60,7 @@ export class ElectionTrial {
     if (leaders.length > 1) counts.writesBesideARival += 1;
     for (const leader of leaders) {
       leader.leadership.commit([], () => (counts.commits += 1));
-      leader.leadership.surely(() => (counts.confirmations += 1));
+      leader.leadership.confirmLeadership(() => (counts.confirmations += 1));
     }
     this.#world.in(this.#world.between(0, WRITE_EVERY_MS_MAX), () => this.#write());
   }

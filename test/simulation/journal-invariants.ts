@@ -60,10 +60,10 @@ export class JournalInvariants {
       });
       const { mark } = own;
     };
-    const surely = leadership.surely.bind(leadership);
-    leadership.surely = (then) => {
+    const confirmLeadership = leadership.confirmLeadership.bind(leadership);
+    leadership.confirmLeadership = (then) => {
       const [{ term }, before] = [leadership.election, this.#committed];
-      surely(() => {
+      confirmLeadership(() => {
         this.checkConfirmed(term, before.term);
         then();
       });

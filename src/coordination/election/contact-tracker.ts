@@ -16,7 +16,7 @@ export const confirmMsOf = (failureTimeoutMs: number): number =>
 
 /** Whether a server leads with a quorum, or hears from a leader. `isLeading`: whether its coordinator is running. */
 export const isInContact = (leadership: Leadership, isLeading: boolean, now: Instant): boolean =>
-  (isLeading && leadership.isHeard(now) && leadership.trouble === undefined) ||
+  (isLeading && leadership.hasQuorum(now) && leadership.trouble === undefined) ||
   leadership.leaderAt(now) !== undefined;
 
 export interface ContactOptions {

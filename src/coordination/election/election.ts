@@ -123,13 +123,13 @@ export class Election {
   }
 
   /** The sequence number of the last leadership check, in which voters are asked to confirm this leader's term (J8). */
-  get asked(): number {
-    return this.#writer?.asked ?? 0;
+  get lastCheck(): number {
+    return this.#writer?.lastCheck ?? 0;
   }
 
   /** Whether this voter has every change, and has answered leadership check `since` or a later one. */
-  isSure(voter: StoreId, since: number): boolean {
-    return this.#writer?.isSure(voter, since) === true;
+  hasConfirmed(voter: StoreId, since: number): boolean {
+    return this.#writer?.hasConfirmed(voter, since) === true;
   }
 
   /** Whether this server or a connected voter knows of an existing journal. */
@@ -145,7 +145,7 @@ export class Election {
 
   /** As the leader, advances a change of voters. Otherwise campaigns, if a majority is free to vote for this server. */
   tick(now: Instant): void {
-    if (this.#writer !== undefined) return this.#voterChange.go(this.#writer, now);
+    if (this.#writer !== undefined) return this.#voterChange.advance(this.#writer, now);
     if (this.#candidacy !== undefined && now < this.#candidacy.until) return;
     this.#candidacy = undefined;
     const free = new Map([...this.#marks()].filter(([voter]) => this.#callbacks.isLed?.(voter) !== true));
@@ -205,7 +205,7 @@ export class Election {
   answered(voter: StoreId, reply: VoterReply, now: Instant): void {
     if (this.#writer !== undefined) {
       this.#writer.answered(voter, reply);
-      if (reply.kind === 'is-sure') this.#voterChange.go(this.#writer, now);
+      if (reply.kind === 'is-sure') this.#voterChange.advance(this.#writer, now);
     } else if (reply.kind === 'supported') this.#onSupported(voter, reply, now);
     else if (reply.kind === 'journal') this.#onFetched(voter, reply);
   }
@@ -218,8 +218,8 @@ export class Election {
   }
 
   /** Calls back when a quorum has confirmed, after this call, that nobody else leads (J8). */
-  surely(then: () => void): void {
-    this.#writer?.surely(then);
+  confirmLeadership(then: () => void): void {
+    this.#writer?.confirmLeadership(then);
   }
 
   nominate(request: VoterRequest): void {

@@ -69,7 +69,7 @@ export class JournalWriter {
   #number = 0;
   #at: Position;
   #lists: readonly List[];
-  #asked = 0;
+  #lastCheck = 0;
   readonly #words = new Deque<{ readonly number: number; readonly then: () => void }>();
   #isOver = false;
 
@@ -97,8 +97,8 @@ export class JournalWriter {
   }
 
   /** The number of the last leadership check (J8). */
-  get asked(): number {
-    return this.#asked;
+  get lastCheck(): number {
+    return this.#lastCheck;
   }
 
   commit(changes: readonly Change[], then: () => void, lists = this.#lists, isWhole = false): void {
@@ -118,11 +118,11 @@ export class JournalWriter {
   }
 
   /** Runs a leadership check: calls `then` once a majority has confirmed, after this call, that we still lead (J8). */
-  surely(then: () => void): void {
-    this.#asked += 1;
-    this.#words.push({ number: this.#asked, then });
+  confirmLeadership(then: () => void): void {
+    this.#lastCheck += 1;
+    this.#words.push({ number: this.#lastCheck, then });
     if (this.#words.length > WORDS_MAX) this.#words.shift();
-    const question = { kind: 'sure', term: this.#reign.term, number: this.#asked } as const;
+    const question = { kind: 'sure', term: this.#reign.term, number: this.#lastCheck } as const;
     for (const voter of votersOf(this.#lists)) this.#contacts.get(voter)?.ask(question);
   }
 
@@ -140,7 +140,7 @@ export class JournalWriter {
     this.#catchUp(contact);
     // The voter's acknowledgements over an earlier link may have been lost.
     this.#settle();
-    if (this.#words.length > 0) ask({ kind: 'sure', term: this.#reign.term, number: this.#asked });
+    if (this.#words.length > 0) ask({ kind: 'sure', term: this.#reign.term, number: this.#lastCheck });
   }
 
   closed(voter: StoreId): void {
@@ -148,7 +148,7 @@ export class JournalWriter {
   }
 
   /** Whether the voter has every change, and has answered leadership check `since` or a later one. */
-  isSure(voter: StoreId, since: number): boolean {
+  hasConfirmed(voter: StoreId, since: number): boolean {
     const contact = this.#contacts.get(voter);
     return contact !== undefined && contact.sureOf >= since && holds(contact, this.#at);
   }

@@ -90,7 +90,7 @@ export interface LeadershipOptions extends ElectionTiming {
   /** A unique id for this run of the server. */
   readonly leader: string;
   /** The target number of voters (replicas of the journal). */
-  readonly most: number;
+  readonly votersMax: number;
   readonly startedAt: Instant;
   /** Whether our directory has held a journal that was damaged. If so, this server never founds a cluster (I15). */
   readonly hasLostJournal?: boolean;
@@ -148,7 +148,10 @@ export class Leadership {
   }
 
   /** A read-only view of the election state. */
-  get election(): Pick<Election, 'isLeading' | 'isSettled' | 'lists' | 'term' | 'asked' | 'isSure'> {
+  get election(): Pick<
+    Election,
+    'isLeading' | 'isSettled' | 'lists' | 'term' | 'lastCheck' | 'hasConfirmed'
+  > {
     return this.#election;
   }
 
@@ -162,7 +165,7 @@ export class Leadership {
   }
 
   /** The periodic check of the election and the voters. Returns how soon to call it again, in milliseconds. */
-  look(now: Instant): number {
+  tick(now: Instant): number {
     this.#isLooking = true;
     this.#awaitCluster(now);
     const isAsked = this.#callers.registrations.length > 0 || this.#options.isWanted();
@@ -262,11 +265,11 @@ export class Leadership {
 
   /** Whether this server leads with a quorum, or is in contact with another leader or a candidate. */
   #hearsAny(now: Instant): boolean {
-    return this.isHeard(now) || this.#timer.whom(now) !== undefined;
+    return this.hasQuorum(now) || this.#timer.whom(now) !== undefined;
   }
 
   /** Whether this server leads, and a majority has answered within the last failure timeout. */
-  isHeard(now: Instant): boolean {
+  hasQuorum(now: Instant): boolean {
     const { isLeading, term } = this.#election;
     const { term: known, at } = this.#heard;
     return isLeading && (!this.#hasOthers || term !== known || now < this.#repliesDue(at, 1));
@@ -284,7 +287,7 @@ export class Leadership {
       this.#heard = { term, at: now };
       this.#timer.changedAt = now;
     }
-    this.#election.surely(() => {
+    this.#election.confirmLeadership(() => {
       this.#heard = { term, at: now };
     });
     const voters = votersOf(lists);
@@ -354,7 +357,7 @@ export class Leadership {
     return undefined;
   }
 
-  registered(
+  onRegistration(
     link: LinkId,
     { registration, machine }: { readonly registration: Registration; readonly machine: string },
     now: Instant,
@@ -404,7 +407,7 @@ export class Leadership {
   }
 
   /** Records another server's report of whether it is in contact with a leader. */
-  heard(link: LinkId, isLed: boolean, now: Instant): void {
+  onLeaderContact(link: LinkId, isLed: boolean, now: Instant): void {
     const caller = this.#callers.get(link);
     if (caller !== undefined) caller.isLed = isLed;
     this.#go(now);
@@ -413,12 +416,21 @@ export class Leadership {
   /**
    * Handles a request to our voter, such as for a vote or an append. `server`: the address of the server that sent it.
    */
-  asked(server: string, question: Question, answer: (reply: VoterReply) => void, now: Instant): void {
+  onVoterRequest(
+    server: string,
+    question: Question,
+    answer: (reply: VoterReply) => void,
+    now: Instant,
+  ): void {
     const { own } = this.#options;
     const { kind, term } = question;
     if (kind === 'support') {
       const whom = this.#timer.whom(now);
-      if (this.isHeard(now) || this.#resignation.isAbstaining(now) || (whom !== undefined && whom !== server))
+      if (
+        this.hasQuorum(now) ||
+        this.#resignation.isAbstaining(now) ||
+        (whom !== undefined && whom !== server)
+      )
         return answer({ kind: 'supported', term, isGiven: false, mark: own.durable });
       this.#timer.supported(server, now);
     } else if (kind !== 'fetch' && term >= own.mark.term)
@@ -429,7 +441,7 @@ export class Leadership {
   }
 
   /** Called when our link to `server` has closed. */
-  lost(server: string, now: Instant): void {
+  onServerLost(server: string, now: Instant): void {
     this.#timer.lost(server, now);
     this.#go(now);
   }
@@ -446,7 +458,7 @@ export class Leadership {
    * The links of slaves that should try another server, for example because another server leads, or because they have
    * been waiting since the time `then` or longer.
    */
-  waitingInVain(then: Instant, now: Instant): readonly LinkId[] {
+  slavesToRedirect(then: Instant, now: Instant): readonly LinkId[] {
     if (this.#election.isLeading) return [];
     const isElsewhere = this.leaderAt(now) !== undefined || this.#resignation.isAbstaining(now);
     const isInVain = (link: LinkId, { since, clusterId }: Caller): boolean =>
@@ -466,7 +478,7 @@ export class Leadership {
     return own.mark.isWhole ? ((link * GOLDEN + chance) % 1) * SPREAD_MS : SHORTER_MS;
   }
 
-  closed(link: LinkId, now: Instant): void {
+  onLinkClosed(link: LinkId, now: Instant): void {
     const caller = this.#callers.get(link);
     if (caller !== undefined) this.#absent.left(caller, this.#election.lists);
     this.#callers.delete(link);
@@ -510,7 +522,7 @@ export class Leadership {
     if (this.#callers.all.some(([, { voter }]) => voter && isLeftOut(voter.store))) this.#greet();
   }
 
-  answered(link: LinkId, reply: VoterReply, now: Instant): void {
+  onVoterReply(link: LinkId, reply: VoterReply, now: Instant): void {
     const voter = this.#callers.get(link)?.voter;
     if (voter !== undefined) this.#election.answered(voter.store, reply, now);
   }
@@ -520,8 +532,8 @@ export class Leadership {
     this.#election.commit(changes, then);
   }
 
-  surely(then: () => void): void {
-    this.#election.surely(then);
+  confirmLeadership(then: () => void): void {
+    this.#election.confirmLeadership(then);
   }
 
   /** Calls `then` once the drained slave on this link is no longer a voter, and so may shut down. */
@@ -536,7 +548,7 @@ export class Leadership {
     if (caller === undefined) return true;
     const { voter } = caller;
     if (voter !== undefined && votersOf(this.#election.lists).has(voter.store)) return false;
-    this.surely(then);
+    this.confirmLeadership(then);
     return true;
   }
 
@@ -546,7 +558,7 @@ export class Leadership {
   }
 
   #nominate(): void {
-    const { own, most, zone } = this.#options;
+    const { own, votersMax, zone } = this.#options;
     const view = this.#view;
     if (view === undefined) return;
     const { term, lists } = this.#election;
@@ -561,7 +573,7 @@ export class Leadership {
     const listed = this.#options.serverPosition().servers;
     const kept = this.#absent.keptCandidatesOf({ lists, candidates, servers, listed });
     const { windowMs: failureTimeoutMs } = view.settings;
-    this.#election.nominate({ candidates: [...candidates, ...kept], most, failureTimeoutMs });
+    this.#election.nominate({ candidates: [...candidates, ...kept], votersMax, failureTimeoutMs });
   }
 
   get #beside(): ReadonlySet<SlaveId | undefined> {

@@ -28,7 +28,7 @@ export function sendToSlave(
 ): void {
   const send = (): void => links.send(link, message);
   if (message.kind === 'drained') leadership.whenReleased(link, send);
-  else if (needsQuorumCheck(message)) leadership.surely(send);
+  else if (needsQuorumCheck(message)) leadership.confirmLeadership(send);
   else send();
 }
 
@@ -40,6 +40,6 @@ export function redirectSlaves(leadership: Leadership, links: SlaveLinks, now: I
     leader === undefined
       ? (trouble ?? 'the coordination server is starting')
       : `this coordination server is a standby: ${leader} leads`;
-  for (const link of leadership.waitingInVain(after(now, -REPLY_MS), now))
+  for (const link of leadership.slavesToRedirect(after(now, -REPLY_MS), now))
     links.send(link, { kind: 'refused', why, isFinal: false, leader });
 }

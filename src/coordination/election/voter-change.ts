@@ -21,7 +21,7 @@ export interface VoterRequest {
   /** The servers and slaves that could be voters, including this server. */
   readonly candidates: readonly Candidate[];
   /** The target number of voters (replicas of the journal). */
-  readonly most: number;
+  readonly votersMax: number;
   readonly failureTimeoutMs: number;
 }
 
@@ -38,7 +38,7 @@ export class VoterChange {
    */
   #poll: { readonly number: number; readonly at: Instant } | undefined;
 
-  /** Whether the last `go` found no voter to add, remove or wait for. */
+  /** Whether the last `advance` found no voter to add, remove or wait for. */
   isDone = false;
 
   constructor(own: StoreId) {
@@ -50,7 +50,7 @@ export class VoterChange {
   }
 
   /** Continues the current change of voters, or starts the next change. */
-  go(writer: JournalWriter, now: Instant): void {
+  advance(writer: JournalWriter, now: Instant): void {
     const [list, before] = writer.lists;
     this.isDone = false;
     if (list === undefined || !writer.isSettled) return;
@@ -67,8 +67,8 @@ export class VoterChange {
     const only = servers.length > 1 ? undefined : this.#own;
     const next = nextList(goneFirst, wanted, { only, away, zones: this.#zones });
     this.isDone = next === undefined && this.#silent.size === away.length;
-    if (next === undefined || !this.#areThere(writer, [list, next], now)) return;
-    writer.commit([], () => this.go(writer, now), [next, list]);
+    if (next === undefined || !this.#isConfirmed(writer, [list, next], now)) return;
+    writer.commit([], () => this.advance(writer, now), [next, list]);
   }
 
   #noteZones(list: List, candidates: readonly Candidate[]): void {
@@ -90,25 +90,25 @@ export class VoterChange {
    * this check, an isolated leader would remove all other voters as dead, or losing the new voter could lose the
    * journal.
    */
-  #areThere(writer: JournalWriter, [list, next]: readonly [List, List], now: Instant): boolean {
+  #isConfirmed(writer: JournalWriter, [list, next]: readonly [List, List], now: Instant): boolean {
     const freshMs = (this.#request?.failureTimeoutMs ?? 0) / 2;
     if (this.#poll === undefined || now > after(this.#poll.at, freshMs)) {
-      this.#poll = { number: writer.asked + 1, at: now };
-      writer.surely(() => undefined);
+      this.#poll = { number: writer.lastCheck + 1, at: now };
+      writer.confirmLeadership(() => undefined);
     }
     const { number } = this.#poll;
-    const areThere = areMajority(
+    const isConfirmed = areMajority(
       [list, next],
-      (voter) => list.includes(voter) && writer.isSure(voter, number),
+      (voter) => list.includes(voter) && writer.hasConfirmed(voter, number),
     );
-    if (areThere) this.#poll = undefined;
-    return areThere;
+    if (isConfirmed) this.#poll = undefined;
+    return isConfirmed;
   }
 
   /** The target set of voters. An unreachable voter stays in it for a grace period. */
   #wanted(
     list: List,
-    { candidates, most, failureTimeoutMs }: VoterRequest,
+    { candidates, votersMax, failureTimeoutMs }: VoterRequest,
     now: Instant,
   ): readonly StoreId[] {
     const isCandidate = (voter: StoreId): boolean =>
@@ -120,6 +120,6 @@ export class VoterChange {
     const isAwaited = (voter: StoreId): boolean =>
       !isCandidate(voter) && now < after(this.#silent.get(voter) ?? now, SILENT_TIMEOUTS * failureTimeoutMs);
     const awaited = away.filter(isAwaited).map((voter) => ({ voter, zone: this.#zones.get(voter) }));
-    return wantedVoters({ own: this.#own, candidates, now: new Set(list), most, awaited });
+    return wantedVoters({ own: this.#own, candidates, now: new Set(list), votersMax, awaited });
   }
 }

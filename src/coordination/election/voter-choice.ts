@@ -52,7 +52,7 @@ interface VoterChoice {
   readonly candidates: readonly Candidate[];
   /** The current voters, which are preferred among equal candidates. */
   readonly now: ReadonlySet<StoreId>;
-  readonly most: number;
+  readonly votersMax: number;
   /** Unreachable voters that keep their vote for a grace period, since they may be back in a moment. */
   readonly awaited?: readonly Voter[];
 }
@@ -61,7 +61,7 @@ export function wantedVoters({
   own,
   candidates: all,
   now,
-  most,
+  votersMax,
   awaited = [],
 }: VoterChoice): readonly StoreId[] {
   const candidates = all.filter(({ isLeaving }) => !isLeaving);
@@ -73,9 +73,9 @@ export function wantedVoters({
     isServer ? areServersApart && isAway !== true : areSlavesApart;
   // An absent server counts towards the three zones only if its zone is known.
   const known = [...here, ...[...candidates, ...awaited].filter(({ zone }) => zone !== undefined)];
-  const hasZones = most >= ZONES_MIN && zoneCountOf(known) >= ZONES_MIN;
+  const hasZones = votersMax >= ZONES_MIN && zoneCountOf(known) >= ZONES_MIN;
   const chosen: Candidate[] = candidates.filter(({ voter }) => voter === own);
-  while (chosen.length + awaited.length < most) {
+  while (chosen.length + awaited.length < votersMax) {
     const machines = new Set(chosen.map(({ machine }) => machine));
     const voters = [...chosen, ...awaited];
     const able = candidates.filter(
@@ -84,7 +84,7 @@ export function wantedVoters({
         !(needsMachine(candidate) && machines.has(candidate.machine)) &&
         !(hasZones && inZoneOf(candidate, voters) >= ZONE_VOTERS_MAX),
     );
-    const needsZone = hasZones && most - voters.length <= ZONES_MIN - zoneCountOf(voters);
+    const needsZone = hasZones && votersMax - voters.length <= ZONES_MIN - zoneCountOf(voters);
     const best = bestOf(able, { voters, now, needsZone });
     if (best === undefined) break;
     chosen.push(best);

@@ -68,7 +68,7 @@ export class Leader {
   readonly #migration = new MigrationWait(() => formatIn(this.#options.directory.store));
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
-  #lookedAt = NEVER;
+  #tickedAt = NEVER;
   readonly #warning: QuorumWarning;
   readonly #lastContact: LastContact;
 
@@ -86,7 +86,7 @@ export class Leader {
       own: voter,
       clusterId: clusterIn(directory.store),
       leader: `${own.store}.${own.start}`,
-      most: config.keepers === 'all' ? VOTERS_MAX : config.keepers,
+      votersMax: config.keepers === 'all' ? VOTERS_MAX : config.keepers,
       startedAt: now(),
       serverPosition: () => this.#peers.serverPosition,
       address,
@@ -133,7 +133,7 @@ export class Leader {
       reached: options.changed,
       absences: () => this.#noteAbsent(),
       lost: () => {
-        this.#lookNow();
+        this.#tickNow();
         this.#showOwnJournal();
       },
       events: this.#leaderEvents(),
@@ -206,7 +206,7 @@ export class Leader {
 
   /** Whether this server leads, and is not cut off from the others. */
   get isHeard(): boolean {
-    return this.isLeading && this.#leadership.isHeard(now());
+    return this.isLeading && this.#leadership.hasQuorum(now());
   }
 
   /**
@@ -282,7 +282,7 @@ export class Leader {
     this.#runner = runner;
     this.#migration.begin(now());
     this.#peers.begin();
-    this.#look();
+    this.#tick();
   }
 
   stop(): void {
@@ -294,9 +294,9 @@ export class Leader {
   }
 
   /** Runs the periodic check now, because something may be due sooner than planned. */
-  #lookNow(): void {
+  #tickNow(): void {
     clearTimeout(this.#timer);
-    if (this.#runner !== undefined) this.#look();
+    if (this.#runner !== undefined) this.#tick();
   }
 
   /** On a standby, handles a message from the leader, and postpones the next periodic check. */
@@ -305,14 +305,14 @@ export class Leader {
     this.#noteContact();
     // Redirect the slaves that are waiting here to the leader.
     this.#sendElsewhere();
-    if (now() >= after(this.#lookedAt, SIGN_EVERY_MS)) this.#lookNow();
+    if (now() >= after(this.#tickedAt, SIGN_EVERY_MS)) this.#tickNow();
     else this.#timer?.refresh();
   }
 
-  #look(): void {
-    this.#lookedAt = now();
-    const soonMs = this.#leadership.look(now());
-    this.#timer = setTimeout(() => this.#look(), soonMs);
+  #tick(): void {
+    this.#tickedAt = now();
+    const soonMs = this.#leadership.tick(now());
+    this.#timer = setTimeout(() => this.#tick(), soonMs);
     this.#noteContact();
     this.#peers.giveSigns();
     this.#options.links().dropSilent();
@@ -339,7 +339,7 @@ export class Leader {
     if (message.kind === 'register') {
       const machine = this.#options.links().machineOf(link);
       const registration = withoutDivergedVoter(message, this.#history);
-      this.#leadership.registered(link, { registration, machine }, now());
+      this.#leadership.onRegistration(link, { registration, machine }, now());
       this.#sendElsewhere();
       return this.#runner?.feed({ kind: 'message', link, message, source: machine });
     }
@@ -352,7 +352,7 @@ export class Leader {
 
   answered(link: LinkId, reply: VoterReply): void {
     this.roster.answered(link, reply);
-    this.#leadership.answered(link, reply, now());
+    this.#leadership.onVoterReply(link, reply, now());
   }
 
   onServer(link: LinkId, message: FromServer): void {
@@ -368,7 +368,7 @@ export class Leader {
   }
 
   closed(link: LinkId): void {
-    this.#leadership.closed(link, now());
+    this.#leadership.onLinkClosed(link, now());
     this.#peers.closed(link);
     this.roster.closed(link);
     this.#options.changed();
@@ -385,23 +385,23 @@ export class Leader {
   }
 
   surely(then: () => void): void {
-    this.#leadership.surely(then);
+    this.#leadership.confirmLeadership(then);
   }
 
   follow(view: View, lost: ReadonlySet<Partition>): void {
     this.#leadership.follow(view);
     this.#peers.standbys.follow(view, lost);
-    if (this.#leadership.mustResign(now())) this.#lookSoon();
+    if (this.#leadership.mustResign(now())) this.#tickSoon();
   }
 
   /** Reports that UDP fails between this server and most slaves, so that it resigns if it can (U5). */
   resign(): void {
     this.#leadership.noteDeaf(now());
-    if (this.#leadership.mustResign(now())) this.#lookSoon();
+    if (this.#leadership.mustResign(now())) this.#tickSoon();
   }
 
-  #lookSoon(): void {
-    setTimeout(() => this.#lookNow(), RESIGN_MS).unref();
+  #tickSoon(): void {
+    setTimeout(() => this.#tickNow(), RESIGN_MS).unref();
   }
 
   /** Forwards a notice of busy slaves to the standbys, so that their gateways extend their deadlines, too. */

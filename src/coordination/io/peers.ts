@@ -138,7 +138,7 @@ export class Peers {
         superseded: () => leadership().resign(now()),
         sign: () => this.#sign(),
         asked: (server, question, answer) => {
-          leadership().asked(server, question, answer, now());
+          leadership().onVoterRequest(server, question, answer, now());
           this.refuseDiverged();
           this.#options.asked();
         },
@@ -147,7 +147,7 @@ export class Peers {
           if (message.kind === 'attended') options.reached();
         },
         lost: (server) => {
-          leadership().lost(server, now());
+          leadership().onServerLost(server, now());
           this.standby.lost(server);
           this.#options.lost();
         },
@@ -253,7 +253,7 @@ export class Peers {
     if (message.kind === 'hears') {
       this.#histories.heard(link, message.history);
       noteSlackElsewhere(message.slackMs ?? 0);
-      leadership.heard(link, message.isLed, now());
+      leadership.onLeaderContact(link, message.isLed, now());
     }
     if (message.kind === 'attend') this.#onHello(link, message);
   }

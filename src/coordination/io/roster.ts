@@ -98,8 +98,8 @@ export class Roster {
   /** Sends the leadership check (J8) to everybody who is connected. Call this only while this server leads. */
   askAll(): Asked {
     const { leadership, links } = this.#options;
-    leadership.surely(() => undefined);
-    const { term, asked: number } = leadership.election;
+    leadership.confirmLeadership(() => undefined);
+    const { term, lastCheck: number } = leadership.election;
     const question = { kind: 'sure', term, number } as const;
     for (const [link] of leadership.callers.all) links().ask(link, question);
     return question;
@@ -195,7 +195,7 @@ export class Roster {
   }
 
   #isUpToDate(voter: StoreId, question: Asked | undefined): boolean {
-    return question === undefined || this.#options.leadership.election.isSure(voter, question.number);
+    return question === undefined || this.#options.leadership.election.hasConfirmed(voter, question.number);
   }
 
   #hostAt(machine: string): string {

@@ -90,7 +90,7 @@ describe('a coordination server that is away', () => {
   });
 
   it('yields to a server for which there was no room', () => {
-    const group = new ServerGroup({ list: 'PQRS', votes: 'PQR', most: 3 }).start('PQRS');
+    const group = new ServerGroup({ list: 'PQRS', votes: 'PQR', votersMax: 3 }).start('PQRS');
     expect(group.kill('R').votes).to.equal('PQS');
   });
 

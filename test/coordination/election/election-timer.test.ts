@@ -93,7 +93,7 @@ class Bench {
       clusterId,
       leader: name,
       beside: slaveId(name),
-      most: 5,
+      votersMax: 5,
       chance,
       slackMs: () => this.slackMs,
       startedAt: this.#instant,
@@ -105,7 +105,9 @@ class Bench {
         deposed: () => this.story.push(`${name} steps aside`),
         hears: (isLed) => {
           for (const other of this.#others(name))
-            this.#say(name, other, () => this.#at(other).heard(this.#linkOf(name), isLed, this.#instant));
+            this.#say(name, other, () =>
+              this.#at(other).onLeaderContact(this.#linkOf(name), isLed, this.#instant),
+            );
         },
       },
     });
@@ -129,8 +131,8 @@ class Bench {
 
   #ask(name: string, other: string, question: Question): void {
     const answer = (given: VoterReply): void =>
-      this.#say(other, name, () => this.#at(name).answered(this.#linkOf(other), given, this.#instant));
-    this.#say(name, other, () => this.#at(other).asked(name, question, answer, this.#instant));
+      this.#say(other, name, () => this.#at(name).onVoterReply(this.#linkOf(other), given, this.#instant));
+    this.#say(name, other, () => this.#at(other).onVoterRequest(name, question, answer, this.#instant));
   }
 
   #say(from: string, to: string, happen: () => void): void {
@@ -148,8 +150,8 @@ class Bench {
     const sick = { sick: 'network' };
     const view = { clusterId: CLUSTER, slaves: new Map([[name, sick]]), settings: { windowMs: 600 } };
     this.#at(name).follow(view as unknown as View);
-    this.#at(name).look(this.#instant);
-    this.#at(witness).lost(name, this.#instant);
+    this.#at(name).tick(this.#instant);
+    this.#at(witness).onServerLost(name, this.#instant);
   }
 
   /** A slave comes to a server. `clusterId`: to which it belongs. */
@@ -165,21 +167,21 @@ class Bench {
       clusterId,
       keeper: voter,
     } as unknown as Registration;
-    this.#at(server).registered(link, { registration, machine: name }, this.#instant);
+    this.#at(server).onRegistration(link, { registration, machine: name }, this.#instant);
   }
 
   #sendOn(server: string): void {
     const then = instant(this.#now - REPLY_MS);
-    for (const link of this.#at(server).waitingInVain(then, this.#instant)) {
+    for (const link of this.#at(server).slavesToRedirect(then, this.#instant)) {
       const { name, since } = this.#slaves.get(link) ?? { name: '', since: 0 };
-      this.#at(server).closed(link, this.#instant);
+      this.#at(server).onLinkClosed(link, this.#instant);
       this.sentOn.set(name, this.#now - since);
     }
   }
 
   #look(name: string): void {
     this.#sendOn(name);
-    this.#later(() => this.#look(name), this.#at(name).look(this.#instant));
+    this.#later(() => this.#look(name), this.#at(name).tick(this.#instant));
   }
 
   #later(happen: () => void, ms = TRIP_MS): void {

@@ -144,7 +144,7 @@ describe('a server that looks for its journal', () => {
       own,
       clusterId: 'ours',
       leader: 'P.1',
-      most: 5,
+      votersMax: 5,
       startedAt: instant(0),
       serverPosition: () => ALONE,
       chance: 0,
@@ -159,8 +159,8 @@ describe('a server that looks for its journal', () => {
     const { term, at, lists } = journalOf('Pab');
     const voter = { store: store('a'), proof: '', mark: { term, at, lists, isWhole: true } };
     const registration = { slave: 'a', store: store('new'), clusterId: undefined, keeper: voter };
-    leadership.look(instant(0));
-    leadership.registered(1, { registration: registration as never, machine: '' }, instant(0));
+    leadership.tick(instant(0));
+    leadership.onRegistration(1, { registration: registration as never, machine: '' }, instant(0));
     while (disk.pending > 0) disk.completeNext();
     expect(asked).to.deep.equal(['support']);
   });
@@ -174,7 +174,7 @@ describe('a server that looks for its journal', () => {
       own,
       clusterId: 'ours',
       leader: 'P.1',
-      most: 5,
+      votersMax: 5,
       startedAt: instant(0),
       serverPosition: () => ALONE,
       chance: 0,
@@ -191,9 +191,9 @@ describe('a server that looks for its journal', () => {
     const mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
     const voter = { store: store('y'), proof: '', mark };
     const registration = { slave: 'a', store: store('x'), clusterId: 'ours', keeper: voter };
-    leadership.registered(1, { registration: registration as never, machine: '' }, instant(0));
+    leadership.onRegistration(1, { registration: registration as never, machine: '' }, instant(0));
     for (let now = 0; now < 2_000; now += 200) {
-      leadership.look(instant(now));
+      leadership.tick(instant(now));
       while (disk.pending > 0) disk.completeNext();
     }
     expect(asked).to.deep.equal([]);
@@ -216,7 +216,7 @@ describe('a server that looks for its journal', () => {
     const candidates = [candidate('P'), candidate('a', { isLeaving: true }), candidate('c')];
     for (let ms = 0; ms < 10_000; ms += 100) {
       bench.now = instant(ms);
-      bench.election.nominate({ candidates, most: 3, failureTimeoutMs: 500 });
+      bench.election.nominate({ candidates, votersMax: 3, failureTimeoutMs: 500 });
       bench.election.tick(bench.now);
       bench.arrive('Pac');
     }

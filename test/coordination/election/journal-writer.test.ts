@@ -198,7 +198,7 @@ class History {
     if (server.known === undefined || !this.chance(5)) return;
     const known = this.told.length;
     const { life } = server;
-    server.election.surely(() => {
+    server.election.confirmLeadership(() => {
       if (server.life === life) expect(server.known, 'its word').to.be.at.least(known);
     });
   }
@@ -227,7 +227,7 @@ class History {
       isServer: this.servers.some((one) => one.store === store),
       isLeaving: false,
     }));
-    election.nominate({ candidates, most: 5, failureTimeoutMs: 2 * WINDOW_MS });
+    election.nominate({ candidates, votersMax: 5, failureTimeoutMs: 2 * WINDOW_MS });
     if (this.told.length === 0 && server === this.servers[0]) election.found();
     election.tick(this.now);
   }

@@ -50,7 +50,7 @@ class Bench {
       own: this.#voter('P', mark),
       clusterId: mark && OURS,
       leader: 'P.1',
-      most: 5,
+      votersMax: 5,
       startedAt: instant(0),
       serverPosition: () => ALONE,
       chance: 0,
@@ -79,7 +79,9 @@ class Bench {
     const voter = this.#voters[link];
     if (voter === undefined) return;
     this.asked.push(`${nameOf(voter.store)}: ${question.kind}`);
-    this.#net.push(() => voter.hear(question, (reply) => this.leadership.answered(link, reply, this.#now)));
+    this.#net.push(() =>
+      voter.hear(question, (reply) => this.leadership.onVoterReply(link, reply, this.#now)),
+    );
   }
 
   /** A slave registers; its voter has its name. */
@@ -96,7 +98,7 @@ class Bench {
       keeper: voter,
     } as Registration;
     this.#now = instant(now);
-    this.leadership.registered(link, { registration, machine: '' }, this.#now);
+    this.leadership.onRegistration(link, { registration, machine: '' }, this.#now);
     this.flush();
     return link;
   }
@@ -104,7 +106,7 @@ class Bench {
   /** The link has ended: whatever is asked over it is lost. */
   hangUp(link: number, now = 0): void {
     this.#voters[link] = undefined;
-    this.leadership.closed(link, instant(now));
+    this.leadership.onLinkClosed(link, instant(now));
   }
 
   obstacle: string | undefined;
@@ -121,7 +123,7 @@ class Bench {
   look(from: number, until: number): void {
     for (let now = from; now <= until; now += 200) {
       this.#now = instant(now);
-      this.leadership.look(this.#now);
+      this.leadership.tick(this.#now);
       this.flush();
     }
   }
@@ -167,7 +169,7 @@ describe('a coordination server without a journal', () => {
       'our directory has no metadata log, and none of a has a replica of it',
     );
     // It hangs up now and then, and comes back.
-    bench.leadership.closed(link, instant(60_000));
+    bench.leadership.onLinkClosed(link, instant(60_000));
     bench.look(60_200, 60_800);
     expect(bench.sources).to.deep.equal([]);
     bench.register('x', {}, 61_000);
@@ -178,7 +180,12 @@ describe('a coordination server without a journal', () => {
   it('founds none while it hears a leader that has not connected to it yet', () => {
     const bench = new Bench(undefined, { isWanted: () => true });
     for (let now = 0; now < 5_000; now += 400) {
-      bench.leadership.asked('R', { kind: 'sure', term: 1, number: 0 }, () => undefined, instant(now));
+      bench.leadership.onVoterRequest(
+        'R',
+        { kind: 'sure', term: 1, number: 0 },
+        () => undefined,
+        instant(now),
+      );
       bench.look(now, now);
     }
     expect(bench.sources).to.deep.equal([]);
@@ -260,7 +267,7 @@ it('supports no other server while it hears a leader (J9)', () => {
   const bench = new Bench(markOf(1, 'PQR'));
   const replies: VoterReply[] = [];
   const ask = (server: string, question: Question, now: number): void => {
-    bench.leadership.asked(server, question, (reply) => replies.push(reply), instant(now));
+    bench.leadership.onVoterRequest(server, question, (reply) => replies.push(reply), instant(now));
     bench.flush();
   };
   ask('Q', { kind: 'support', term: 2, leader: 'Q.1' }, 0);

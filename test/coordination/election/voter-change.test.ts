@@ -62,8 +62,8 @@ class Bench {
       isLeaving: false,
     }));
     for (let now: Instant = instant(0); now < 10_000; now = instant(now + 100)) {
-      this.#voterChange.nominate({ candidates, most: 3, failureTimeoutMs: WINDOW_MS });
-      this.#voterChange.go(this.writer, now);
+      this.#voterChange.nominate({ candidates, votersMax: 3, failureTimeoutMs: WINDOW_MS });
+      this.#voterChange.advance(this.writer, now);
       this.#arrive(answering);
     }
     return this.writer.lists.map((list) => list.map(nameOf).join('')).join(' ');

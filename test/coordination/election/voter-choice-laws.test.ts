@@ -23,13 +23,13 @@ const candidateIn = (zone: string, number: number, isServer = true): Candidate =
 interface Reign {
   readonly own: StoreId;
   readonly all: readonly Candidate[];
-  readonly most: number;
+  readonly votersMax: number;
   /** The zone that has failed. */
   readonly down: string | undefined;
 }
 
 /** The votes when a leader has made all its changes. Absent servers with a vote stay candidates, and slaves do not. */
-function settled(first: List, { own, all, most, down }: Reign): List {
+function settled(first: List, { own, all, votersMax, down }: Reign): List {
   const zones = new Map(all.map(({ voter, zone = '' }) => [voter, zone]));
   let list = first;
   for (let change = 0; change < CHANGES_MAX; change += 1) {
@@ -39,7 +39,7 @@ function settled(first: List, { own, all, most, down }: Reign): List {
       ...all.filter(({ zone }) => zone !== down),
       ...away.map((one) => ({ ...one, isAway: true })),
     ];
-    const wanted = wantedVoters({ own, candidates, now, most });
+    const wanted = wantedVoters({ own, candidates, now, votersMax });
     const next = nextList(list, wanted, {
       only: undefined,
       away: away.map(({ voter }) => voter),
@@ -69,13 +69,13 @@ const reigns = fc.array(fc.tuple(fc.nat(), fc.constantFrom(undefined, undefined,
 describe('the votes in three zones or more', () => {
   it('give no zone a majority, whoever leads, and whichever zone has left and returned', () => {
     fc.assert(
-      fc.property(clusters, fc.integer({ min: 3, max: 5 }), reigns, (all, most, steps) => {
+      fc.property(clusters, fc.integer({ min: 3, max: 5 }), reigns, (all, votersMax, steps) => {
         let list: List | undefined;
         for (const [choice, down] of steps) {
           const servers = all.filter(({ isServer, zone }) => isServer && zone !== down);
           const own = servers[choice % servers.length]?.voter;
           if (own === undefined) continue;
-          list = settled(list ?? [own], { own, all, most, down });
+          list = settled(list ?? [own], { own, all, votersMax, down });
           if (down !== undefined) continue;
           const zones = list.map((voter) => all.find((candidate) => candidate.voter === voter)?.zone);
           for (const zone of zones)
@@ -88,7 +88,7 @@ describe('the votes in three zones or more', () => {
   it('count a voter that is awaited for its zone', () => {
     const candidates = [...'xxyz'].map((zone, place) => candidateIn(zone, place));
     const awaited = [{ voter: store(9), zone: 'x' }];
-    const wanted = wantedVoters({ own: store(0), candidates, now: new Set(), most: 5, awaited });
+    const wanted = wantedVoters({ own: store(0), candidates, now: new Set(), votersMax: 5, awaited });
     expect(wanted).to.have.members([0, 2, 3, 9].map(store));
   });
 });

@@ -20,8 +20,8 @@ const candidate = (text: string, more: Partial<Candidate> = {}): Candidate => {
   return { voter: store(name), machine, zone: undefined, isServer: false, isLeaving: false, ...more };
 };
 
-const wanted = (candidates: readonly Candidate[], now = '', most = 5): string | undefined =>
-  namesOf(wantedVoters({ own: OWN, candidates, now: new Set(list(now)), most }));
+const wanted = (candidates: readonly Candidate[], now = '', votersMax = 5): string | undefined =>
+  namesOf(wantedVoters({ own: OWN, candidates, now: new Set(list(now)), votersMax }));
 
 const candidatesOf = (text: string): readonly Candidate[] => text.split(' ').map((each) => candidate(each));
 

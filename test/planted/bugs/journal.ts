@@ -129,7 +129,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: VOTER_CHANGE,
-        find: 'if (next === undefined || !this.#areThere(writer, [list, next], now)) return;',
+        find: 'if (next === undefined || !this.#isConfirmed(writer, [list, next], now)) return;',
         replace: 'if (next === undefined) return;',
       },
     ],
@@ -175,7 +175,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'if (this.isHeard(now) || this.#resignation.isAbstaining(now) || (whom !== undefined && whom !== server))',
+        find: 'if (this.hasQuorum(now) || this.#resignation.isAbstaining(now) || (whom !== undefined && whom !== server))',
         replace: 'if (term < 0)',
       },
     ],
@@ -224,7 +224,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: WRITER,
-        find: '    this.#words.push({ number: this.#asked, then });\n',
+        find: '    this.#words.push({ number: this.#lastCheck, then });\n',
         replace: '    then();\n',
       },
     ],

@@ -32,7 +32,7 @@ interface Options {
   readonly isOneHost?: boolean;
   /** Each server runs in one process with its slave. */
   readonly isBeside?: boolean;
-  readonly most?: number;
+  readonly votersMax?: number;
   /** A letter for the zone of each machine. */
   readonly zones?: string;
 }
@@ -156,7 +156,7 @@ export class ServerGroup {
       leader: `${name}.${this.#now}`,
       startedAt: this.#now,
       chance: 0,
-      most: this.#options.most ?? 5,
+      votersMax: this.#options.votersMax ?? 5,
       address: this.#addressOf(name),
       beside: this.#besideOf(name),
       zone: this.#zoneOf(name),
@@ -174,7 +174,7 @@ export class ServerGroup {
     });
     this.#servers.set(name, server);
     const look = (): void => {
-      if (this.#servers.get(name) === server) this.#world.in(server.look(this.#now), look);
+      if (this.#servers.get(name) === server) this.#world.in(server.tick(this.#now), look);
     };
     look();
   }
@@ -182,7 +182,8 @@ export class ServerGroup {
   #hears(name: string, isLed: boolean): void {
     this.#isLed.set(name, isLed);
     for (const [link, { from, to }] of this.#links)
-      if (from === name) this.#carry(link, () => this.#servers.get(to)?.heard(link, isLed, this.#now));
+      if (from === name)
+        this.#carry(link, () => this.#servers.get(to)?.onLeaderContact(link, isLed, this.#now));
   }
 
   /** Servers connect to each other. Slaves go to the leader, or else to the first server that is there. */
@@ -211,7 +212,7 @@ export class ServerGroup {
     // The rest of either message is for others.
     if (this.#slaves.has(from)) {
       const registration = { ...claim, slave: from, store: own.store } as unknown as Registration;
-      server?.registered(link, { registration, machine }, this.#now);
+      server?.onRegistration(link, { registration, machine }, this.#now);
     } else {
       const serverHello = { ...claim, beside: this.#besideOf(from) } as ServerHello;
       server?.onServer(link, { serverHello, machine, name: this.#addressOf(from) }, this.#now);
@@ -221,17 +222,17 @@ export class ServerGroup {
   #close(link: number): void {
     const { from = '', to = '' } = this.#links.get(link) ?? {};
     this.#links.delete(link);
-    this.#servers.get(to)?.closed(link, this.#now);
-    this.#servers.get(from)?.lost(to, this.#now);
+    this.#servers.get(to)?.onLinkClosed(link, this.#now);
+    this.#servers.get(from)?.onServerLost(to, this.#now);
   }
 
   #ask(link: number, question: Question): void {
     const { from = '', to = '' } = this.#links.get(link) ?? {};
     const answer = (given: VoterReply): void =>
-      this.#carry(link, () => this.#servers.get(to)?.answered(link, given, this.#now));
+      this.#carry(link, () => this.#servers.get(to)?.onVoterReply(link, given, this.#now));
     this.#carry(link, () => {
       if (this.#slaves.has(from)) this.#voterOf(from).hear(question, answer);
-      else this.#servers.get(from)?.asked(to, question, answer, this.#now);
+      else this.#servers.get(from)?.onVoterRequest(to, question, answer, this.#now);
     });
   }
 
