@@ -5,6 +5,7 @@
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { votersOf, type List } from '../../common/journal/votes.ts';
 import type { VoterClaim, Registration } from '../../common/message/control.ts';
+import type { ServerHello } from '../../common/message/servers.ts';
 import type { Instant } from '../../common/time.ts';
 import type { LinkId } from '../state.ts';
 
@@ -31,6 +32,23 @@ export interface Caller {
 export type Called = readonly [LinkId, Caller];
 
 export const isServer = ({ registration }: Caller): boolean => registration === undefined;
+
+export function slaveCallerOf(registration: Registration, machine: string, since: Instant): Caller {
+  const { slave: name, clusterId, keeper: voter, zone } = registration;
+  return { name, clusterId, voter, machine, zone, registration, since, isLed: false };
+}
+
+export interface ServerCall {
+  readonly serverHello: ServerHello;
+  readonly machine: string;
+  /** The name in messages for operators. */
+  readonly name: string;
+}
+
+export function serverCallerOf({ serverHello, machine, name }: ServerCall, since: Instant): Caller {
+  const { clusterId, keeper: voter, isLed, beside, zone } = serverHello;
+  return { name, clusterId, voter, machine, zone, registration: undefined, beside, since, isLed };
+}
 
 export class Callers {
   readonly #known = new Map<LinkId, Caller>();

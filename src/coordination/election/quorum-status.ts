@@ -5,10 +5,47 @@
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { areMajority, votersOf, type List } from '../../common/journal/votes.ts';
 import type { QuorumStatus } from '../../common/message/admin.ts';
+import { serverName } from '../../status/text/quorum-text.ts';
+import { HERE } from './candidates.ts';
+import { type ElectionContext, hasOtherServers, obstacleOf } from './election-context.ts';
 
 interface VoterPlace {
   readonly name: string;
   readonly machine: string;
+}
+
+/** This server's name for operators, if there are other servers. */
+export const ownNameOf = (context: ElectionContext): string | undefined =>
+  hasOtherServers(context) ? serverName(context.options.address) : undefined;
+
+/** The quorum's status as this server sees it. */
+export function ownQuorumStatusOf(context: ElectionContext, trouble: string | undefined): QuorumStatus {
+  const { options, election, callers } = context;
+  const ownName = ownNameOf(context);
+  const places = new Map([[options.own.store, { name: ownName ?? serverName(), machine: HERE }]]);
+  for (const [, { voter, name, machine }] of callers.all)
+    if (voter !== undefined) places.set(voter.store, { name, machine });
+  const status = quorumStatusOf(election.lists, (voter) => places.get(voter), trouble);
+  return election.isLeading ? { leader: ownName, ...status } : status;
+}
+
+/** Why the cluster's metadata cannot change at present, if that is so. `connected`: the other voters in reach. */
+export function ownTroubleOf(
+  context: ElectionContext,
+  connected: ReadonlyMap<StoreId, unknown>,
+): string | undefined {
+  const { options, election, callers } = context;
+  if (election.isSettled) return undefined;
+  const { place, servers } = options.serverPosition();
+  return (
+    obstacleOf(context) ??
+    troubleOf({
+      lists: election.lists,
+      isHere: (voter) => voter === options.own.store || connected.has(voter),
+      members: callers.members,
+      servers: { all: servers, here: Number(place < servers) + callers.servers.length },
+    })
+  );
 }
 
 /** Builds the quorum's status. `placeOf` returns undefined for an unreachable voter. */

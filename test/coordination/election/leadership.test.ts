@@ -8,7 +8,8 @@ import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory
 import { instant } from '../../../src/common/time.ts';
 import type { SlaveRecord, View } from '../../../src/common/view.ts';
 import { OtherServers } from '../../../src/coordination/io/other-servers.ts';
-import { Leadership, type LeadershipOptions } from '../../../src/coordination/election/leadership.ts';
+import type { LeadershipOptions } from '../../../src/coordination/election/election-context.ts';
+import { Leadership } from '../../../src/coordination/election/leadership.ts';
 import type { Source } from '../../../src/coordination/election/election.ts';
 import { ALONE } from '../../../src/coordination/election/server-position.ts';
 

@@ -4,6 +4,8 @@ import { KEEPING } from '../worlds.ts';
 
 const VOTER = 'src/common/journal/voter.ts';
 const LEADERSHIP = 'src/coordination/election/leadership.ts';
+const QUORUM_CHECK = 'src/coordination/election/quorum-check.ts';
+const NOMINATION = 'src/coordination/election/nomination.ts';
 const LEADING = 'src/coordination/election/election.ts';
 const VOTER_CHANGE = 'src/coordination/election/voter-change.ts';
 const WRITER = 'src/coordination/election/journal-writer.ts';
@@ -157,7 +159,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'if (!this.#hasOthers && !this.#resignation.isAbstaining(now)) return now;',
+        find: 'if (!hasOtherServers(this.#context) && !this.#resignation.isAbstaining(now)) return now;',
         replace: 'return now;',
       },
       {
@@ -175,8 +177,8 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'if (this.hasQuorum(now) || this.#resignation.isAbstaining(now) || (whom !== undefined && whom !== server))',
-        replace: 'if (term < 0)',
+        find: 'return this.hasQuorum(now) || this.#resignation.isAbstaining(now) || followsAnother;',
+        replace: 'return false;',
       },
     ],
   },
@@ -188,9 +190,9 @@ export const journal: readonly Bug[] = [
     guardedBy: 'simulated coordination servers, whose timers are never late.',
     edits: [
       {
-        file: LEADERSHIP,
-        find: '(this.#failureTimeoutMs + (this.#options.slackMs?.() ?? 0))',
-        replace: 'this.#failureTimeoutMs',
+        file: QUORUM_CHECK,
+        find: '(this.#electionTimeoutMs() + (this.#context.options.slackMs?.() ?? 0))',
+        replace: 'this.#electionTimeoutMs()',
       },
     ],
   },
@@ -202,8 +204,8 @@ export const journal: readonly Bug[] = [
     guardedBy: 'cuts that heal: soon the leader hears the others again.',
     edits: [
       {
-        file: LEADERSHIP,
-        find: '    if (now > this.#repliesDue(this.#heard.at, UNHEARD_TIMEOUTS)) this.#election.stepDown();\n',
+        file: QUORUM_CHECK,
+        find: '    if (now > this.#repliesDue(this.#confirmed.at, UNANSWERED_TIMEOUTS)) election.stepDown();\n',
         replace: '',
       },
     ],
@@ -214,7 +216,7 @@ export const journal: readonly Bug[] = [
     leavesOut:
       'The vote of a server that is away goes to slaves: when it returns, two of three may be no majority.',
     worlds: { servers: 3, slaves: 3, kinds: ['crash-in-turn'], troubledMs: 3_000 },
-    edits: [{ file: LEADERSHIP, find: 'candidates: [...candidates, ...kept]', replace: 'candidates' }],
+    edits: [{ file: NOMINATION, find: 'candidates: [...candidates, ...kept]', replace: 'candidates' }],
   },
   {
     name: 'leaders-word-without-a-question',
