@@ -75,8 +75,8 @@ describe('a machine of a new cluster', () => {
     const bare = started(undefined, () => true, { first: { by: 'b', stage: 'claimed', offers } });
     await Promise.all([refused.done, bare.warned]);
     bare.end();
-    expect(refused.warnings.join()).to.match(/is refused: not you.*restart all with one/);
-    expect(bare.warnings.join()).to.match(/b is to load.*restart all with one/);
+    expect(refused.warnings.join()).to.match(/is refused: not you/);
+    expect(bare.warnings.join()).to.match(/b is to load its files: start it if it is down/);
   });
 
   it('keeps clients out until the machine of --load-from has come, also without files of its own', async () => {

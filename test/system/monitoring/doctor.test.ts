@@ -146,11 +146,11 @@ describe('the doctor', function () {
   });
 
   it('finds another version', async () => {
-    process.env['TEST_DIST'] = await laterRelease(dir, 1);
+    process.env['TEST_DIST'] = await laterRelease(dir, 0);
     const started = servers[2].start();
     delete process.env['TEST_DIST'];
     await started;
-    await untilFound(/^warning versions: .*later-1 at machine 127.0.0.4:1379/);
+    await untilFound(/^warning versions: .*later-0 at machine 127.0.0.4:1379/);
   });
 
   it('finds a machine whose heartbeats do not arrive', async () => {
