@@ -263,12 +263,11 @@ export type FromSlave =
    * Standbys send this message, too.
    */
   | {
-      readonly kind: 'functions';
+      readonly kind: 'request';
       readonly number: number;
       readonly by: string;
       readonly words: readonly string[];
     }
-  | { readonly kind: 'maxmemory' }
   | ({ readonly kind: 'cross-slot' } & CrossSlot)
   /** The slave has applied this version of the users and functions. */
   | { readonly kind: 'users-heard'; readonly version: number }

@@ -2,7 +2,7 @@
  * The requests that other servers send to the leader (`gateway/io/leader-requests.ts`):
  *
  *     PIAZZA …           as the client has sent it
- *     CHANGE json        a change of users, functions, `maxmemory` or the like (`gateway/setting-change.ts`)
+ *     CHANGE json        a change of a cluster-wide setting (`redis/frontend/config/setting-change.ts`)
  *     PROBE kind store   whether the standby's machine is `ready`, or `safe` (`probes.ts`)
  *     REREAD step        to any server: hash its users file (`DIGEST`), or send its users to the leader (`DECLARE`)
  *     PAGE …             a page of the leader's HTTP port (`web/proxied-pages.ts`)

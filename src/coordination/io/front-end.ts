@@ -15,7 +15,11 @@ import { Failure, OK, type Reply } from '../../common/reply.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
 import type { UsersStep } from '../../common/users-notes.ts';
 import { requestChange } from '../../gateway/io/leader-requests.ts';
-import { decodeChange, replyOfRefusal, type SettingChange } from '../../gateway/setting-change.ts';
+import {
+  decodeChange,
+  replyOfRefusal,
+  type SettingChange,
+} from '../../redis/frontend/config/setting-change.ts';
 import type { ClusterFacts, Gateway, GatewayCallbacks } from '../../gateway/io/port.ts';
 import { clientsMax } from '../../redis/frontend/connections/io/open-files.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';

@@ -384,7 +384,7 @@ export class Leader {
     sendToSlave(this.#leadership, this.#options.links(), { link, message });
   }
 
-  surely(then: () => void): void {
+  confirmLeadership(then: () => void): void {
     this.#leadership.confirmLeadership(then);
   }
 

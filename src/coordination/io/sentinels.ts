@@ -22,7 +22,7 @@ import {
   sentinelTopologyOf,
   type Situation,
 } from '../sentinel-topology.ts';
-import { refusalIn } from '../../gateway/setting-change.ts';
+import { refusalIn } from '../../redis/frontend/config/setting-change.ts';
 import { TRANSFER } from './forwarded-requests.ts';
 import type { Leader } from './leader.ts';
 import type { Accounts } from '../../redis/acl/accounts.ts';

@@ -1,6 +1,6 @@
 /** The types of admin commands ("orders") that the coordinator runs. */
 import type { Libraries } from '../../redis/frontend/scripting/libraries.ts';
-import type { SettingChange } from '../../gateway/setting-change.ts';
+import type { SettingChange } from '../../redis/frontend/config/setting-change.ts';
 import type { Users } from '../../redis/acl/users.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';

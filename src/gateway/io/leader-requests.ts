@@ -10,9 +10,9 @@ import type { FromSlave, ToSlave } from '../../common/message/control.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';
 import { encodeReply } from '../../redis/resp/writer.ts';
-import { encodeChange, refusalIn, type SettingChange } from '../setting-change.ts';
+import { encodeChange, refusalIn, type SettingChange } from '../../redis/frontend/config/setting-change.ts';
 
-export type RequestMessage = FromSlave & { readonly kind: 'functions' };
+export type RequestMessage = FromSlave & { readonly kind: 'request' };
 export type ReplyMessage = ToSlave & { readonly kind: 'reply' };
 
 /** Arguments and replies travel as texts with one character per byte. An undefined reply means "no such request". */
@@ -71,7 +71,7 @@ export class PendingRequests {
       timeoutMs === undefined
         ? undefined
         : setTimeout(() => this.#finish(number, unanswered), timeoutMs).unref();
-    send({ kind: 'functions', number, by: by.slice(0, CONTROL_TEXT_MAX), words: wordsOf(args) });
+    send({ kind: 'request', number, by: by.slice(0, CONTROL_TEXT_MAX), words: wordsOf(args) });
     return reply.finally(() => clearTimeout(timer));
   }
 

@@ -2,7 +2,7 @@
 import { LEADER_SILENT } from '../../common/message/order-errors.ts';
 import { Failure } from '../../common/reply.ts';
 import { PendingRequests, requestChange } from '../../gateway/io/leader-requests.ts';
-import type { SettingChange } from '../../gateway/setting-change.ts';
+import type { SettingChange } from '../../redis/frontend/config/setting-change.ts';
 import type { ControlLink } from './control-link.ts';
 
 /** The timeout for a reply. It exceeds the time that the coordination server waits for all servers to confirm. */

@@ -68,7 +68,7 @@ describe('a coordination server that stands by', () => {
     if (leader === undefined) throw new Error('nobody leads');
     const ask = (arg: string) => bench.standby.ask(leader, [Buffer.from(arg)], 'somebody');
     const [first, second, third] = [ask('a'), ask('ü'), ask('c')];
-    expect(bench.told.map((message) => message.kind === 'functions' && message.words)).to.deep.equal([
+    expect(bench.told.map((message) => message.kind === 'request' && message.words)).to.deep.equal([
       ['a'],
       ['\u00c3\u00bc'],
       ['c'],

@@ -8,7 +8,11 @@ import {
   requestChange,
   type RequestMessage,
 } from '../../../src/gateway/io/leader-requests.ts';
-import { decodeChange, replyOfRefusal, type SettingChange } from '../../../src/gateway/setting-change.ts';
+import {
+  decodeChange,
+  replyOfRefusal,
+  type SettingChange,
+} from '../../../src/redis/frontend/config/setting-change.ts';
 
 const loading = (text: string): SettingChange => ({
   kind: 'functions',

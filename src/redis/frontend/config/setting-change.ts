@@ -2,18 +2,18 @@
  * A change of a cluster-wide setting, and its form as a request to the leader: `CHANGE json`. The request is the same
  * whether a slave, a standby or the main thread of `piazza-server` sends it.
  */
-import { type DumpLoad, dumpLoad } from '../common/dump-load.ts';
+import { type DumpLoad, dumpLoad } from '../../../common/dump-load.ts';
 import {
   type MaxmemoryChange,
   maxmemoryChange,
   type MaxmemoryEdit,
   maxmemoryEdit,
-} from '../common/maxmemory.ts';
-import { REQUEST_ARG_BYTES_MAX, USERS_BYTES_MAX } from '../common/message/control.ts';
-import { Failure, OK, type Reply } from '../common/reply.ts';
-import { flag, list, oneOf, optional, REFUSED, text, union } from '../common/wire/shape.ts';
-import type { UsersChange } from '../redis/acl/change.ts';
-import { type LibrariesChange, librariesTooLong } from '../redis/frontend/scripting/libraries.ts';
+} from '../../../common/maxmemory.ts';
+import { REQUEST_ARG_BYTES_MAX, USERS_BYTES_MAX } from '../../../common/message/control.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { flag, list, oneOf, optional, REFUSED, text, union } from '../../../common/wire/shape.ts';
+import type { UsersChange } from '../../acl/change.ts';
+import { type LibrariesChange, librariesTooLong } from '../scripting/libraries.ts';
 
 export type SettingChange =
   | { readonly kind: 'users'; readonly change: UsersChange }
