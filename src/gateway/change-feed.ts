@@ -17,7 +17,7 @@ import type { View } from '../common/view.ts';
 import { encodeCommand } from '../redis/resp/writer.ts';
 import { changesFrom, weightOfKey } from '../redis/frontend/pubsub/change-reports.ts';
 import { CatchUp } from './catch-up.ts';
-import type { ChangeRelay } from './commands/gateway-host.ts';
+import type { ChangeSource } from './commands/gateway-host.ts';
 import { ChangeSubscription } from './change-subscription.ts';
 
 /** How long a client that needs all changes waits for the slaves to confirm that they report them. */
@@ -50,7 +50,7 @@ interface Links {
   after(ms: number, then: () => void): void;
 }
 
-export class ChangeFeed implements ChangeRelay {
+export class ChangeFeed implements ChangeSource {
   readonly name: string;
   readonly #links: Links;
   readonly #catchUp: CatchUp;

@@ -106,7 +106,7 @@ export class GatewayDispatcher {
   readonly #links = new Map<string, SlaveLink>();
   readonly #connections = new Set<Connection>();
   #runner: Runner<State, Input, Effect>;
-  #relay: ChangeFeed;
+  #changes: ChangeFeed;
   #commands: GatewayCommands;
   #inPlace: GatewayFastPath | undefined;
   #accepted = 0;
@@ -124,7 +124,7 @@ export class GatewayDispatcher {
     const { replication } = options.settings;
     this.#readFrom = traits[replication].isReadAnywhere ? 'any' : options.readFrom;
     this.#runner = this.#fresh();
-    this.#relay = this.#freshRelay();
+    this.#changes = this.#freshChanges();
     this.#commands = this.#freshCommands();
   }
 
@@ -149,7 +149,7 @@ export class GatewayDispatcher {
   start(number: number): void {
     this.#starts = number;
     this.#runner = this.#fresh();
-    this.#relay = this.#freshRelay();
+    this.#changes = this.#freshChanges();
     this.#commands = this.#freshCommands();
     this.#inPlace = this.#within && new GatewayFastPath(this.#commands.dispatcher, this.#within.local());
   }
@@ -300,7 +300,7 @@ export class GatewayDispatcher {
     );
   }
 
-  #freshRelay(): ChangeFeed {
+  #freshChanges(): ChangeFeed {
     return new ChangeFeed(
       {
         after: (ms, then) => void this.process.in(ms, then),
@@ -322,7 +322,7 @@ export class GatewayDispatcher {
 
   #freshCommands(): GatewayCommands {
     const host: GatewayHost = {
-      relay: this.#relay,
+      changes: this.#changes,
       feed: (input) => {
         if (input.kind === 'commands') this.#within?.forwards(input.commands);
         this.#feed(input);
@@ -402,8 +402,8 @@ export class GatewayDispatcher {
     link.isGreeted = true;
     const slave = link.slave.id;
     if (link.purpose === 'changes') {
-      if (isGreeted) this.#relay.hear(slave, decodeReply(bytes));
-      else this.#relay.opened(slave);
+      if (isGreeted) this.#changes.hear(slave, decodeReply(bytes));
+      else this.#changes.opened(slave);
     } else if (link.purpose === 'reads') {
       this.#feed(
         isGreeted ? { kind: 'read-replies', slave, replies: [bytes] } : { kind: 'read-link-opened', slave },
@@ -433,7 +433,7 @@ export class GatewayDispatcher {
   #tellClosed(link: SlaveLink): void {
     if (!link.isGreeted) return;
     link.isGreeted = false;
-    if (link.purpose === 'changes') this.#relay.closed(link.slave.id);
+    if (link.purpose === 'changes') this.#changes.closed(link.slave.id);
     else if (link.purpose === 'reads') this.#feed({ kind: 'read-link-closed', slave: link.slave.id });
     else this.#feed({ kind: 'link-closed', slave: commandLinkOf(link.slave.id, link.purpose), unsent: 0 });
   }

@@ -11,7 +11,7 @@ import type { UsersRequest } from '../../redis/acl/change.ts';
 import type { Input } from '../gateway.ts';
 
 /** Learns from the slaves which keys change. */
-export interface ChangeRelay {
+export interface ChangeSource {
   /** This gateway's name in the tags that match its commands with the slaves' change reports (`common/mark.ts`). */
   readonly name: string;
   /** Whether the slaves report all changed keys. */
@@ -35,7 +35,7 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 
 /** The process in which the gateway runs. */
 export interface GatewayHost {
-  readonly relay: ChangeRelay;
+  readonly changes: ChangeSource;
   /** Passes an input to the gateway's state machine. */
   feed(
     input: UntimedInput<

@@ -8,12 +8,12 @@ import type { Ticket } from '../../redis/resp/reply-queue.ts';
 import { asksForChanges, type Subscribers } from '../../redis/frontend/pubsub/subscribers.ts';
 import type { DispatcherConnection } from '../../redis/frontend/session/dispatcher.ts';
 import type { Origin } from '../../redis/frontend/tracking/tracking.ts';
-import type { ChangeRelay } from './gateway-host.ts';
+import type { ChangeSource } from './gateway-host.ts';
 import { type Expected, ReportedReplies } from './reported-replies.ts';
 import { SuspendedCommand } from '../../redis/resp/suspension/suspended-command.ts';
 
 export class NotificationOrder {
-  readonly #relay: ChangeRelay;
+  readonly #changes: ChangeSource;
   readonly #subscribers: Subscribers;
   readonly #replies: ReportedReplies;
   readonly #catchUp: (then: () => void) => boolean;
@@ -21,10 +21,10 @@ export class NotificationOrder {
   readonly #caughtUp = new WeakSet<object>();
 
   /** `onlySource` returns the slave that runs all commands, if a single slave does. */
-  constructor(relay: ChangeRelay, subscribers: Subscribers, onlySource: () => SlaveId | undefined) {
-    this.#relay = relay;
+  constructor(changes: ChangeSource, subscribers: Subscribers, onlySource: () => SlaveId | undefined) {
+    this.#changes = changes;
     this.#subscribers = subscribers;
-    this.#catchUp = (then) => relay.catchUp(onlySource(), then);
+    this.#catchUp = (then) => changes.catchUp(onlySource(), then);
     this.#replies = new ReportedReplies({
       catchUp: this.#catchUp,
       unreported: (mark) => subscribers.tracking.unreported(mark),
@@ -50,7 +50,7 @@ export class NotificationOrder {
       this.#caughtUp.add(connection);
       command.resume();
     };
-    const isReady = isAsking && !this.#relay.isListening ? this.#relay.listen(goOn) : this.#catchUp(goOn);
+    const isReady = isAsking && !this.#changes.isListening ? this.#changes.listen(goOn) : this.#catchUp(goOn);
     if (!isReady) command.suspend();
     return !isReady;
   }

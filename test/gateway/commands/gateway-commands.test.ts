@@ -40,7 +40,7 @@ describe('commands at the gateway', () => {
   const answer = (request: number, text: string): void =>
     gateway.answer({ request, raw: Buffer.from(text), reply: undefined });
 
-  const relay: GatewayHost['relay'] = {
+  const source: GatewayHost['changes'] = {
     get isListening() {
       return isListening;
     },
@@ -65,7 +65,7 @@ describe('commands at the gateway', () => {
     changes = [];
     doubts = [];
     const host: GatewayHost = {
-      relay,
+      changes: source,
       feed: (input) => {
         if (input.kind !== 'commands') return;
         fed.push(input.commands);

@@ -10,7 +10,7 @@ import { HandClock } from '../../support/fakes/hand-clock.ts';
 function roundsOf(pipeline: string, options = {}): readonly number[] {
   const sent = [];
   const gateway = new GatewayCommands(
-    { relay: {}, feed: ({ commands = [] }) => sent.push(...commands) },
+    { changes: {}, feed: ({ commands = [] }) => sent.push(...commands) },
     { ...dispatcherOptionsOf(new HandClock()), partitions: 2, pipelineOrder: 'connection', ...options },
   );
   const client = new DispatcherClient(gateway.dispatcher);

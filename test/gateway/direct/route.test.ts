@@ -36,7 +36,7 @@ describe('the way of commands', () => {
   };
 
   const host: GatewayHost = {
-    relay: {
+    changes: {
       isListening: true,
       listen: () => true,
       catchUp: () => true,

@@ -125,7 +125,7 @@ export class CountedRing {
     const limits = { commandsMax: gateway.COMMANDS_MAX, readersMax: 0, largeBytes: Infinity };
     this.#state = gateway.init({ partitions, requestTimeoutMs, readFrom: 'owner', ...limits });
     this.#commands = new GatewayCommands(
-      { relay: { name: 'gateway' }, feed: (input) => this.#feedGateway(input) },
+      { changes: { name: 'gateway' }, feed: (input) => this.#feedGateway(input) },
       { ...dispatcherOptionsOf(this.#clock), partitions, requestTimeoutMs, name: GATEWAY },
     );
     this.#commands.view = viewOf(CLUSTER_ID, view);

@@ -91,7 +91,7 @@ export class Machine {
   #host(): GatewayHost {
     const events = { changed: nothing, missed: nothing, wake: nothing, blockedKeys: () => [] };
     return {
-      relay: new ChangeFeed({ send: nothing, after: nothing }, events, 'gateway'),
+      changes: new ChangeFeed({ send: nothing, after: nothing }, events, 'gateway'),
       feed: nothing,
       admin: nothing,
       address: () => ({ host: 'gateway', port: 1, peerPort: 2 }),

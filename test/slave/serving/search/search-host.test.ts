@@ -376,7 +376,7 @@ describe('the right to an index', () => {
       const feed = ({ commands = [] }) =>
         sent.push(...commands.map(({ bytes }) => decodeReply(bytes).join(' ')));
       const { dispatcher } = new GatewayCommands(
-        { relay: {}, feed },
+        { changes: {}, feed },
         { ...dispatcherOptionsOf(new HandClock()), partitions: 1 },
       );
       const client = new DispatcherClient(dispatcher, { id: 1 });
