@@ -2,7 +2,12 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import {
+  type PiazzaServer,
+  piazzaServers,
+  removeAll,
+  startPiazzaServers,
+} from '../../support/processes/piazza-servers.ts';
 
 describe('each of three machines', function () {
   this.timeout(30_000);
@@ -81,5 +86,21 @@ describe('each of three machines', function () {
     // The machine may be declared dead in time, and an order that comes during an election may be refused.
     for (const [at, outcome] of outcomes.entries())
       if (areMade[at] === true) expect(outcome).to.match(/^OK$|: UNCERTAIN unconfirmed /);
+  });
+});
+
+describe('a machine of piazza-server that has not joined its cluster', () => {
+  const [server] = piazzaServers(3) as [PiazzaServer]; // There are three.
+
+  after(() => server.remove());
+
+  it("runs the dashboard's commands at its port for clients", async () => {
+    await server.start();
+    const response = await fetch(`http://${server.host}:${server.httpPort}/commands`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify([['INFO', 'server']]),
+    });
+    expect(await response.text()).to.include(`tcp_port:${server.port}\\r`);
   });
 });
