@@ -40,8 +40,6 @@ export interface BlockingClient extends PolledClient {
 export interface Router<C> {
   /** Sends a command to the owner, after all the client's earlier commands. The reply goes to `ticket`. */
   ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
-  /** Whether owners can keep blocked clients waiting. Defaults to true. */
-  keepsWaiters?(): boolean;
   /** Whether the command runs over several partitions, so that no single owner can keep it waiting (Y13). */
   spans?(client: C, command: Command): boolean;
   /**
@@ -87,9 +85,7 @@ export function block<C extends { readonly connection: BlockingClient }>(
     // An attempt is in flight. If it popped an element much later, the client might be gone and the element lost.
     if (why === 'hang-up' && blocked.isWaiting(connection)) router.withdraw?.(client);
   });
-  const spans = router.spans?.(client, command) === true;
   const request = new BlockingCommand(connection, command, {
-    spans,
     rule,
     timeoutMs,
     send,
@@ -97,7 +93,7 @@ export function block<C extends { readonly connection: BlockingClient }>(
     denial,
     suspended,
   });
-  if (spans || router.keepsWaiters?.() === false) blocked.retrying.begin(request);
+  if (router.spans?.(client, command) === true) blocked.retrying.begin(request);
   else blocked.begin(request);
   // The client blocks only after the wait has begun, because a connection that is already closing interrupts at once.
   suspended.block();
@@ -117,7 +113,6 @@ export function release(
 }
 
 interface Setup {
-  readonly spans: boolean;
   readonly suspended: SuspendedCommand;
   readonly rule: BlockingRule;
   readonly timeoutMs: number;
@@ -138,7 +133,6 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
   readonly isWokenBy: BlockedRequest['isWokenBy'];
   hasBlocked = false;
   readonly #spec: CommandSpec;
-  readonly #spans: boolean;
   readonly #rule: BlockingRule;
   /** All keys of the command, including those on which it does not block. */
   readonly #allKeys: readonly Key[];
@@ -159,7 +153,7 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
   constructor(
     client: BlockingClient,
     { spec, args }: Command,
-    { rule, timeoutMs, send, begin, denial, suspended, spans }: Setup,
+    { rule, timeoutMs, send, begin, denial, suspended }: Setup,
   ) {
     this.#allKeys = keysIn(client.database, keysOf(spec, args));
     this.client = client;
@@ -172,7 +166,6 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
     this.isWokenBy = rule.isWokenBy;
     this.endsWithKey = rule.endsWithKey === true;
     this.#spec = spec;
-    this.#spans = spans;
     this.#rule = rule;
     this.#send = send;
     this.#begin = begin;
@@ -282,7 +275,7 @@ class BlockingCommand implements WaitingRequest, BlockedRequest {
    * Partitions report their changes in any order, so a command on several is retried `withAllKeys`, which keeps the
    * keys' priority. It names only the ready key if another one has the wrong type.
    */
-  #attempt(hear: (finding: Finding) => void, ready: Key | undefined, withAllKeys = this.#spans): void {
+  #attempt(hear: (finding: Finding) => void, ready: Key | undefined, withAllKeys = true): void {
     const { retry, onWrongType } = this.#rule;
     const ticket = this.#ticketFor((reply) => {
       const finding = findingOf(reply);

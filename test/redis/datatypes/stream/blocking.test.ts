@@ -44,7 +44,7 @@ class Scene {
         resume() {},
       } as unknown as BlockingClient;
       block({ connection }, { spec: commandOf(args[0] as Buffer) as CommandSpec, args }, this.blocked, {
-        keepsWaiters: () => false,
+        spans: () => true,
         ask: (_client, _spec, request, ticket) => {
           this.asked += 1;
           this.#sent.push(() => ticket.answer(this.#evaluate(request.args)));

@@ -37,7 +37,7 @@ class Scene {
       resume: () => {},
     } as unknown as BlockingClient;
     return block({ connection }, { spec: blocks ? { ...spec, blocks } : spec, args }, this.blocked, {
-      keepsWaiters: () => false,
+      spans: () => true,
       ask: (_client, _spec, request, ticket) =>
         void this.#sent.push({ line: request.args.join(' '), ticket }),
     });
@@ -67,15 +67,23 @@ describe('block', () => {
     ['BLPOP a b 5', 'BLPOP b 5'],
     ['BLMPOP 5 3 a b c LEFT COUNT 2', 'BLMPOP 5 1 b LEFT COUNT 2'],
     ['BZPOPMIN b 0', 'BZPOPMIN b 0'],
-    ['BLMOVE b c LEFT LEFT 0', 'BLMOVE b c LEFT LEFT 0'],
   ] as const)
-    it(`retries ${line} as ${retried}`, () => {
+    it(`retries ${line} whole, and as ${retried} if a key has the wrong type`, () => {
       const scene = new Scene();
       scene.send(line);
       scene.answer(NO_LIST);
       scene.change('b', 'rename_to');
+      expect(scene.answer(wrongType)).to.deep.equal([line]);
       expect(scene.answer(NO_LIST)).to.deep.equal([retried]);
     });
+
+  it('retries BLMOVE as it was sent', () => {
+    const scene = new Scene();
+    scene.send('BLMOVE b c LEFT LEFT 0');
+    scene.answer(NO_LIST);
+    scene.change('b', 'rename_to');
+    expect(scene.answer(NO_LIST)).to.deep.equal(['BLMOVE b c LEFT LEFT 0']);
+  });
 
   it('tells a client of a lost partition at once, but not of a failover', () => {
     const scene = new Scene();
