@@ -27,7 +27,7 @@ export interface Interval {
 }
 
 /** A base backup with all its parts, and the period that it can restore. */
-export interface Usable extends Interval {
+export interface UsableBackup extends Interval {
   readonly base: Base;
   readonly parts: Parts;
   /** The index of its first segment. */
@@ -56,7 +56,7 @@ export class Catalog {
   }
 
   /** The usable base backups, oldest first. */
-  usable(): readonly Usable[] {
+  usableBackups(): readonly UsableBackup[] {
     const found = this.bases.flatMap((base) => {
       const parts = this.parts.get(base.id);
       const first = this.segments.indexOf(base.first);
@@ -76,7 +76,7 @@ export class Catalog {
   /** The periods that can be restored, oldest first, separated by gaps. */
   intervals(): readonly Interval[] {
     const merged: Interval[] = [];
-    for (const { from, to } of this.usable()) {
+    for (const { from, to } of this.usableBackups()) {
       const last = merged.at(-1);
       if (last === undefined || from > last.to) merged.push({ from, to });
       else merged[merged.length - 1] = { from: last.from, to: Math.max(last.to, to) };
@@ -90,7 +90,7 @@ export class Catalog {
   }
 
   /** The segments to replay on top of a base backup to reach the time `at`. */
-  logOf({ first }: Usable, at: number): readonly ArchiveSegment[] {
+  logOf({ first }: UsableBackup, at: number): readonly ArchiveSegment[] {
     const path: ArchiveSegment[] = [];
     for (const index of this.segments.pathFrom(first)) {
       const segment = this.segments.at(index);
@@ -101,9 +101,9 @@ export class Catalog {
   }
 
   /** The newest base backup whose log leads to this segment. */
-  baseBefore(id: number): Usable | undefined {
+  baseBefore(id: number): UsableBackup | undefined {
     const last = this.segments.indexOf(id);
-    const byFirst = new Map(this.usable().map((one) => [one.first, one]));
+    const byFirst = new Map(this.usableBackups().map((one) => [one.first, one]));
     for (const index of last === undefined ? [] : this.segments.ancestorsOf(last))
       if (byFirst.has(index)) return byFirst.get(index);
     return undefined;
@@ -111,7 +111,7 @@ export class Catalog {
 
   /** The segments that are needed but missing. `before` is a time shortly after the missing segment's end. */
   missingSegments(): readonly { readonly id: number; readonly before: number }[] {
-    const usable = this.usable();
+    const usable = this.usableBackups();
     const oldest = Math.min(...this.bases.map(({ id, usableAt }) => this.parts.get(id)?.begunAt ?? usableAt));
     const isCovered = (at: number): boolean =>
       usable.some(({ parts, to }) => parts.begunAt <= at && at <= to);

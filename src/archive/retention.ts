@@ -22,7 +22,7 @@ export interface Expired {
  */
 export function expiredIn(catalog: Catalog, keepMs: number, basesMin = 1): Expired {
   const { segments } = catalog;
-  const usable = catalog.usable();
+  const usable = catalog.usableBackups();
   const end = catalog.intervals().at(-1)?.to ?? -Infinity;
   const start = Math.min(end - keepMs, usable.at(-basesMin)?.from ?? usable[0]?.from ?? -Infinity);
   const isKept = keptSegments(catalog, start);
@@ -41,7 +41,7 @@ export function expiredIn(catalog: Catalog, keepMs: number, basesMin = 1): Expir
 function keptSegments(catalog: Catalog, start: number): Uint8Array {
   const { segments } = catalog;
   const isKept = new Uint8Array(segments.size);
-  const early = catalog.usable().filter(({ from }) => from <= start);
+  const early = catalog.usableBackups().filter(({ from }) => from <= start);
   const firsts = new Set(early.map(({ first }) => first));
   for (const leaf of segments.leaves) {
     if (segments.at(leaf).cutAt < start) continue;

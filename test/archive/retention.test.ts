@@ -116,7 +116,7 @@ describe('the log of a span of time', () => {
           [0, 'segment'],
         ]),
       );
-      return catalog.logOf(catalog.usable()[0], Infinity).map(({ id }) => id);
+      return catalog.logOf(catalog.usableBackups()[0], Infinity).map(({ id }) => id);
     };
     expect([logOf(3), logOf(1)]).to.deep.equal([[2, 1, 3], [2]]);
   });

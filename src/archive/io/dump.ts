@@ -52,18 +52,18 @@ export async function dump(reader: RestoreContext, options: DumpOptions): Promis
   // Open the output before the long replay, so that a wrong path is reported at once.
   const sink = await reader.world.openSink(options.path, true);
   try {
-    for (const [index, usable] of bases.entries()) {
+    for (const [index, backup] of bases.entries()) {
       const made = await withScratch(options.dir, async (store) => {
-        const replay = await replayWhole(store, reader, { catalog, usable, at }).catch((error: unknown) => {
+        const replay = await replayWhole(store, reader, { catalog, backup, at }).catch((error: unknown) => {
           const isLast = index === bases.length - 1;
           if (isLast || !(error instanceof ArchiveError) || error.kind !== 'refused') throw error;
           reader.world.complain(
-            `piazza-archive: ${error.message}: trying the one before ${baseName(usable.base)}`,
+            `piazza-archive: ${error.message}: trying the one before ${baseName(backup.base)}`,
           );
         });
         if (replay === undefined) return undefined;
         const written = await write(reader, sink, { store, replay, at }, options);
-        return { ...written, at, lacks: [...lacksOf(replay, options), ...doubtsOf(replay, options)] };
+        return { ...written, at, lacks: [...omissionsOf(replay, options), ...doubtsOf(replay, options)] };
       });
       if (made === undefined) continue;
       await sink.finish();
@@ -84,7 +84,7 @@ export async function dump(reader: RestoreContext, options: DumpOptions): Promis
   }
 }
 
-function lacksOf({ settings }: Replay, { hasUsers, hasFunctions }: DumpOptions): readonly string[] {
+function omissionsOf({ settings }: Replay, { hasUsers, hasFunctions }: DumpOptions): readonly string[] {
   return [
     ...(hasUsers && settings.users === undefined ? ['users'] : []),
     ...(hasFunctions && settings.libraries === undefined ? ['functions'] : []),

@@ -16,7 +16,7 @@ import type { Made } from '../../transfer/files/backup-output.ts';
 import { ArchiveError } from '../error.ts';
 import type { DumpFile } from './dump.ts';
 import { counted } from '../../common/text/amounts.ts';
-import type { Onlooker } from './restoring.ts';
+import type { ProgressContext } from './restoring.ts';
 import { type DiskScratch, withScratch } from './scratch.ts';
 import { type ScratchTable, writeTables } from './tables-dump.ts';
 import { rollForward } from '../roll-forward.ts';
@@ -29,24 +29,28 @@ interface ExtractOptions extends DumpFile {
 }
 
 /** `from` is the data directory (`--dir`) of a `piazza-server` or a `slave-server`. */
-export async function extract(onlooker: Onlooker, from: string, options: ExtractOptions): Promise<Made> {
+export async function extract(
+  context: ProgressContext,
+  from: string,
+  options: ExtractOptions,
+): Promise<Made> {
   const { family, whole } = options;
   const places = [join(from, 'piazza-server', 'slave'), join(from, 'slave'), from];
   const dir = places.find((place) => existsSync(join(place, 'data.mdb')));
   if (dir === undefined)
     throw new UsageError(`${from} is not the directory of a piazza-server or a slave-server`);
-  const sink = await onlooker.world.openSink(options.path, true);
+  const sink = await context.world.openSink(options.path, true);
   try {
     const made = await withScratch(options.dir, async (store) => {
       const tables = await readOffline(dir, (tableStore, found, former) => {
         if (whole !== undefined && found.length - former !== whole.partitions)
           throw new ArchiveError(`${dir} has ${found.length - former} of ${whole.partitions} partitions`);
-        if (former > 0) onlooker.world.complain(formerText(former));
+        if (former > 0) context.world.complain(formerText(former));
         return found.map((one) => copied(tableStore, one, store));
       });
       store.transact(() => rollForward(store, tables));
       const at = Math.max(0, ...tables.map(({ stamp }) => stamp));
-      return writeTables(onlooker, sink, { store, tables, at, family, libraries: whole?.libraries });
+      return writeTables(context, sink, { store, tables, at, family, libraries: whole?.libraries });
     });
     await sink.finish();
     return made;

@@ -1,7 +1,7 @@
 /** `piazza-archive list`, `changes` and `verify`. Each resolves with what the archive lacks, or may lack. */
 import { counted, durationText } from '../../common/text/amounts.ts';
 import { leftOut, type Omission, unverified } from '../../transfer/omission.ts';
-import type { Catalog, Interval, Usable } from '../catalog.ts';
+import type { Catalog, Interval, UsableBackup } from '../catalog.ts';
 import { ChangeCounts, type SecondCounts, segmentsWithin } from '../change-counts.ts';
 import { ArchiveError } from '../error.ts';
 import { segmentShape } from '../objects.ts';
@@ -29,7 +29,7 @@ const CHANGES_MS = 600_000;
 const print = ({ world, json }: RestoreContext, figures: object, lines: readonly string[]): Promise<void> =>
   world.out((json ? [JSON.stringify(figures)] : lines).map((line) => `${line}\n`).join(''));
 
-const told = ({ from, to }: Interval): object => ({ from: timeText(from), to: timeText(to) });
+const intervalJsonOf = ({ from, to }: Interval): object => ({ from: timeText(from), to: timeText(to) });
 
 export async function list(reader: RestoreContext): Promise<readonly Omission[]> {
   const catalog = await catalogOf(reader);
@@ -42,12 +42,12 @@ export async function list(reader: RestoreContext): Promise<readonly Omission[]>
   const end = intervals.at(-1)?.to;
   if (end === undefined) lines.push('nothing is restorable until a base backup is complete');
   else if (catalog.endsEarly(end)) lines.push('gap since then, until a new base backup is complete');
-  const bases = catalog.usable().map(({ from }) => timeText(from));
-  await print(reader, { restorable: intervals.map(told), baseBackups: bases }, lines);
-  return lacksOf(catalog).map(leftOut);
+  const bases = catalog.usableBackups().map(({ from }) => timeText(from));
+  await print(reader, { restorable: intervals.map(intervalJsonOf), baseBackups: bases }, lines);
+  return omissionsOf(catalog).map(leftOut);
 }
 
-function lacksOf(catalog: Catalog): readonly string[] {
+function omissionsOf(catalog: Catalog): readonly string[] {
   const missing = missingIn(catalog);
   const end = catalog.intervals().at(-1)?.to;
   const isOpenEnded = end === undefined || catalog.endsEarly(end);
@@ -101,30 +101,30 @@ export async function verify(
 ): Promise<readonly Omission[]> {
   const catalog = await catalogOf(reader);
   const { at, bases } = basesFor(catalog, wanted);
-  const all = catalog.usable();
-  const endOf = (usable: Usable, index: number): number => {
-    const next = all.slice(index + 1).find(({ from, to }) => from <= usable.to && to >= usable.to);
-    return next?.from ?? usable.to;
+  const all = catalog.usableBackups();
+  const endOf = (backup: UsableBackup, index: number): number => {
+    const next = all.slice(index + 1).find(({ from, to }) => from <= backup.to && to >= backup.to);
+    return next?.from ?? backup.to;
   };
   const plans =
     wanted === undefined
-      ? all.map((usable, index) => ({ catalog, usable, at: endOf(usable, index) }))
-      : bases.slice(0, 1).map((usable) => ({ catalog, usable, at }));
-  const wrong = wanted === undefined ? [...lacksOf(catalog)] : [];
+      ? all.map((backup, index) => ({ catalog, backup, at: endOf(backup, index) }))
+      : bases.slice(0, 1).map((backup) => ({ catalog, backup, at }));
+  const wrong = wanted === undefined ? [...omissionsOf(catalog)] : [];
   for (const plan of plans) for (const line of await verifyOne(reader, dir, plan)) wrong.push(line);
   if (!reader.json) await reader.world.out(`${verdictText(wrong.length)}\n`);
   return wrong.map(leftOut);
 }
 
 async function verifyOne(reader: RestoreContext, dir: string, plan: RestorePlan): Promise<readonly string[]> {
-  const interval = { from: plan.usable.from, to: plan.at };
+  const interval = { from: plan.backup.from, to: plan.at };
   try {
     const replay = await withScratch(dir, (store) => replayInto(store, reader, plan));
     const { compared, differing, tables } = replay;
-    const figures = { ...told(interval), compared: compared.size, differing: [...differing] };
+    const figures = { ...intervalJsonOf(interval), compared: compared.size, differing: [...differing] };
     const comparison = { partitions: tables.length, compared: compared.size, differing: differing.size };
     await print(reader, figures, [`replayed ${intervalText(interval)}: ${comparisonText(comparison)}`]);
-    return differencesOf(replay).map((line) => `${line}, after ${baseName(plan.usable.base)}`);
+    return differencesOf(replay).map((line) => `${line}, after ${baseName(plan.backup.base)}`);
   } catch (error) {
     if (!(error instanceof ArchiveError) || error.kind !== 'refused') throw error;
     return [error.message];

@@ -6,7 +6,7 @@ import { AbortedError } from '../../client/errors.ts';
 import { counted } from '../../common/text/amounts.ts';
 import type { World } from '../../transfer/context.ts';
 import { barText, ProgressBar } from '../../transfer/progress.ts';
-import type { Catalog, Usable } from '../catalog.ts';
+import type { Catalog, UsableBackup } from '../catalog.ts';
 import { ArchiveError } from '../error.ts';
 import { type Head, manifestShape, partShape, segmentShape } from '../objects.ts';
 import { Replay } from '../replay.ts';
@@ -30,7 +30,7 @@ export interface RestoreContext {
 }
 
 /** What is needed to show progress, and to be interrupted. */
-export type Onlooker = Pick<RestoreContext, 'world' | 'signal'>;
+export type ProgressContext = Pick<RestoreContext, 'world' | 'signal'>;
 
 export async function catalogOf({ archive, world }: RestoreContext): Promise<Catalog> {
   const about = await archive.about();
@@ -75,10 +75,10 @@ export function missingIn(catalog: Catalog): readonly string[] {
 export function basesFor(
   catalog: Catalog,
   wanted: number | undefined,
-): { at: number; bases: readonly Usable[] } {
+): { at: number; bases: readonly UsableBackup[] } {
   const intervals = catalog.intervals();
   const at = wanted ?? intervals.at(-1)?.to ?? 0;
-  const bases = catalog.usable().filter(({ from, to }) => from <= at && at <= to);
+  const bases = catalog.usableBackups().filter(({ from, to }) => from <= at && at <= to);
   const [missing] = missingIn(catalog);
   if (bases.length > 0) return { at, bases: bases.reverse() };
   const before = intervals.findLast(({ to }) => to < at);
@@ -95,21 +95,21 @@ export function basesFor(
 
 /** Shows the progress of long work: as a bar on a terminal, and otherwise in lines. */
 export class ProgressMeter {
-  readonly #reader: Onlooker;
+  readonly #context: ProgressContext;
   readonly #name: string;
   readonly #bar: ProgressBar;
   #saidMs: number;
 
-  constructor(reader: Onlooker, name: string) {
-    this.#reader = reader;
+  constructor(context: ProgressContext, name: string) {
+    this.#context = context;
     this.#name = name;
-    this.#bar = new ProgressBar(name, reader.world);
-    this.#saidMs = reader.world.monotonicMs();
+    this.#bar = new ProgressBar(name, context.world);
+    this.#saidMs = context.world.monotonicMs();
   }
 
   /** @throws AbortedError if the command was interrupted. */
   show(share: number, detail: string): void {
-    const { world, signal } = this.#reader;
+    const { world, signal } = this.#context;
     if (signal.aborted) throw new AbortedError(true);
     this.#bar.draw(() => `${this.#name}  ${barText(share)}  ${detail}`);
     if (world.terminal.err || world.monotonicMs() - this.#saidMs < LINE_MS) return;
@@ -150,28 +150,28 @@ export async function readEach<Its extends Head>(
 
 export interface RestorePlan {
   readonly catalog: Catalog;
-  readonly usable: Usable;
+  readonly backup: UsableBackup;
   readonly at: number;
 }
 
 export async function replayInto(
   scratch: DiskScratch,
   reader: RestoreContext,
-  { catalog, usable, at }: RestorePlan,
+  { catalog, backup, at }: RestorePlan,
   cut?: ConsistentCut,
 ): Promise<Replay> {
-  const { head: manifest } = await reader.archive.read(baseName(usable.base), manifestShape);
+  const { head: manifest } = await reader.archive.read(baseName(backup.base), manifestShape);
   const replay = new Replay(scratch, manifest, at, cut);
   const checked = <Its extends Head>(head: Its): Its => {
     if (head.cluster !== manifest.cluster) throw new ArchiveError('it is of another cluster');
     return head;
   };
-  const parts = Array.from({ length: usable.base.parts }, (_, number) => partName(usable.parts, number));
+  const parts = Array.from({ length: backup.base.parts }, (_, number) => partName(backup.parts, number));
   await readEach(reader, { title: 'base backup', names: parts, shape: partShape }, ({ head, payload }) => {
     checked(head);
     scratch.transact(() => replay.takePart(payload));
   });
-  const log = catalog.logOf(usable, at).map(segmentName);
+  const log = catalog.logOf(backup, at).map(segmentName);
   await readEach(reader, { title: 'log', names: log, shape: segmentShape }, ({ head, payload }) =>
     scratch.transact(() => replay.takeSegment(checked(head), payload)),
   );

@@ -15,7 +15,7 @@ import { pageOf, type SnapshotCommands } from '../../transfer/snapshot/snapshot-
 import { ArchiveError } from '../error.ts';
 import type { Settings } from '../objects.ts';
 import type { Replay, Scratch } from '../replay.ts';
-import { ProgressMeter, type Onlooker } from './restoring.ts';
+import { ProgressMeter, type ProgressContext } from './restoring.ts';
 import { backupPageOf } from '../../slave/serving/backup/backup-page.ts';
 
 export type ScratchTable = Pick<Replay['tables'][number], 'id' | 'aheadMs' | 'stamp' | 'count'>;
@@ -27,17 +27,17 @@ interface Tables extends Pick<Settings, 'users' | 'libraries'> {
   readonly family: Family | undefined;
 }
 
-export async function writeTables(onlooker: Onlooker, sink: Sink, dumped: Tables): Promise<Made> {
+export async function writeTables(context: ProgressContext, sink: Sink, dumped: Tables): Promise<Made> {
   const { store, tables, at, family } = dumped;
   const users = dumped.users === undefined ? {} : { [USERS_FIELD]: Buffer.from(dumped.users, 'latin1') };
   const about = { ...aboutOf(at, tables.length), ...users };
   const libraries = dumped.libraries?.map((text) => Buffer.from(text, 'latin1')) ?? [];
   const deps = {
     onWritten: () => Promise.resolve(),
-    complain: (line: string) => onlooker.world.complain(line),
+    complain: (line: string) => context.world.complain(line),
   };
   const output = new BackupOutput(sink, (writer) => writer.begin(about, libraries), deps, family);
-  const meter = new ProgressMeter(onlooker, 'dump');
+  const meter = new ProgressMeter(context, 'dump');
   const records = tables.reduce((sum, { count }) => sum + count, 0);
   try {
     for (const [index, table] of tables.entries()) {

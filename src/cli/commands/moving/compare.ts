@@ -34,11 +34,15 @@ export const compare: Command = (parser, run) =>
     (args) =>
       run(ofAllDatabases(args), async (context) => {
         const { endpoint } = await endpointOf('with', args, context);
-        return report(context, await outcomeOf(context, endpoint, skipOf(args) ?? []));
+        return report(context, await runComparison(context, endpoint, skipOf(args) ?? []));
       }),
   );
 
-function outcomeOf(context: Context, other: Endpoint, skip: readonly string[]): Promise<ComparisonResult> {
+function runComparison(
+  context: Context,
+  other: Endpoint,
+  skip: readonly string[],
+): Promise<ComparisonResult> {
   const { world, call } = context;
   const progress = new ProgressBar('compare', world);
   const said = new Set<string>();
