@@ -173,12 +173,6 @@ export interface Status {
   readonly coordination: Coordination;
   /** The state of the metadata log's voters. */
   readonly journal: QuorumStatus;
-  /** The cluster's feature version (`common/feature-version.ts`). Left out by servers of earlier versions. */
-  readonly level?: number;
-  /** While an upgrade is not finished: the servers that it waits for. */
-  readonly upgrading?: readonly string[];
-  /** Set while slaves store the new format, after which the upgrade cannot be rolled back. */
-  readonly isUpgradeFinal?: boolean;
   readonly machines: readonly MachineStatus[];
   readonly safety: Safety;
   /** Like `safety`, for the loss of a zone. Omitted unless a server or a slave has a zone. */
@@ -489,9 +483,6 @@ const status = record<Status>({
   lossyLinks: optional(all(all(phrase))),
   coordination,
   journal: quorum,
-  level: optional(count),
-  upgrading: optional(all(phrase)),
-  isUpgradeFinal: optional(flag),
   machines: all(machine),
   safety,
   zoneSafety: optional(safety),

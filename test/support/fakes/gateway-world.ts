@@ -5,7 +5,6 @@
  */
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { epoch, type Partition, partition, type SlaveId, slaveId, storeId } from '../../../src/common/ids.ts';
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { type Instant, instant } from '../../../src/common/time.ts';
@@ -49,7 +48,6 @@ export function viewOf(owners: readonly string[], epochs: readonly number[] = ow
     clusterId: 'c',
     epoch: epoch(Math.max(1, ...epochs)),
     settings: { ...settings, partitions: owners.length },
-    level: FEATURE_VERSION,
     slaves: new Map(),
     configurations,
   };

@@ -2,7 +2,6 @@
  * A slave's machine on a bench: time stands still until it is moved, its disk writes when it is told to,
  * and what it sends lies there to be looked at, delivered or lost.
  */
-import { FEATURE_VERSION } from '../../../src/common/feature-version.ts';
 import { epoch, key, partition, slaveId, storeId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
@@ -100,7 +99,6 @@ export function wireView(first: Configuration, settings: ClusterSettings = SETTI
   }));
   return {
     epoch: epoch(100),
-    level: FEATURE_VERSION,
     settings,
     slaves: NAMES.map(recordOf),
     configurations: [first, ...rest],

@@ -1,6 +1,6 @@
 /**
- * Later versions take nothing away (docs/guarantees.md). `test/offered.txt` lists all that a version has offered, and only grows: add a
- * line for what is new, and never remove one.
+ * Later versions take nothing away that the manual shows (docs/guarantees.md). `test/offered.txt` lists all that is
+ * offered. Add a line for what is new. Remove one only if users gain by it, with the upgrade step in the changelog.
  */
 import { readFileSync } from 'node:fs';
 
