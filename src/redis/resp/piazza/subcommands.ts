@@ -191,7 +191,7 @@ const rows = {
     '[database key ...]',
     'Adds keys whose changes the slave reports; without arguments, clears them',
   ),
-  changes: internal('ON|OFF', 'Whether the slave reports which keys change'),
+  changes: internal('ON name|OFF', 'Whether the slave reports which keys change'),
 } as const satisfies Readonly<Record<string, Row>>;
 
 type Name = keyof typeof rows;

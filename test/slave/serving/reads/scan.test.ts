@@ -54,7 +54,7 @@ describe('an owner whose promises run out while DBSIZE waits for the commands be
 });
 
 describe('a partition', () => {
-  it('tells in which databases it has keys, and how many if it is asked', () => {
+  it('tells in which databases it has keys, and how many', () => {
     const [bench] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
     const { state } = bench;
     for (const [name, database] of [
@@ -64,11 +64,10 @@ describe('a partition', () => {
     ] as const)
       bench.feed({ kind: 'requests', requests: [inDatabase(bench, name, database)] });
     bench.persist();
-    expect(databasesIn(state, P, true)).to.deep.equal([
+    expect(databasesIn(state, P)).to.deep.equal([
       [0, 2],
       [5, 1],
     ]);
-    expect(databasesIn(state, P)).to.deep.equal([0, 5]);
   });
 });
 
