@@ -108,7 +108,7 @@ class Ring {
   }
 
   #replyOf(slave: string, text: string): string {
-    const [arg, place] = text.replace(' COUNTS', '').split(/ (?=\d+$)/);
+    const [arg, place] = text.split(/ (?=\d+$)/);
     if (place === undefined) return this.#countAt(slave);
     const name = `${slave} ${place}`;
     if (arg === 'resume') this.#refused.delete(name);
