@@ -16,13 +16,10 @@ process.on("message", ({ to }) => {
 
 export interface Listening {
   readonly tcp: readonly number[];
-  /** Those of them that only this machine can reach. */
-  readonly loopback: readonly number[];
   readonly udp: readonly number[];
   readonly unix: readonly string[];
 }
 
-const LOOPBACK = '0100007F:';
 const TCP_LISTEN = '0A';
 const UNIX_LISTEN = '00010000';
 
@@ -65,7 +62,6 @@ export async function listeningAt(machines: Machines, machine: string): Promise<
   const tcp = (await rowsOf('/proc/net/tcp*')).filter((row) => row[3] === TCP_LISTEN);
   return {
     tcp: tcp.map(portOf),
-    loopback: tcp.filter((row) => row[1]?.startsWith(LOOPBACK)).map(portOf),
     udp: (await rowsOf('/proc/net/udp*')).map(portOf),
     unix: (await rowsOf('/proc/net/unix')).flatMap((row) => (row[3] === UNIX_LISTEN ? [row[7] ?? ''] : [])),
   };

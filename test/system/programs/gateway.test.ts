@@ -5,6 +5,7 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 
 import { epoch, type Partition, partition, type SlaveId, slaveId, storeId } from '../../../src/common/ids.ts';
+import { SERVER } from '../../../src/redis/acl/user.ts';
 import { type RespServer, serveResp } from '../../../src/redis/frontend/connections/io/server.ts';
 import { Settings } from '../../../src/redis/settings/settings.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
@@ -45,7 +46,8 @@ class FakeSlave {
       host: '127.0.0.1',
       port,
       handler: {
-        opened: () => undefined,
+        // Without a user, a connection may send only short commands.
+        opened: (connection) => void (connection.user = SERVER),
         commands: (connection, requests) => {
           for (const { args } of requests) {
             if (this.silent) connection.defer();
@@ -172,7 +174,8 @@ describe('gateway, over sockets', () => {
   it('takes every key from a client that knows nothing of clusters', async () => {
     const names = Array.from({ length: 500 }, (_, place) => `key:${place}`);
     await Promise.all(names.map((name) => client.set(name, `value of ${name}`)));
-    expect(await client.mget(...names)).to.deep.equal(names.map((name) => `value of ${name}`));
+    const values = await Promise.all(names.map((name) => client.get(name)));
+    expect(values).to.deep.equal(names.map((name) => `value of ${name}`));
     expect(await client.dbsize()).to.equal(500);
     expect(s1.keys.size).to.be.within(100, 400);
     expect(await client.del(...names, 'absent')).to.equal(500);
@@ -184,7 +187,7 @@ describe('gateway, over sockets', () => {
     const modern = await createClient({ RESP: 3, url: `redis://127.0.0.1:${gateway.port}` }).connect();
     await modern.set('a', '1');
     expect(
-      await Promise.all([modern.get('a'), modern.get('absent'), modern.mGet(['absent', 'a', 'b'])]),
+      await Promise.all([modern.get('a'), modern.get('absent'), modern.mGet(['{a}absent', 'a', '{a}b'])]),
     ).to.deep.equal(['1', null, [null, '1', null]]);
     modern.destroy();
   });
@@ -193,7 +196,7 @@ describe('gateway, over sockets', () => {
     const results = await client.pipeline().set('a', '1').ping().get('a').call('PIAZZA', 'STATUS').exec();
     expect(results?.map(([, reply]) => reply)).to.deep.equal(['OK', 'PONG', '1', '{"state":"healthy"}']);
     expect(await client.call('PIAZZA', 'NONSENSE').catch(String)).to.match(/unknown subcommand 'NONSENSE'/);
-    expect(await client.mset('a', '1', 'b', '2').catch(String)).to.match(/CROSSSLOT/);
+    expect(await client.call('PIAZZA', 'TRACE', 'DEL', 'a', 'b').catch(String)).to.match(/CROSSSLOT/);
     expect(await client.call('CLUSTER', 'NODES')).to.match(/myself,master/);
     expect(await client.info()).to.match(/cluster_enabled:1/);
   });

@@ -94,8 +94,8 @@ export const VALKEY_PROTECTED = 'DENIED DENIED DENIED DENIED DENIED DENIED';
 
 export interface Door {
   readonly name: string;
-  /** `chosen`: by the system. `loopback`: the same, and not at the machine's address. */
-  readonly port: number | 'chosen' | 'loopback' | 'unix';
+  /** `chosen`: by the system. */
+  readonly port: number | 'chosen' | 'unix';
   /** `http`: each route has its own. */
   readonly guard: GuardName | 'http';
   /** The only access with which it exists. */
@@ -116,7 +116,6 @@ const ofRedis: readonly Door[] = [
 
 const ofMachine = (coordination: Door['port'], slave: Door['port']): readonly Door[] => [
   ...ofRedis,
-  { name: "coordination server's own gateway", port: 'loopback', guard: 'data' },
   { name: 'read port', port: 16_381, guard: 'data' },
   { name: 'Sentinel port', port: 26_379, guard: 'sentinel' },
   { name: 'HTTP port', port: 6459, guard: 'http' },

@@ -68,8 +68,6 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
 /** Both in the words of the table. */
 type Row = readonly [wanted: string, found: string];
 
-type OpenDoor = Door & { readonly isNearOnly: boolean };
-
 interface Place {
   readonly access: Access;
   readonly machine: MachineName;
@@ -150,8 +148,8 @@ const whyNot = noMachinesReason();
         machine,
         port: machine === 'ring' ? 7000 : 6379,
       });
-      const waysTo = (place: Place, isNearOnly = false): readonly Place[] =>
-        isNearOnly ? [place] : [place, { ...place, isFar: true }];
+      const waysTo = (place: Place): readonly Place[] =>
+        place.port === 'unix' ? [place] : [place, { ...place, isFar: true }];
       let started: readonly Typed[] = [];
 
       async function prepare(shape: ShapeName): Promise<void> {
@@ -179,20 +177,13 @@ const whyNot = noMachinesReason();
       });
 
       /** The doors with the ports that they really have. Fails if the machine listens anywhere else. */
-      async function doorsAt(shape: ShapeName, machine: MachineName): Promise<readonly OpenDoor[]> {
-        const { tcp, loopback, udp, unix } = await listeningAt(machines, machine);
+      async function doorsAt(shape: ShapeName, machine: MachineName): Promise<readonly Door[]> {
+        const { tcp, udp, unix } = await listeningAt(machines, machine);
         const doors = doorsOf(shape);
-        const chosen = tcp.filter(
-          (found) => !loopback.includes(found) && !doors.some(({ port }) => port === found),
+        const chosen = tcp.filter((found) => !doors.some(({ port }) => port === found));
+        const real = doors.map((door) =>
+          door.port === 'chosen' ? { ...door, port: chosen.pop() ?? 0 } : door,
         );
-        const real = doors.map((door) => {
-          if (door.port === 'loopback') return { ...door, port: loopback[0] ?? 0, isNearOnly: true };
-          return {
-            ...door,
-            port: door.port === 'chosen' ? (chosen.pop() ?? 0) : door.port,
-            isNearOnly: door.port === 'unix',
-          };
-        });
         const path = credentials.socketOf(machine, access);
         expect([...tcp, ...unix]).to.have.members(real.map(({ port }) => (port === 'unix' ? path : port)));
         expect(udp).to.have.length(SHAPES[shape].udpSockets);
@@ -203,10 +194,8 @@ const whyNot = noMachinesReason();
 
       async function tryDoors(shape: ShapeName, machine: MachineName): Promise<void> {
         const doors = await doorsAt(shape, machine);
-        const rows = doors.flatMap(({ name, port, guard, isNearOnly }) =>
-          guard === 'http'
-            ? []
-            : waysTo({ access, machine, port }, isNearOnly).map((place) => rowAt(place, name, guard)),
+        const rows = doors.flatMap(({ name, port, guard }) =>
+          guard === 'http' ? [] : waysTo({ access, machine, port }).map((place) => rowAt(place, name, guard)),
         );
         expectRows(await Promise.all(rows));
         for (const { port } of doors.filter(({ guard }) => guard === 'peers')) {
