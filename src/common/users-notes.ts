@@ -1,9 +1,6 @@
 /** How a server keeps track of the ACL users that it writes into its own config file (S4). */
 import type { DeclaredUsers, WrittenUsers } from './message/servers.ts';
 
-/** How many files a server remembers. If it reads more while no leader hears it, it counts as joining anew. */
-export const REVISIONS_MAX = 64;
-
 export interface UsersNote extends WrittenUsers {
   readonly users: DeclaredUsers;
 }

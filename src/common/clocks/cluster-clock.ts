@@ -5,7 +5,7 @@
  *
  * The received time lags by the message's delay, so it never expires a key early.
  */
-import type { HealthReport } from '../message/health.ts';
+import type { HealthReport } from '../message/control.ts';
 import { type Stamp, stamp } from '../time.ts';
 import type { Clocks } from './sleep-detector.ts';
 import { SteadyClock } from './steady-clock.ts';

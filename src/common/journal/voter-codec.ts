@@ -7,7 +7,7 @@
  * The commit uses the format of `store/commit-record.ts`, including its checksum. Older slaves that do not know these
  * frames never get one, because they do not announce a voter when they register.
  */
-import { lists, mark, position } from '../message/control-codec.ts';
+import { lists, mark, position } from '../message/control-fields.ts';
 import { decodeCommits, encodeCommit, GENERATION_BYTES } from '../store/commit-record.ts';
 import { U48_MAX } from '../wire/fields.ts';
 import { pack, unpack } from '../wire/plain-msgpack.ts';

@@ -9,7 +9,7 @@
  * Each wall time is stored as an offset ("lead") from this server's monotonic clock, so this server's own wall clock
  * does not matter.
  */
-import type { HealthReport } from '../../common/message/health.ts';
+import type { HealthReport } from '../../common/message/control.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 import { sendTo, type State } from '../state.ts';
 import { type ClockSigns, type Signs, signsOf } from './signs.ts';

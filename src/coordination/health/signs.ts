@@ -1,6 +1,7 @@
 /** Measurements of each slave's health. Only the resulting verdict (sick or healthy) goes into the metadata log. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import type { HealthReport, Sickness } from '../../common/message/health.ts';
+import type { Sickness } from '../../common/message/health.ts';
+import type { HealthReport } from '../../common/message/control.ts';
 import { type Instant, LONG_AGO } from '../../common/time.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';

@@ -6,7 +6,7 @@
  * symptoms last.
  */
 import type { SlaveId } from '../../common/ids.ts';
-import type { HealthReport } from '../../common/message/health.ts';
+import type { HealthReport } from '../../common/message/control.ts';
 import type { Ends } from './lossy-links.ts';
 import type { Measured } from './signs.ts';
 

@@ -7,7 +7,8 @@
  * never unsafe: it only causes a leadership transfer, or some copying. Its consequences are in `avoidance.ts`.
  */
 import type { SlaveId } from '../../common/ids.ts';
-import { type HealthReport, isSlowing, severityOf, type Sickness } from '../../common/message/health.ts';
+import { isSlowing, severityOf, type Sickness } from '../../common/message/health.ts';
+import type { HealthReport } from '../../common/message/control.ts';
 import { sicknessPhrase } from '../../status/text/sickness-text.ts';
 import { type SlaveRecord, type View, isSymmetric } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';

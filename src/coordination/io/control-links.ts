@@ -35,7 +35,7 @@ import {
 import { type ProtocolRefusal, protocolRefusalOf } from '../../common/message/control-frame.ts';
 import type { FromSlave, Registration, ToSlave, Welcome } from '../../common/message/control.ts';
 import { type FromServer, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
-import type { SlaveId, StoreId } from '../../common/ids.ts';
+import type { SlaveId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { Identity } from '../health/heartbeat-tally.ts';
@@ -266,7 +266,7 @@ export class ControlLinks {
    */
   #isCredible(known: Known, registration: Registration): boolean {
     const { slave, store, boot } = registration;
-    known.start = { slave, store: store as StoreId, bootNonce: boot.nonce }; // Validated by the codec.
+    known.start = { slave, store, bootNonce: boot.nonce };
     if (isRegistrationProven(registration, isProven) && isVoterProven(registration, isProven)) return true;
     this.#turnedAway += 1;
     this.#complaints.warn(`${known.link.remote} claimed to be ${slave}, but could not prove it`);

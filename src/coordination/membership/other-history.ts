@@ -142,9 +142,8 @@ export function verdictOnHistory(
 ): 'other' | 'unproven' | undefined {
   if (clusterId !== state.view.clusterId) return undefined;
   const left = leftUnknown(state, former);
-  // The cast is safe: the codec has validated the store id.
   const claims = [
-    ...contradicting(state, store as StoreId, [...adopted, ...former]),
+    ...contradicting(state, store, [...adopted, ...former]),
     ...left.filter((claim) => !isAcrossForce(state, claim)),
   ];
   const isHere = (member: Member): boolean =>

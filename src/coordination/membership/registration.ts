@@ -224,10 +224,8 @@ function admit(state: State, link: LinkId, message: HeardRegistration): void {
 
 function refuse(state: State, link: LinkId, message: Registration, refusal: RegistrationRefusal): void {
   const { slave, store, damaged, isSalvaged = false } = message;
-  // A damaged slave has missed the order to rejoin with an empty store (`rebuild`), so resend it. The cast is safe: the
-  // codec has validated the store id.
-  if (damaged !== undefined && !isSalvaged && state.failedStores.has(store as StoreId))
-    return orderRebuild(state, link);
+  // A damaged slave has missed the order to rejoin with an empty store (`rebuild`), so resend it.
+  if (damaged !== undefined && !isSalvaged && state.failedStores.has(store)) return orderRebuild(state, link);
   if (refusal.cause === 'other-history' && state.view.slaves.get(slave)?.store === store)
     markOtherHistory(state, slave);
   sendRefusal(state, link, message, refusal);
@@ -272,7 +270,7 @@ function gather(state: State, slave: SlaveId): void {
 }
 
 function refusalOf(state: State, message: Registration): RegistrationRefusal | undefined {
-  const store = message.store as StoreId; // Validated by the codec.
+  const { store } = message;
   if (state.parting.has(message.slave)) return { why: 'it is still leaving the cluster', isFinal: false };
   if (message.clusterId !== undefined && message.clusterId !== state.view.clusterId) {
     const brief = `its data belongs to another cluster (${message.clusterId})`;
@@ -342,7 +340,7 @@ function recordOf(state: State, message: HeardRegistration): SlaveRecord {
       : 'joining';
   return {
     id,
-    store: message.store as StoreId,
+    store: message.store,
     boot,
     host,
     port,
@@ -355,7 +353,7 @@ function recordOf(state: State, message: HeardRegistration): SlaveRecord {
     ...(traitsOf(state).isServedAnywhere && { arrival: isReconnection ? known.arrival : nextArrival(state) }),
     stage: stage === 'gone' ? 'joining' : stage,
     ...sicknessIn(known, message),
-  }; // The store id was validated by the codec.
+  };
 }
 
 /**
@@ -382,7 +380,7 @@ function open(state: State, link: LinkId, message: HeardRegistration, isStart: b
   const session = {
     link,
     slave,
-    store: store as StoreId, // Validated by the codec.
+    store,
     nonce: boot.nonce,
     origin: originOf(message),
     version,

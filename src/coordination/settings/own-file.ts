@@ -5,8 +5,13 @@
  * The server also notes the passwords that an edit of the file has replaced. It refuses them at once, as Redis would,
  * while the cluster keeps them for the servers whose files are not edited yet.
  */
-import type { DeclaredUsers, FromServer, WrittenUsers } from '../../common/message/servers.ts';
-import { REVISIONS_MAX, type UsersNote, type UsersNotes, type UsersStep } from '../../common/users-notes.ts';
+import {
+  type DeclaredUsers,
+  type FromServer,
+  REVISIONS_MAX,
+  type WrittenUsers,
+} from '../../common/message/servers.ts';
+import type { UsersNote, UsersNotes, UsersStep } from '../../common/users-notes.ts';
 import type { Users } from '../../redis/acl/users.ts';
 import { usersOfFile } from './merged-users.ts';
 import { areAlike, loginsOf, passwordsOf } from './users-edit.ts';

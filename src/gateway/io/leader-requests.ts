@@ -5,7 +5,7 @@
  *     a slave ────────────────────────────────────────────── `request` ─┬─► the leader
  *     the main thread of `piazza-server` ─► a standby ────── `request` ─┘
  */
-import { CONTROL_TEXT_MAX } from '../../common/message/control-codec.ts';
+import { CONTROL_TEXT_MAX } from '../../common/message/control-fields.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/resp/scanner.ts';

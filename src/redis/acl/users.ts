@@ -5,7 +5,7 @@
  *     ACL SETUSER app on ~app:* +@read ──► withUser ──► lines ──► the journal, and all slaves
  *     the users file, line by line     ──► usersIn  ──┘
  */
-import { USERS_BYTES_MAX } from '../../common/message/control.ts';
+import { USERS_BYTES_MAX } from '../../common/message/control-fields.ts';
 import { trimmed } from '../../common/util/trimmed.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { RulesDraft, SelectorDraft } from './drafts.ts';

@@ -9,7 +9,8 @@
  * idle slave reports only its clock, and seldom. This file does not judge the results.
  */
 import { epoch, partition, type SlaveId } from '../../common/ids.ts';
-import { isBlocking, type LinkDelay } from '../../common/message/health.ts';
+import { isBlocking } from '../../common/message/health.ts';
+import type { LinkDelay } from '../../common/message/control.ts';
 import { after, FOREVER, type Instant, later, NEVER, stamp } from '../../common/time.ts';
 import { type View, isSymmetric } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';

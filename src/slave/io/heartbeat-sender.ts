@@ -9,12 +9,11 @@ import type { Address } from '../../common/address.ts';
 import { SCRIPT_TIME_LIMIT_MS_MAX } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
-import type { Welcome } from '../../common/message/control.ts';
+import type { HealthReport, Welcome } from '../../common/message/control.ts';
 import { traits } from '../../common/replication.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
 import type { ClusterSettings, Member } from '../../common/view.ts';
 import { type HeartbeatThread, type HeartbeatPace, startHeartbeats } from './heartbeat-thread.ts';
-import type { HealthReport } from '../../common/message/health.ts';
 import { LoopDelay } from '../health/io/loop-delay.ts';
 import type { CrashRecorder } from '../quarantine/io/crash-recorder.ts';
 

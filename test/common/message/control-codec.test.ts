@@ -3,7 +3,6 @@ import fc from 'fast-check';
 
 import { epoch, partition, slaveId, storeId } from '../../../src/common/ids.ts';
 import {
-  CONTROL_TEXT_MAX,
   decodeFromServer,
   decodeFromSlave,
   decodeToServer,
@@ -11,6 +10,7 @@ import {
   encodeControl,
   isOfLaterKind,
 } from '../../../src/common/message/control-codec.ts';
+import { CONTROL_TEXT_MAX } from '../../../src/common/message/control-fields.ts';
 import type { ToSlave } from '../../../src/common/message/control.ts';
 import { U48_MAX } from '../../../src/common/wire/fields.ts';
 import { pack } from '../../../src/common/wire/plain-msgpack.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { REQUEST_ARG_BYTES_MAX } from '../../../src/common/message/control.ts';
+import { REQUEST_ARG_BYTES_MAX } from '../../../src/common/message/control-fields.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import {
   PendingRequests,

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { RuleProblem } from '../../../src/redis/acl/rules.ts';
-import { USERS_BYTES_MAX } from '../../../src/common/message/control.ts';
+import { USERS_BYTES_MAX } from '../../../src/common/message/control-fields.ts';
 import {
   linesOf,
   openUsers,

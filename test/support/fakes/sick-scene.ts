@@ -1,6 +1,6 @@
 /** A coordination server on its bench, whose slaves report their health with each heartbeat. */
 import { slaveId } from '../../../src/common/ids.ts';
-import type { HealthReport } from '../../../src/common/message/health.ts';
+import type { HealthReport } from '../../../src/common/message/control.ts';
 import type { ClusterSettings } from '../../../src/common/view.ts';
 import type { Heartbeat } from '../../../src/common/wire/datagram.ts';
 import type { Policy } from '../../../src/coordination/membership/grace.ts';

@@ -9,7 +9,7 @@ import {
   type MaxmemoryEdit,
   maxmemoryEdit,
 } from '../../../common/maxmemory.ts';
-import { REQUEST_ARG_BYTES_MAX, USERS_BYTES_MAX } from '../../../common/message/control.ts';
+import { REQUEST_ARG_BYTES_MAX, USERS_BYTES_MAX } from '../../../common/message/control-fields.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { flag, list, oneOf, optional, REFUSED, text, union } from '../../../common/wire/shape.ts';
 import type { UsersChange } from '../../acl/change.ts';
