@@ -29,6 +29,7 @@ export function signedRegistrationOf(slave: Registering, zone: string | undefine
     host: slave.host,
     port: 1,
     peerPort: 2,
+    readPort: 4,
     pid: 3,
     zone,
     version: 'simulated',

@@ -69,7 +69,8 @@ const registrations: fc.Arbitrary<FromSlave> = fc.record({
   host: phrases,
   port: ports,
   peerPort: ports,
-  readPort: fc.option(ports, { nil: undefined }),
+  readPort: ports,
+  registeredForMs: safe,
   pid: safe,
   version: phrases,
   isLeaving: fc.boolean(),
@@ -93,7 +94,9 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
     ownKeys: safe,
     previousKeys: safe,
     ownPartitions: safe,
+    ownBytes: safe,
     previousPartitions: safe,
+    previousBytes: safe,
     isLowOnSpace: fc.boolean(),
     commands: safe,
     copiedBytes: safe,
@@ -205,7 +208,7 @@ export const fromServers: fc.Arbitrary<FromServer> = fc.oneof(
     version: phrases,
     keeper: fc.record({ store: stores, mark: marks, proof: phrases }),
   }),
-  fc.record({ ...kind('hears'), isLed: fc.boolean(), users: safe }),
+  fc.record({ ...kind('hears'), isLed: fc.boolean(), users: safe, slackMs: ms }),
 );
 
 const infoParts = fc.record({ title: phrases, lines: lists(fc.record({ name: phrases, value: phrases })) });

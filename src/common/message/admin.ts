@@ -30,7 +30,7 @@
  *   PIAZZA FORGET id        removes a dead slave that will not return
  *   PIAZZA FORFEIT partition [partition …] YES-LOSE-DATA
  *                           lost partitions start again, empty
- *   PIAZZA UPGRADE FINISH   earlier versions are refused from now on, and new features are enabled
+ *   PIAZZA UPGRADE FINISH   does nothing, since an upgrade has no step after the restarts
  *
  * The decoders accept any text, and return undefined if it is not valid. They keep fields that they do not know, so
  * older clients can read the replies of newer servers. The types that the library exports are written out as

@@ -15,7 +15,7 @@ import type { ServerHello } from './servers.ts';
 export type Claim = readonly (string | number | boolean)[];
 
 export const registrationClaim = (registration: Registration): Claim => {
-  const { clusterId = '', slave, store, boot, host, port, peerPort, readPort = 0 } = registration;
+  const { clusterId = '', slave, store, boot, host, port, peerPort, readPort } = registration;
   return ['register', clusterId, slave, store, boot.count, boot.nonce, host, port, peerPort, readPort];
 };
 

@@ -84,14 +84,11 @@ export type AdoptedConfiguration = RecordOf<typeof adopted>;
 
 const held = record({
   ...adopted,
-  /**
-   * How far the slave knows the log to be committed; after an election, the end of the log (N6). Left out by earlier
-   * versions.
-   */
+  /** How far the slave knows the log to be committed; after an election, the end of the log (N6). */
   committed: optional(seq),
-  /** In a registration: the last entry that the slave knows to be committed. Left out by earlier versions. */
+  /** In a registration: the last entry that the slave knows to be committed, if there is one. */
   last: optional(stampedEntry),
-  /** After an election: where in the log the new owner's epoch begins. Omitted by earlier versions. */
+  /** After an election: where in the log the new owner's epoch begins. */
   opening: optional(opening),
 });
 export type HeldPartition = TypeOf<typeof held>;
@@ -199,8 +196,8 @@ const registration = {
   host: phrase,
   port,
   peerPort: port,
-  /** Undefined if the slave has no read port, as in earlier versions. */
-  readPort: optional(port),
+  /** The port for reads from replicas. */
+  readPort: port,
   pid: count,
   /** The version of Piazza, for people. */
   version: phrase,
@@ -214,7 +211,7 @@ const registration = {
   /** Set on a new host that has Redis data files to load, or is waiting for another host to load its files (S3). */
   expectsDump: optional(flag),
   /** How long ago this run of the slave first registered, with any leader. */
-  registeredForMs: optional(count),
+  registeredForMs: count,
   /** The store was opened with `--salvage`, and may lack acknowledged writes (K8). */
   isSalvaged: optional(flag),
   /** Undefined if no zone is set. */
@@ -239,11 +236,11 @@ const slaveReport = {
   ownElsewhere: optional(databaseCounts),
   previousKeys: count,
   ownPartitions: count,
-  /** The approximate size of the owned partitions. Omitted by earlier versions. */
-  ownBytes: optional(count),
+  /** The approximate size of the owned partitions. */
+  ownBytes: count,
   previousPartitions: count,
-  /** The approximate size of the followed partitions. Omitted by earlier versions. */
-  previousBytes: optional(count),
+  /** The approximate size of the followed partitions. */
+  previousBytes: count,
   /** How many of the slave's replicas are not in sync with their owners. Omitted if there are none. */
   outOfSync: optional(count),
   /** Set if the slave's process has been told to stop. */
@@ -258,7 +255,7 @@ const slaveReport = {
   copiedBytes: count,
   /** The durations of the slave's writes since it started. */
   writeTimes,
-  /** The UNCERTAIN errors since the slave started. Omitted by earlier versions. */
+  /** The UNCERTAIN errors since the slave started. They are added when the message is sent. */
   uncertain: optional(uncertainCounts),
 };
 
@@ -273,7 +270,7 @@ const healthReport = {
   /** How long the last commits took. Left out if none was measured lately. */
   diskMs: optional(ms),
   /** The next report is due within this time. */
-  nextMs: optional(count),
+  nextMs: count,
   /** The links that were measured lately. */
   links: perSlave(linkDelay),
   /** The longest stall of the slave's event loop since the last report. */

@@ -48,7 +48,7 @@ const declaredLines = {
    * The ACL lines without redundant rules. Servers of all versions compare these lines to detect a changed config file.
    */
   lines,
-  /** The ACL lines including redundant rules. Omitted if there are no such rules, and by the previous release. */
+  /** The ACL lines including redundant rules. Omitted if there are no such rules. */
   fullLines: optional(lines),
 };
 
@@ -110,7 +110,7 @@ const serverHello = {
   isLed: flag,
   /** The slave that runs in the same process, if there is one. */
   beside: optional(slave),
-  /** Omitted if the sender has no zone, and by the previous release. */
+  /** Omitted if the sender has no zone. */
   zone,
   /**
    * The name of the sender's gateway in the pub/sub mesh (`redis/mesh/mesh.ts`). Omitted if a slave runs in the same
@@ -148,7 +148,7 @@ export const fromServer = union({
     /** See `ServerHello.history`. */
     history: optional(epochHistory),
     /** How much an overloaded leader extends its timeouts (U9). A standby sends 0, so as not to delay a failover. */
-    slackMs: optional(ms),
+    slackMs: ms,
     /** Omitted if a slave in the same process reports the usage. */
     report: optional(record(usageReport)),
     /** Set while the sender's machine is stopping, and still needs the cluster for its last dump (F8). */

@@ -62,7 +62,7 @@ const slaveRecord = record({
   port,
   /** The port for other slaves. */
   peerPort: port,
-  /** The port for reads from replicas. If undefined, as in journals of earlier versions, `port` is used. */
+  /** The port for reads from replicas. Records in old metadata logs lack it, and `port` is then used. */
   readPort: optional(port),
   pid: count,
   /** The slave's failure zone: slaves in the same zone may fail together. Undefined if no zone is set. */
@@ -74,7 +74,7 @@ const slaveRecord = record({
    * slave is also a gateway.
    */
   arrival: optional(count),
-  /** Undefined if unknown, as with earlier versions. */
+  /** Records in old metadata logs lack it. */
   durability: optional(oneOf('fsync', 'os', 'memory')),
   stage: oneOf('joining', 'alive', 'suspect', 'dead', 'draining'),
   /** Undefined if the slave's machine has no known problem. */

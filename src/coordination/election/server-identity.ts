@@ -44,7 +44,7 @@ export function identityVerdictOf(
   host: DialledHost,
 ): IdentityVerdict {
   const claimed = host.isName ? listed.find(({ address }) => formatAddress(address) === entry) : undefined;
-  // Servers of earlier releases do not send their list entry, so they are recognised by store id.
+  // A server that names no entry of the list is recognised by its store id.
   const known = claimed ?? [dialled, ...listed].find(({ expected }) => expected === store);
   if (known === dialled) {
     host.noteProven();

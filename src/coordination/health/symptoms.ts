@@ -15,7 +15,7 @@ export interface Observed {
   readonly slave: SlaveId;
   /** The slave's last health report, if it is recent. */
   readonly report: HealthReport | undefined;
-  /** Whether the slave sends health reports. Earlier versions do not. */
+  /** Whether the slave has sent a health report yet. */
   readonly isReporting: boolean;
   /** How late the slave's next health report is. Zero if heartbeats are missing, too. */
   readonly overdueMs: number;

@@ -252,7 +252,7 @@ export class Peers {
     this.standbys.heard(link, message);
     if (message.kind === 'hears') {
       this.#histories.heard(link, message.history);
-      noteSlackElsewhere(message.slackMs ?? 0);
+      noteSlackElsewhere(message.slackMs);
       leadership.onLeaderContact(link, message.isLed, now());
     }
     if (message.kind === 'attend') this.#onHello(link, message);

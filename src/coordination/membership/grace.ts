@@ -58,12 +58,10 @@ export interface Grace {
 export const newGrace = (policy: Policy): Grace => ({ policy, deaths: new Map(), returned: new Map() });
 
 /** A slave of unknown size is awaited for the longest time. */
-function rejoinGraceMsOf(
-  { rejoinGraceMs }: Policy,
-  { ownBytes = Infinity, previousBytes = Infinity }: Sizes = {},
-): number {
+function rejoinGraceMsOf({ rejoinGraceMs }: Policy, sizes: Sizes | undefined): number {
+  const bytes = sizes === undefined ? Infinity : sizes.ownBytes + sizes.previousBytes;
   const { minMs, maxMs, copiedBytesPerMs } = REJOIN;
-  return rejoinGraceMs ?? Math.min(maxMs, minMs + Math.ceil((ownBytes + previousBytes) / copiedBytesPerMs));
+  return rejoinGraceMs ?? Math.min(maxMs, minMs + Math.ceil(bytes / copiedBytesPerMs));
 }
 
 export function noteDeath(

@@ -39,7 +39,7 @@ export function refusalOfIdentity(
 
 function refusalOfBoot(
   known: SlaveRecord,
-  { boot, registeredForMs = 0 }: Registration,
+  { boot, registeredForMs }: Registration,
 ): RegistrationRefusal | undefined {
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;

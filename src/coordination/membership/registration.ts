@@ -209,7 +209,7 @@ function admit(state: State, link: LinkId, message: HeardRegistration): void {
   if (isStart) state.stopping.delete(message.slave);
   lookForMissing(state, message);
   setRecord(state, record);
-  open(state, link, message, isStart);
+  open(state, link, message);
   renumberFences(state, message);
   if (message.damaged !== undefined) onDamaged(state, message.slave, message.damaged);
   forgetClock(state, record);
@@ -370,7 +370,7 @@ const sicknessIn = (known: SlaveRecord | undefined, { store }: Registration): Pi
 const nextArrival = ({ view }: State): number =>
   1 + Math.max(0, ...[...view.slaves.values()].map(({ arrival = 0 }) => arrival));
 
-function open(state: State, link: LinkId, message: HeardRegistration, isStart: boolean): void {
+function open(state: State, link: LinkId, message: HeardRegistration): void {
   const { slave, store, boot, version } = message;
   const before = state.sessions.get(slave);
   if (before?.link !== undefined && before.link !== link) {
@@ -390,7 +390,7 @@ function open(state: State, link: LinkId, message: HeardRegistration, isStart: b
     report: before?.nonce === boot.nonce ? before.report : undefined,
     damaged: before?.nonce === boot.nonce ? before.damaged : undefined,
     heardAt: state.now,
-    rebootedAt: rebootOf(state, message, isStart),
+    rebootedAt: rebootOf(state, message),
     isWelcome: false,
   };
   state.sessions.set(slave, session);
@@ -398,17 +398,9 @@ function open(state: State, link: LinkId, message: HeardRegistration, isStart: b
   expectHeartbeats(state, session);
 }
 
-/**
- * When the slave first registered, with any leader, after its host rebooted. Undefined if there was no reboot. For
- * older slaves, which do not report the time, this server's own observation is used.
- */
-function rebootOf(state: State, message: Registration, isStart: boolean): Instant | undefined {
-  const { slave, isSameKernelBoot, registeredForMs = isStart ? 0 : undefined } = message;
-  if (isSameKernelBoot) return undefined;
-  return registeredForMs === undefined
-    ? state.sessions.get(slave)?.rebootedAt
-    : after(state.now, -registeredForMs);
-}
+/** When the slave first registered, with any leader, after its host rebooted. Undefined if there was no reboot. */
+const rebootOf = ({ now }: State, { isSameKernelBoot, registeredForMs }: Registration): Instant | undefined =>
+  isSameKernelBoot ? undefined : after(now, -registeredForMs);
 
 /**
  * With `--durability os`, marks a slave's replicas as untrusted if its host has rebooted, since acknowledged writes may

@@ -20,7 +20,7 @@ type Urgency = 'heal' | 'balance';
 /** The limit on a slave's concurrent copies. `isForLeaving`: a member is leaving. `report`: the owner's last report. */
 export function mostReplicas(urgency: Urgency, isForLeaving: boolean, report?: SlaveReport): number {
   const usual = PER_SLAVE_MAX[urgency === 'balance' && isForLeaving ? 'leave' : urgency];
-  if (report?.ownBytes === undefined) return usual;
+  if (report === undefined) return usual;
   const together = Math.floor((TOGETHER_BYTES * report.ownPartitions) / Math.max(1, report.ownBytes));
   return Math.max(usual, Math.min(TOGETHER_MAX, together));
 }

@@ -7,7 +7,10 @@ import { isAuthority } from '../replication/replica.ts';
 import { hardStatesOf, replicasOf, type State } from '../state.ts';
 
 /** The registration fields that come from the process, and that the state machine does not know. */
-export type Particulars = Omit<Registration, 'kind' | 'slave' | 'store' | 'isLeaving' | 'epoch' | 'adopted'>;
+export type Particulars = Omit<
+  Registration,
+  'kind' | 'slave' | 'store' | 'isLeaving' | 'epoch' | 'adopted' | 'registeredForMs'
+>;
 
 export function registrationOf(state: State, particulars: Particulars): Registration {
   const { slave, store } = state.config.self;

@@ -5,7 +5,7 @@ import { slaveId } from '../../../src/common/ids.ts';
 import { suspicionOf } from '../../../src/coordination/health/suspicion.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { type Fault, SickScene, THREE } from '../../support/fakes/sick-scene.ts';
-import { NO_WRITES } from '../../../src/common/message/trace.ts';
+import { report } from '../../support/fakes/slave-reports.ts';
 
 const FAULTS: Readonly<Record<string, readonly [Fault, number]>> = {
   'disk-slow': [{ diskMs: 200 }, 3_600],
@@ -208,9 +208,7 @@ describe('a sick slave', () => {
   it('with a nearly full disk keeps its copy, but hands the partition over', () => {
     const scene = new SickScene();
     const [owner, second, third] = scene.roles;
-    const counts = { ownKeys: 0, previousKeys: 0, ownPartitions: 1, previousPartitions: 0 };
-    const work = { commands: 0, copiedBytes: 0, writeTimes: NO_WRITES };
-    scene.bench.says(owner, { kind: 'report', ...counts, ...work, isLowOnSpace: true });
+    report(scene.bench, owner, { ownPartitions: 1, isLowOnSpace: true });
     scene.pass(600);
     expect([scene.sick, scene.bench.members]).to.deep.equal([`${owner}:disk-full`, second + third + owner]);
   });

@@ -226,7 +226,7 @@ describe('the default rejoin grace', () => {
   });
 
   it('is a minute for a slave of unknown size', () => {
-    expect([graceMsOf(undefined), graceMsOf({ ownBytes: 0 })]).to.deep.equal([60_000, 60_000]);
+    expect(graceMsOf(undefined)).to.equal(60_000);
   });
 
   it('gives way to --rejoin-grace', () => {

@@ -6,9 +6,9 @@ import { obey, start } from '../../support/fakes/coordinator-bench.ts';
 import { SickScene, THREE } from '../../support/fakes/sick-scene.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { headChange } from '../../../src/coordination/journal.ts';
-import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import { slaveId } from '../../../src/common/ids.ts';
 import { P, storeOf } from '../../support/fakes/slave-bench.ts';
+import { report } from '../../support/fakes/slave-reports.ts';
 
 describe('the minimum of members', () => {
   it('keeps dead members while nobody can take their place', () => {
@@ -76,10 +76,7 @@ describe('the minimum of members', () => {
     const scene = new SickScene('ab');
     const { bench } = scene;
     const [owner, second] = scene.roles;
-    const writeTimes = NO_WRITES;
-    const counts = { ownKeys: 0, previousKeys: 0, ownPartitions: 0, previousPartitions: 0, commands: 0 };
-    for (const name of 'ab')
-      bench.says(name, { kind: 'report', ...counts, copiedBytes: 0, writeTimes, isLowOnSpace: true });
+    for (const name of 'ab') report(bench, name, { isLowOnSpace: true });
     scene.faults.set(owner, { beat: { unheard: [slaveId(second)] } });
     scene.pass(2_000);
     scene.faults.clear();

@@ -55,14 +55,14 @@ describe('a slave that registers', () => {
     expect(bench.lastSent('a', 'view').slaves.map(({ id }) => id)).to.deep.equal(['b']);
   });
 
-  it('tells its port for reads, which is journaled and announced; one of an earlier version has none', () => {
+  it('tells its port for reads, which is journaled and announced', () => {
     const bench = known();
     bench.register('b', { readPort: 8_001 });
     expect(bench.lastSent('a', 'view').slaves.map(({ readPort }) => readPort)).to.deep.equal([8_001]);
     bench.persist();
     const { slaves } = bench.restart().state.view;
     expect(Array.from(slaves.values(), ({ id, readPort }) => [id, readPort])).to.deep.equal([
-      ['a', undefined],
+      ['a', 4],
       ['b', 8_001],
     ]);
   });

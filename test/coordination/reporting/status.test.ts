@@ -2,7 +2,6 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import {
   healthOf,
   ringPictureOf,
@@ -13,14 +12,14 @@ import {
 import { viewOf } from '../../../src/common/view.ts';
 import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 import { configuration, P, SETTINGS, wireView } from '../../support/fakes/slave-bench.ts';
+import { report } from '../../support/fakes/slave-reports.ts';
 
 describe('the keys of a cluster', () => {
   it('are known only while the reports of the owners fit the view', () => {
     const { bench } = founded('ab');
     const [owner, copy] = bench.members;
-    const rest = { previousPartitions: 0, previousKeys: 0, isLowOnSpace: false, commands: 0, copiedBytes: 0 };
     const keysAfter = (slave: string, ownPartitions: number): number | undefined => {
-      bench.says(slave, { kind: 'report', ownPartitions, ownKeys: 5, writeTimes: NO_WRITES, ...rest });
+      report(bench, slave, { ownPartitions, ownKeys: 5 });
       return statusOf(bench.state).keys;
     };
     expect([keysAfter(copy, 1), keysAfter(owner, 0), keysAfter(owner, 1)]).to.deep.equal([
@@ -163,16 +162,11 @@ describe('the status', () => {
   it('counts the partitions of each slave, and the keys that it reported', () => {
     const { bench, roles } = founded('ab');
     const [owner = '', copy = ''] = roles;
-    bench.says(owner, {
-      kind: 'report',
+    report(bench, owner, {
       ownPartitions: 1,
       ownKeys: 5,
-      previousPartitions: 0,
-      previousKeys: 0,
       isLowOnSpace: true,
       commands: 9,
-      copiedBytes: 0,
-      writeTimes: NO_WRITES,
       uncertain: [{ cause: 'copy-slow', count: 2 }],
     });
     const status = statusOf(bench.state);

@@ -21,6 +21,7 @@ const PARTICULARS: Particulars = {
   host: 'host',
   port: 1,
   peerPort: 2,
+  readPort: 4,
   pid: 3,
 };
 

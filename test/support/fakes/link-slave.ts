@@ -131,7 +131,9 @@ export class LinkSlave {
       // Whoever dials it for clients wants to know that it is there, and no more.
       port: this.#peers?.port ?? 1,
       peerPort: this.#peers?.port ?? 1,
+      readPort: this.#peers?.port ?? 1,
       isLeaving: false,
+      registeredForMs: 0,
       pid: process.pid,
       epoch: this.persisted,
       adopted: [],

@@ -8,7 +8,9 @@ export function report(bench: CoordinatorBench, name: string, more: Partial<Slav
     ownKeys: 0,
     previousKeys: 0,
     ownPartitions: 0,
+    ownBytes: 0,
     previousPartitions: 0,
+    previousBytes: 0,
     commands: 0,
     copiedBytes: 0,
   };

@@ -20,7 +20,7 @@ describe('the links to other coordination servers, once they are closed,', () =>
     attendances = 0;
     const serverHello = () => {
       attendances += 1;
-      return { kind: 'hears', isLed: false, users: 0 };
+      return { kind: 'hears', isLed: false, users: 0, slackMs: 0 };
     };
     const events = { serverHello, lost: () => undefined };
     others = new OtherServers({ own: 'ours', servers: [{ host, port }], place: -1, events });

@@ -167,7 +167,7 @@ describe('a name that leads to another server', function () {
     await answering(WRONG, port, { kind: 'attended', store: c, others: [] });
     const told: string[] = [];
     const events = {
-      greeting: () => [{ kind: 'hears', isLed: false, users: 0 }],
+      greeting: () => [{ kind: 'hears', isLed: false, users: 0, slackMs: 0 }],
       told: (server: string, { store }) => told.push(`${server} ${store}`),
       lost: nothing,
       absences: nothing,
@@ -191,7 +191,7 @@ describe('a name that leads to another server', function () {
     const message = { kind: 'attended', store: c, others: [], entry: '' };
     const { port, links } = await answering(WRONG, 0, message);
     message.entry = `${WRONG}:${port}`;
-    const greeting = () => [{ kind: 'hears', isLed: false, users: 0 }];
+    const greeting = () => [{ kind: 'hears', isLed: false, users: 0, slackMs: 0 }];
     const events = { greeting, sign: () => greeting()[0], told: nothing, lost: nothing, absences: nothing };
     const servers = [host, WRONG].map((one) => ({ host: one, port }));
     const others = new OtherServers({ own: 'ours', servers, place: -1, log, events });
