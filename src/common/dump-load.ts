@@ -12,77 +12,59 @@
  *   2. From `claimed` until `over`, clients of every machine get LOADING. So half a dump is never served.
  *   3. Keys are written only at `loading`, which begins once the cluster is found empty with clients locked out.
  */
-import { flag, integer, list, oneOf, optional, record, text } from './wire/shape.ts';
+import { flag, integer, list, oneOf, optional, record, text, type TypeOf } from './wire/shape.ts';
 
 const LOAD_STAGES = ['claimed', 'loading', 'over'] as const;
-
-export interface Age {
-  /**
-   * `savedAt` is the save time recorded in the dump, or else `changedAt`, the files' modification time. Both are in ms
-   * since 1970. Neither proves which host has the newest data.
-   */
-  readonly savedAt: number;
-  readonly changedAt: number;
-  /** A fingerprint of the files' sizes and last bytes, by which a host recognizes its own files. */
-  readonly print: number;
-  /** The SHA-256 of the files. Missing from a host's first offer. */
-  readonly digest?: string | undefined;
-  /** The replication id and offset. Only the dump of a replica, or of a master with replicas, has them. */
-  readonly history?: { readonly id: string; readonly offset: number } | undefined;
-  /** The size of the files, or 0 if they hold neither keys nor commands. */
-  readonly bytes?: number | undefined;
-  /** A stored offer may have this flag in place of a size of 0. */
-  readonly isEmptied?: boolean | undefined;
-  /** Set for append-only files. */
-  readonly isRewritten?: boolean | undefined;
-  /** Set if a Redis 8 has written the files. */
-  readonly isOfRedis8?: boolean | undefined;
-}
-
-export interface Offer {
-  readonly by: string;
-  /** The description of the host's files. Omitted if it has none. */
-  readonly age?: Age | undefined;
-  /** The machine's `--load-from`. */
-  readonly loadFrom?: string | undefined;
-}
-
-export interface DumpLoad {
-  /** The slave id of the host that loads the files or, until that is decided, of the host that made the first claim. */
-  readonly by: string;
-  readonly stage: (typeof LOAD_STAGES)[number];
-  /**
-   * The offer of each host. A request to change this state carries only its sender's offer. Omitted if nothing was
-   * loaded. In a stored state without offers, the first claim wins.
-   */
-  readonly offers?: readonly Offer[] | undefined;
-}
 
 const NAME_MAX = 256;
 const OFFERS_MAX = 256;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
-const age = record<Age>({
+const age = record({
+  /**
+   * `savedAt` is the save time recorded in the dump, or else `changedAt`, the files' modification time. Both are in ms
+   * since 1970. Neither proves which host has the newest data.
+   */
   savedAt: count,
   changedAt: count,
+  /** A fingerprint of the files' sizes and last bytes, by which a host recognizes its own files. */
   print: count,
-  history: optional(record({ id: text(NAME_MAX), offset: count })),
-  bytes: optional(count),
+  /** The SHA-256 of the files. Missing from a host's first offer. */
   digest: optional(text(NAME_MAX)),
+  /** The replication id and offset. Only the dump of a replica, or of a master with replicas, has them. */
+  history: optional(record({ id: text(NAME_MAX), offset: count })),
+  /** The size of the files, or 0 if they hold neither keys nor commands. */
+  bytes: optional(count),
+  /** A stored offer may have this flag in place of a size of 0. */
   isEmptied: optional(flag),
+  /** Set for append-only files. */
   isRewritten: optional(flag),
+  /** Set if a Redis 8 has written the files. */
   isOfRedis8: optional(flag),
 });
+export type Age = TypeOf<typeof age>;
 
-const offer = record<Offer>({ by: text(NAME_MAX), age: optional(age), loadFrom: optional(text(NAME_MAX)) });
+const offer = record({
+  by: text(NAME_MAX),
+  /** The description of the host's files. Omitted if it has none. */
+  age: optional(age),
+  /** The machine's `--load-from`. */
+  loadFrom: optional(text(NAME_MAX)),
+});
+export type Offer = TypeOf<typeof offer>;
 
-/** Validates a `DumpLoad` from another server. */
-export const dumpLoad = record<DumpLoad>({
+export const dumpLoad = record({
+  /** The slave id of the host that loads the files or, until that is decided, of the host that made the first claim. */
   by: text(NAME_MAX),
   stage: oneOf(...LOAD_STAGES),
+  /**
+   * The offer of each host. A request to change this state carries only its sender's offer. Omitted if nothing was
+   * loaded. In a stored state without offers, the first claim wins.
+   */
   offers: optional(list(offer, OFFERS_MAX)),
 });
+export type DumpLoad = TypeOf<typeof dumpLoad>;
 
 export const isLoading = (load: DumpLoad | undefined): boolean => load !== undefined && load.stage !== 'over';
 

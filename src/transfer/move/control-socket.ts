@@ -7,26 +7,12 @@
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 
-import { flag, integer, optional, record, text, union } from '../../common/wire/shape.ts';
+import { flag, integer, optional, record, text, type TypeOf, union } from '../../common/wire/shape.ts';
 import { PiazzaError, RefusedError } from '../../client/errors.ts';
 import { moveError } from '../move-error.ts';
 import { parsed } from '../spool/records.ts';
 import { ConditionVariable } from '../condition.ts';
 import type { Reporter } from './reporter.ts';
-
-export interface CutOverOptions {
-  readonly kind: 'cut-over';
-  /**
-   * The operator has stopped the writers, so the cut-over need not block writes at the source, and has no time limit.
-   */
-  readonly areWritersStopped: boolean;
-  /** Trust the operator that the writers are stopped, even if the source cannot show it. */
-  readonly isUnverified?: boolean | undefined;
-  /** How long writes may be blocked. */
-  readonly pauseMs: number;
-}
-
-export type ControlCommand = CutOverOptions | { readonly kind: 'give-up' };
 
 export interface ControlRequest {
   readonly options: ControlCommand;
@@ -36,23 +22,31 @@ export interface ControlRequest {
   readonly signal: AbortSignal;
 }
 
-interface ControlReply {
-  readonly line?: string | undefined;
-  readonly isDone?: boolean | undefined;
-  /** The error code, if `line` is an error. */
-  readonly code?: string | undefined;
-}
+const cutOverOptions = {
+  /**
+   * The operator has stopped the writers, so the cut-over need not block writes at the source, and has no time limit.
+   */
+  areWritersStopped: flag,
+  /** Trust the operator that the writers are stopped, even if the source cannot show it. */
+  isUnverified: optional(flag),
+  /** How long writes may be blocked. */
+  pauseMs: integer(1, 2 ** 31 - 1),
+};
 
-const optionsShape = union<ControlCommand>({
-  'cut-over': { areWritersStopped: flag, isUnverified: optional(flag), pauseMs: integer(1, 2 ** 31 - 1) },
+const optionsShape = union({
+  'cut-over': cutOverOptions,
   'give-up': {},
 });
+export type ControlCommand = TypeOf<typeof optionsShape>;
+export type CutOverOptions = Extract<ControlCommand, { kind: 'cut-over' }>;
 
-const replyShape = record<ControlReply>({
+const replyShape = record({
   line: optional(text(Infinity)),
   isDone: optional(flag),
+  /** The error code, if `line` is an error. */
   code: optional(text(64)),
 });
+type ControlReply = TypeOf<typeof replyShape>;
 
 /** Holds the request in progress. Only one request runs at a time. */
 export class ControlSocket {

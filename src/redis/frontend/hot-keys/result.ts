@@ -4,63 +4,57 @@ import { KEY_BYTES_MAX } from '../../../common/limits.ts';
 import { decoderOf } from '../../../common/message/json.ts';
 import { Pairs, type Reply } from '../../../common/reply.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
-import { flag, integer, list, number, optional, record, text } from '../../../common/wire/shape.ts';
+import {
+  flag,
+  integer,
+  list,
+  number,
+  optional,
+  record,
+  text,
+  type TypeOf,
+} from '../../../common/wire/shape.ts';
 import { COUNT_MAX, type HotKeysOptions } from './options.ts';
 import { heaviestOf, type WeightedKey } from './sketch.ts';
-
-/** What commands have cost. */
-export interface Cost {
-  readonly micros: number;
-  readonly bytes: number;
-}
-
-export interface HotKeysResult {
-  readonly options: HotKeysOptions;
-  readonly isActive: boolean;
-  /** Milliseconds since 1970. */
-  readonly startedAtMs: number;
-  readonly tookMs: number;
-  /** The processor time of the whole process. */
-  readonly userMs: number;
-  readonly systemMs: number;
-  /** The cost of all commands on keys, of those in the selected slots, and of the sampled ones among the latter. */
-  readonly all: Cost;
-  readonly selected: Cost;
-  readonly sampled: Cost;
-  readonly byTime: readonly WeightedKey[];
-  readonly byBytes: readonly WeightedKey[];
-}
 
 /** The length of a result's lists. They exceed COUNT, since a key may lead the sum without leading at any machine. */
 export const RESULT_KEYS_MAX = 4 * COUNT_MAX;
 
 const figure = number(0, Number.MAX_VALUE);
-const cost = record<Cost>({ micros: figure, bytes: figure });
+
+/** What commands have cost. */
+const cost = record({ micros: figure, bytes: figure });
+export type Cost = TypeOf<typeof cost>;
+
 const keys = list(record<WeightedKey>({ key: text(KEY_BYTES_MAX), weight: figure }), RESULT_KEYS_MAX);
 
-/** Decodes another machine's result from JSON; undefined if it is invalid. */
-export const resultIn = decoderOf(
-  record<HotKeysResult>({
-    options: record<HotKeysOptions>({
-      hasCpu: flag,
-      hasNet: flag,
-      count: integer(1, COUNT_MAX),
-      seconds: optional(figure),
-      sampleRatio: figure,
-      slots: optional(list(integer(0, SLOTS - 1), SLOTS)),
-    }),
-    isActive: flag,
-    startedAtMs: figure,
-    tookMs: figure,
-    userMs: figure,
-    systemMs: figure,
-    all: cost,
-    selected: cost,
-    sampled: cost,
-    byTime: keys,
-    byBytes: keys,
+const hotKeysResult = record({
+  options: record<HotKeysOptions>({
+    hasCpu: flag,
+    hasNet: flag,
+    count: integer(1, COUNT_MAX),
+    seconds: optional(figure),
+    sampleRatio: figure,
+    slots: optional(list(integer(0, SLOTS - 1), SLOTS)),
   }),
-);
+  isActive: flag,
+  /** Milliseconds since 1970. */
+  startedAtMs: figure,
+  tookMs: figure,
+  /** The processor time of the whole process. */
+  userMs: figure,
+  systemMs: figure,
+  /** The cost of all commands on keys, of those in the selected slots, and of the sampled ones among the latter. */
+  all: cost,
+  selected: cost,
+  sampled: cost,
+  byTime: keys,
+  byBytes: keys,
+});
+export type HotKeysResult = TypeOf<typeof hotKeysResult>;
+
+/** Decodes another machine's result from JSON; undefined if it is invalid. */
+export const resultIn = decoderOf(hotKeysResult);
 
 const sumOfCosts = (a: Cost, b: Cost): Cost => ({ micros: a.micros + b.micros, bytes: a.bytes + b.bytes });
 

@@ -1,23 +1,16 @@
 /** The JSON report of one server's local statistics, which it sends to other servers for INFO and LATENCY. */
 import { decoderOf } from '../../../common/message/json.ts';
-import { list, number, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
-import type { BlockingKeys } from './blocking-keys.ts';
-import type { InfoSection } from './info.ts';
-import type { Buckets } from './latency-histogram.ts';
+import {
+  list,
+  number,
+  optional,
+  record,
+  REFUSED,
+  type Shape,
+  text,
+  type TypeOf,
+} from '../../../common/wire/shape.ts';
 import type { Spikes } from './latency-monitor.ts';
-
-/** The long parts of a report, which are sent only if a command needs them. */
-export interface Details {
-  readonly commands: InfoSection[1];
-  readonly histograms: readonly (readonly [command: string, buckets: Buckets])[];
-  readonly spikes: readonly Spikes[];
-}
-
-export interface Report {
-  readonly sections: readonly InfoSection[];
-  readonly blockingKeys?: BlockingKeys | undefined;
-  readonly details?: Details | undefined;
-}
 
 const LENGTH_MAX = 65_536;
 
@@ -39,19 +32,20 @@ const fields = many(
 );
 const stats = many(pair(figure, figure));
 
+/** The long parts of a report, which are sent only if a command needs them. */
+const details = record({
+  commands: fields,
+  histograms: many(pair(name, stats)),
+  spikes: many(record<Spikes>({ event: name, samples: stats, msMax: figure, msSum: figure, count: figure })),
+});
+export type Details = TypeOf<typeof details>;
+
+const report = record({
+  sections: many(pair(name, fields)),
+  blockingKeys: optional(stats),
+  details: optional(details),
+});
+export type Report = TypeOf<typeof report>;
+
 /** Decodes a report; undefined if it is invalid. */
-export const reportIn = decoderOf(
-  record<Report>({
-    sections: many(pair(name, fields)),
-    blockingKeys: optional(stats),
-    details: optional(
-      record<Details>({
-        commands: fields,
-        histograms: many(pair(name, stats)),
-        spikes: many(
-          record<Spikes>({ event: name, samples: stats, msMax: figure, msSum: figure, count: figure }),
-        ),
-      }),
-    ),
-  }),
-);
+export const reportIn = decoderOf(report);
