@@ -11,7 +11,7 @@ import { invariant } from '../../src/common/invariant.ts';
 import type { DedupTable, Once } from '../../src/slave/log/dedup-table.ts';
 import type { Entry } from '../../src/slave/log/entry.ts';
 import { clockOf, type Replica } from '../../src/slave/replication/replica.ts';
-import type { Own } from '../../src/slave/serving/requests/request.ts';
+import type { Own } from '../../src/slave/request.ts';
 import type { State } from '../../src/slave/state.ts';
 import type { Evaluation } from './evaluations.ts';
 

@@ -4,7 +4,7 @@ import type { DedupTable } from '../../src/slave/log/dedup-table.ts';
 import { mayHaveLocks } from '../../src/slave/replication/locks.ts';
 import type { Replica } from '../../src/slave/replication/replica.ts';
 import { waitersOf } from '../../src/slave/replication/role.ts';
-import type { Request } from '../../src/slave/serving/requests/request.ts';
+import type { Request } from '../../src/slave/request.ts';
 import type { Arrival, Input, State } from '../../src/slave/state.ts';
 
 /** A call of a write's handler. The owner has accepted the write, unless it replies with an error in the same step. */

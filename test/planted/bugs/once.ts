@@ -39,7 +39,7 @@ export const once: readonly Bug[] = [
     name: 'known-answer-given-at-once',
     rule: 'E2',
     leavesOut: 'The reply to a write that comes again does not wait until the write is committed.',
-    test: 'test/slave/serving/requests/request.test.ts',
+    test: 'test/slave/request.test.ts',
     edits: [
       {
         file: REQUESTS,
@@ -54,7 +54,7 @@ export const once: readonly Bug[] = [
     name: 'idle-writes-forgotten',
     rule: 'E4',
     leavesOut: 'A write that changed nothing is not remembered: it is done later, behind what came after it.',
-    test: 'test/slave/serving/requests/request.test.ts',
+    test: 'test/slave/request.test.ts',
     edits: [
       {
         file: ACCOUNTS,
@@ -73,7 +73,7 @@ export const once: readonly Bug[] = [
     rule: 'E1',
     leavesOut:
       'A write is done although the one before it on its link was refused: that one is never done then.',
-    test: 'test/slave/serving/requests/request.test.ts',
+    test: 'test/slave/request.test.ts',
     edits: [
       { file: ACCOUNTS, find: '    return after > done ? REFUSED : NEW;\n', replace: '    return NEW;\n' },
     ],
@@ -123,7 +123,7 @@ export const once: readonly Bug[] = [
     rule: 'O1',
     leavesOut:
       'A write that its client has numbered, and that did nothing, is not logged: it may be done later.',
-    test: 'test/slave/serving/requests/request.test.ts',
+    test: 'test/slave/request.test.ts',
     edits: [
       {
         file: REQUESTS,
@@ -137,7 +137,7 @@ export const once: readonly Bug[] = [
     rule: 'O2',
     leavesOut:
       'A write that its client has numbered is done however late it comes, also if it was done before.',
-    test: 'test/slave/serving/requests/request.test.ts',
+    test: 'test/slave/request.test.ts',
     edits: [
       {
         file: KNOWN,
@@ -163,7 +163,7 @@ export const once: readonly Bug[] = [
     name: 'long-answers-are-dropped',
     rule: 'E10',
     leavesOut: 'Long replies are not kept: if one is lost, nobody ever gets the value that it took away.',
-    test: 'test/slave/serving/requests/request.test.ts',
+    test: 'test/slave/request.test.ts',
     edits: [
       {
         file: ACCOUNTS,

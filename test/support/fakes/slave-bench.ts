@@ -21,7 +21,7 @@ import { commandOf, runOf } from '../../../src/redis/commands/registry.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { recover } from '../../../src/slave/persistence/recovery.ts';
 import { growOf, isInSync, learningOf, type Replica } from '../../../src/slave/replication/replica.ts';
-import type { Request } from '../../../src/slave/serving/requests/request.ts';
+import type { Request } from '../../../src/slave/request.ts';
 import { checkInvariants, step } from '../../../src/slave/slave.ts';
 import {
   type Config,

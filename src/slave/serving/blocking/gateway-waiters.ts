@@ -16,7 +16,7 @@ import { waitersOf } from '../../replication/role.ts';
 import { badNumber, numberIn } from '../commands/greeting.ts';
 import type { Client } from '../links/client.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
-import { partitionWrite } from '../requests/request.ts';
+import { partitionWrite } from '../../request.ts';
 import { dedupTableOf } from '../writes/write-batch.ts';
 import type { BlockingCommands, Caller } from './blocking-commands.ts';
 import type { Delivery, GatewayLink, Waiter } from '../../owner-state/waiters.ts';

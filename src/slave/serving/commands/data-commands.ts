@@ -45,7 +45,7 @@ import {
   type Request,
   type ClientCommand,
   partitionWrite,
-} from '../requests/request.ts';
+} from '../../request.ts';
 import { readingOf, readUnlessInterrupted } from '../reads/committed-reads.ts';
 import type { ScriptMessages } from '../notifications/script-messages.ts';
 import type { State } from '../../state.ts';

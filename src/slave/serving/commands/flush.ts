@@ -34,7 +34,7 @@ import type { Changed, Committed } from '../../../redis/keyspace/entry.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { latestOf } from '../requests/read-view.ts';
-import type { ClientCommand } from '../requests/request.ts';
+import type { ClientCommand } from '../../request.ts';
 import { catalogOf, flushCatalog, outlastsFlush } from '../../../redis/search/catalog.ts';
 
 /** `args`: what follows FLUSH. */

@@ -9,7 +9,7 @@ import { CommandError } from '../../../redis/keyspace/command-error.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { State } from '../../state.ts';
 import { movedToOwner } from '../requests/authority.ts';
-import type { KeyLocation } from '../requests/request.ts';
+import type { KeyLocation } from '../../request.ts';
 
 export function writeRefusalOf(
   state: State,

@@ -20,7 +20,7 @@ import { CLUSTERDOWN } from '../../replication/history.ts';
 import { clockOf } from '../../replication/replica.ts';
 import type { ColdCommands } from '../prefetch/cold-commands.ts';
 import { prefetchPage } from '../prefetch/cold-scans.ts';
-import type { ClientCommand } from '../requests/request.ts';
+import type { ClientCommand } from '../../request.ts';
 import { emptyingWrite } from './flush.ts';
 import type { SlaveClient } from './piazza-commands.ts';
 import { cursorPageOf, pageAtCursor } from '../reads/cursors.ts';

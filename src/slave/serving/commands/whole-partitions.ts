@@ -11,7 +11,7 @@ import { Failure } from '../../../common/reply.ts';
 import { partitionOf, slotsOf } from '../../../common/slot.ts';
 import type { State } from '../../state.ts';
 import { cursorPageOf, pageAtCursor } from '../reads/cursors.ts';
-import type { Look, KeyLocation } from '../requests/request.ts';
+import type { Look, KeyLocation } from '../../request.ts';
 import { badPlace, databasesIn, type KeysPage, keysPageOf, type Page, pageOf } from '../reads/scan.ts';
 
 export interface PartitionsRequest {

@@ -35,7 +35,7 @@ import type { State } from '../../state.ts';
 import type { Notified } from '../blocking/gateway-waiters.ts';
 import type { DataCommands, DataHost } from '../commands/data-commands.ts';
 import { Client, nobody } from '../links/client.ts';
-import type { ClientCommand } from '../requests/request.ts';
+import type { ClientCommand } from '../../request.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { KeyClaims } from './claims.ts';
 import { MessageBudget } from './message-budget.ts';

@@ -16,7 +16,7 @@ import {
   type GroupWriter,
 } from '../../../common/commit-group.ts';
 import type { State } from '../../state.ts';
-import type { Request } from '../requests/request.ts';
+import type { Request } from '../../request.ts';
 
 /**
  * The longest that a batch waits for the previous entry to commit. With slower commits, as between regions, it is

@@ -27,7 +27,7 @@ import { isScript } from '../../../redis/frontend/scripting/script-args.ts';
 import { type Unchecked, uncheckedIn } from '../../../redis/frontend/transactions/packed-commands.ts';
 import { refusalOfMissingPath } from '../../../redis/datatypes/json/missing-paths.ts';
 import type { State } from '../../state.ts';
-import type { ClientCommand } from '../requests/request.ts';
+import type { ClientCommand } from '../../request.ts';
 import { clearSome } from './clearing.ts';
 
 const APPLY = Buffer.from('APPLY');

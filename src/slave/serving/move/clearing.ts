@@ -13,7 +13,7 @@ import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { costOfKey } from '../../tables/expired.ts';
-import type { ClientCommand } from '../requests/request.ts';
+import type { ClientCommand } from '../../request.ts';
 import { committedOf } from '../reads/scan.ts';
 
 /** The number of short keys that one call deletes, which takes a few milliseconds. */

@@ -24,7 +24,7 @@ import { refusalAfter } from '../requests/damage-replies.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
 import { notificationsOf } from '../notifications/command-notifications.ts';
 import { isLong, announceParts, runInPart } from './long-replies.ts';
-import { type ClientCommand, maySpan, type ReadCommand } from '../requests/request.ts';
+import { type ClientCommand, maySpan, type ReadCommand } from '../../request.ts';
 
 /**
  * Reads directly, bypassing the state machine. Returns `later` if the committed data is not enough, and the read must

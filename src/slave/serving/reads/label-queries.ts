@@ -10,7 +10,7 @@ import { partitionIn } from '../../../redis/resp/parse/partition-args.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
-import type { ClientCommand } from '../requests/request.ts';
+import type { ClientCommand } from '../../request.ts';
 import { committedOf } from './scan.ts';
 
 /** A slave of a ring knows only some of the series, and must not answer with those alone. */

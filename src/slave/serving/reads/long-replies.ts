@@ -24,7 +24,7 @@ import type { ListPart } from '../../../redis/frontend/session/reply-assembly.ts
 import type { State } from '../../state.ts';
 import { unlessDamaged } from '../requests/damage-replies.ts';
 import { evaluate } from '../requests/evaluation.ts';
-import type { ReadCommand } from '../requests/request.ts';
+import type { ReadCommand } from '../../request.ts';
 import type { PartitionReadView } from '../requests/read-view.ts';
 
 /**

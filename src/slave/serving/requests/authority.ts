@@ -23,7 +23,7 @@ import {
   isOpen,
   type Replica,
 } from '../../replication/replica.ts';
-import type { KeyLocation } from './request.ts';
+import type { KeyLocation } from '../../request.ts';
 import type { State } from '../../state.ts';
 import { slotOf, slotOfKey } from '../../../common/slot.ts';
 

@@ -26,7 +26,7 @@ import { StoreFailure } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
 import { fingerprintOf } from '../../quarantine/fingerprints.ts';
 import type { State } from '../../state.ts';
-import type { ClientCommand, KeyLocation } from './request.ts';
+import type { ClientCommand, KeyLocation } from '../../request.ts';
 
 const MINUTE_MS = 60_000;
 

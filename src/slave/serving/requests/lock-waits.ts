@@ -13,7 +13,7 @@ import { isHeld } from '../../replication/locks.ts';
 import { isOpen, type Replica } from '../../replication/replica.ts';
 import { mark } from '../../replication/tracing.ts';
 import type { LockQueue, State } from '../../state.ts';
-import type { Request } from './request.ts';
+import type { Request } from '../../request.ts';
 import type { Lock } from '../../log/lock-table.ts';
 
 /** Both times are in request timeouts. */

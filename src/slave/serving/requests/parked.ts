@@ -14,7 +14,7 @@ import { takeInTurn } from '../../../redis/frontend/scripting/cooldown.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../../replication/history.ts';
 import { ping } from '../../replication/leases.ts';
 import type { Replica } from '../../replication/replica.ts';
-import type { Request } from './request.ts';
+import type { Request } from '../../request.ts';
 import type { State } from '../../state.ts';
 
 /**

@@ -56,7 +56,7 @@ import { isLong, announceParts, runInPart } from '../reads/long-replies.ts';
 import { awaitLock, queuesBehindLock, refuseBehind, resumeUnlocked } from './lock-waits.ts';
 import { park, parkForCooldown, parksForCooldown, takeReleased } from './parked.ts';
 import { isPaused } from '../backup/pause.ts';
-import { isSettling, type Look, maySpan, type Request } from './request.ts';
+import { isSettling, type Look, maySpan, type Request } from '../../request.ts';
 import { dedupTableOf, wokenBy, WriteBatch } from '../writes/write-batch.ts';
 import { admit, NOREPLICAS, permissionFor } from './write-admission.ts';
 

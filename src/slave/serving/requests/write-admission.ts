@@ -10,7 +10,7 @@ import type { Ballot } from '../../replication/role.ts';
 import type { State } from '../../state.ts';
 import { lacksGoodReplicas, refusalWithoutReplicas } from '../writes/replicas-to-write.ts';
 import type { WriteBatch } from '../writes/write-batch.ts';
-import { isSettling, type Request } from './request.ts';
+import { isSettling, type Request } from '../../request.ts';
 
 export const NOREPLICAS = fault('NOREPLICAS');
 const NOSPACE = fault('NOSPACE');

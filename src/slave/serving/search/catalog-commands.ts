@@ -25,7 +25,7 @@ import type { Replica } from '../../replication/replica.ts';
 import { badNumber, numberIn as numberArgOf } from '../commands/greeting.ts';
 import { keysWrittenSince } from '../cross-partition/read-steps.ts';
 import { committedOf } from '../reads/scan.ts';
-import { type ClientCommand, partitionWrite } from '../requests/request.ts';
+import { type ClientCommand, partitionWrite } from '../../request.ts';
 import type { State } from '../../state.ts';
 import { checkComplete, lookup } from '../../tables/tables.ts';
 

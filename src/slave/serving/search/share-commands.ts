@@ -29,7 +29,7 @@ import { Client, nobody } from '../links/client.ts';
 import { ownersTime, readHere } from '../reads/committed-reads.ts';
 import { isConfirmedOwner, isOwnerNow } from '../requests/authority.ts';
 import { refusalForDamage } from '../requests/damage-replies.ts';
-import type { ReadCommand } from '../requests/request.ts';
+import type { ReadCommand } from '../../request.ts';
 import { replicasAmong, type State } from '../../state.ts';
 import { ringIndexesOf } from './indexing.ts';
 import { type Covering, ShareHost } from './share-host.ts';

@@ -27,7 +27,7 @@ import type { DataCommands } from '../commands/data-commands.ts';
 import { isWorthAsking, refusalOf, WRITE } from '../requests/authority.ts';
 import { transactionFingerprintOf } from '../../quarantine/fingerprints.ts';
 import type { State } from '../../state.ts';
-import type { KeyLocation, ClientCommand } from '../requests/request.ts';
+import type { KeyLocation, ClientCommand } from '../../request.ts';
 import { isRefusal } from '../links/link-order.ts';
 import { needingReplicas } from '../writes/replicas-to-write.ts';
 import { transactionOf } from './transaction.ts';

@@ -7,7 +7,7 @@ import { fault } from '../../../common/fault.ts';
 import type { Failure } from '../../../common/reply.ts';
 import type { Stamp } from '../../../common/time.ts';
 import { type DedupTable, LOST, NEW, type DedupDecision } from '../../log/dedup-table.ts';
-import type { Own, Request } from '../requests/request.ts';
+import type { Own, Request } from '../../request.ts';
 
 const tooManyWriters = fault(
   'NOTONCE',

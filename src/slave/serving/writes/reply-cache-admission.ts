@@ -14,7 +14,7 @@ import { type DedupTable, costToKeep, type Kept, nothingKept, type Once } from '
 import { repliesKeptMs } from '../../replication/checkpointer.ts';
 import { stampNow } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
-import type { Request } from '../requests/request.ts';
+import type { Request } from '../../request.ts';
 
 /** The size limit of a cached reply, including framing. The reply shares one log entry with the write's effects. */
 export const CACHED_BYTES_MAX = 257 << 20;

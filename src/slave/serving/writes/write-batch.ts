@@ -37,7 +37,7 @@ import { areFieldsNamed, notificationsOf } from '../notifications/command-notifi
 import { notesFor, timedNamesIn } from './field-notes.ts';
 import { labelNoteFor, labelNotesFor, type PageVersions, putsSeries } from './label-notes.ts';
 import { PartitionReadView } from '../requests/read-view.ts';
-import type { ClientCommand } from '../requests/request.ts';
+import type { ClientCommand } from '../../request.ts';
 import { ReplyCacheAdmission } from './reply-cache-admission.ts';
 
 /** The entry to which a batch's commands to one partition are added. */

@@ -11,7 +11,7 @@ import { TRYAGAIN } from '../../../../src/slave/replication/history.ts';
 import { Client } from '../../../../src/slave/serving/links/client.ts';
 import { DataCommands } from '../../../../src/slave/serving/commands/data-commands.ts';
 import { LinkOrder } from '../../../../src/slave/serving/links/link-order.ts';
-import type { Request } from '../../../../src/slave/serving/requests/request.ts';
+import type { Request } from '../../../../src/slave/request.ts';
 import type { State } from '../../../../src/slave/state.ts';
 import {
   cluster,

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { key, keyIn } from '../../../../src/common/ids.ts';
 import { instant } from '../../../../src/common/time.ts';
-import type { Request } from '../../../../src/slave/serving/requests/request.ts';
+import type { Request } from '../../../../src/slave/request.ts';
 import { countOwned, databasesIn } from '../../../../src/slave/serving/reads/scan.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 import {

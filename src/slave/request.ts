@@ -1,17 +1,17 @@
 /** A client's request for the state machine: checked, assigned to a partition, and with a ticket for its reply. */
-import type { Mark } from '../../../common/mark.ts';
-import type { Time } from '../../../redis/keyspace/time.ts';
-import type { User } from '../../../redis/keyspace/rights.ts';
-import type { Run } from '../../../redis/commands/registry.ts';
-import type { Key, Partition, Slot } from '../../../common/ids.ts';
-import type { Reply } from '../../../common/reply.ts';
-import type { Once, Sender } from '../../log/dedup-table.ts';
-import { slotsOf } from '../../../common/slot.ts';
-import type { Write } from '../../../redis/keyspace/write-set.ts';
-import type { View } from '../../../common/view.ts';
-import type { Waiter } from '../../owner-state/waiters.ts';
-import type { Trace } from '../../replication/tracing.ts';
-import type { Instant, Stamp } from '../../../common/time.ts';
+import type { Mark } from '../common/mark.ts';
+import type { Time } from '../redis/keyspace/time.ts';
+import type { User } from '../redis/keyspace/rights.ts';
+import type { Run } from '../redis/commands/registry.ts';
+import type { Key, Partition, Slot } from '../common/ids.ts';
+import type { Reply } from '../common/reply.ts';
+import type { Once, Sender } from './log/dedup-table.ts';
+import { slotsOf } from '../common/slot.ts';
+import type { Write } from '../redis/keyspace/write-set.ts';
+import type { View } from '../common/view.ts';
+import type { Waiter } from './owner-state/waiters.ts';
+import type { Trace } from './replication/tracing.ts';
+import type { Instant, Stamp } from '../common/time.ts';
 
 /** A read of a whole partition, such as a scan, at the given time. */
 export type Look = (time: Time) => Reply;

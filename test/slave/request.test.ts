@@ -1,10 +1,10 @@
 /** Requests that a gateway sends again: they take effect once, whoever is asked the second time. */
 import { expect } from 'chai';
 
-import { OK } from '../../../../src/common/reply.ts';
-import { stamp } from '../../../../src/common/time.ts';
-import type { WriterId } from '../../../../src/slave/log/dedup-lines.ts';
-import { DedupTable, onceOfClient, type Once } from '../../../../src/slave/log/dedup-table.ts';
+import { OK } from '../../src/common/reply.ts';
+import { stamp } from '../../src/common/time.ts';
+import type { WriterId } from '../../src/slave/log/dedup-lines.ts';
+import { DedupTable, onceOfClient, type Once } from '../../src/slave/log/dedup-table.ts';
 import {
   cluster,
   configuration,
@@ -13,7 +13,7 @@ import {
   K2,
   type SlaveBench,
   WALL_AT_START,
-} from '../../../support/fakes/slave-bench.ts';
+} from '../support/fakes/slave-bench.ts';
 
 const GATEWAY = 'gateway1' as WriterId; // Eight characters.
 
