@@ -349,6 +349,7 @@ export default defineConfig({
         'order/src': 'error',
         'order/versions': 'error',
         'order/redis': 'error',
+        'order/slave': 'error',
         // This is oxlint's own rule, so that it does not replace the list above.
         'no-restricted-imports': [
           'error',

@@ -48,7 +48,35 @@ const REDIS_ORDER = [
   'frontend',
 ];
 
-const REDIS_USES = Object.fromEntries(REDIS_ORDER.map((name, index) => [name, REDIS_ORDER.slice(0, index)]));
+/** The folders and the loose files of src/slave, from below. Each may import those before it. */
+const SLAVE_ORDER = [
+  'limits.ts',
+  'log',
+  'tables',
+  'peers',
+  'owner-state',
+  'replication',
+  'migration',
+  'protocols',
+  'eviction',
+  'health',
+  'quarantine',
+  'search',
+  'request.ts',
+  'state.ts',
+  'own-and-previous.ts',
+  'persistence',
+  'integrity',
+  'control',
+  'serving',
+  'housekeeping',
+  'inputs',
+  'slave.ts',
+  'io',
+  'main.ts',
+];
+
+const usesInOrder = (order) => Object.fromEntries(order.map((name, index) => [name, order.slice(0, index)]));
 
 /**
  * A rule that checks the imports between the folders of `root`, including those of types. It resolves each path, because
@@ -105,6 +133,7 @@ export default {
   rules: {
     versions: versionImports,
     src: importOrder('src', USES),
-    redis: importOrder('src/redis', REDIS_USES),
+    redis: importOrder('src/redis', usesInOrder(REDIS_ORDER)),
+    slave: importOrder('src/slave', usesInOrder(SLAVE_ORDER)),
   },
 };
