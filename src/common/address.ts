@@ -88,6 +88,6 @@ export const endsOf = ({ remoteAddress, remotePort, localAddress, localPort }: E
 
 /**
  * In a gateway's greeting to a slave, the prefix of the argument that identifies the intended slave process by its
- * nonce. Earlier versions ignore the argument.
+ * nonce.
  */
 export const MEANT_FOR = 'FOR=';

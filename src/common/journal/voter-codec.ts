@@ -4,8 +4,7 @@
  *
  *     u8 type 34 │ u8 version 1 │ u32 length │ MessagePack: a map of the message's fields │ a commit, if it has changes
  *
- * The commit uses the format of `store/commit-record.ts`, including its checksum. Older slaves that do not know these
- * frames never get one, because they do not announce a voter when they register.
+ * The commit uses the format of `store/commit-record.ts`, including its checksum.
  */
 import { lists, mark, position } from '../message/control-fields.ts';
 import { decodeCommits, encodeCommit, GENERATION_BYTES } from '../store/commit-record.ts';

@@ -16,7 +16,7 @@ describe('the event of a CROSSSLOT', () => {
     bench.says('a', { kind: 'cross-slot', command: 'MSET', client: 'ada at 10.0.0.1:1 (web)' });
     const [{ level, text }] = eventsOf(bench);
     expect(level).to.equal('warn');
-    expect(text).to.match(/^CROSSSLOT: MSET of ada at 10\.0\.0\.1:1 \(web\) .*\{tag\}.*finish the upgrade/);
+    expect(text).to.match(/^CROSSSLOT: MSET of ada at 10\.0\.0\.1:1 \(web\) .*\{tag\}.*a gateway/);
   });
 
   it('is not repeated for other connections of the client, not even by the next leader', () => {

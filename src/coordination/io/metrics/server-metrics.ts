@@ -189,11 +189,6 @@ export const gatewayTable: Table<GatewayCounters> = {
     help: 'Commands forwarded to slaves and not answered yet',
     read: ({ inFlight }) => inFlight,
   },
-  messages_missed_total: {
-    kind: 'counter',
-    help: 'Always 0, since subscribers that may have missed a published message are disconnected',
-    read: () => 0,
-  },
   errors_total: {
     kind: 'counter',
     help: 'Errors of forwarded commands, by code; UNCERTAIN also by cause',

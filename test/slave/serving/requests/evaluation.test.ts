@@ -106,12 +106,12 @@ describe('a command', () => {
 });
 
 describe('a script that fails at a slave', () => {
-  it('is undone if the settings have no rule, which is how earlier versions say `undo`', () => {
-    const leftWith = (scriptErrors?: 'keep') =>
+  it('is undone or kept, as the settings say', () => {
+    const leftWith = (scriptErrors: 'undo' | 'keep') =>
       new SlaveDispatcher({ scriptErrors })
         .say("EVAL redis.call('incr',KEYS[1])error() 1 k", 'EXISTS k')
         .at(-1);
-    expect([leftWith(), leftWith('keep')]).to.deep.equal([':0', ':1']);
+    expect([leftWith('undo'), leftWith('keep')]).to.deep.equal([':0', ':1']);
   });
 });
 
