@@ -110,6 +110,7 @@ const VERSION_USERS = {
   'src/storage/format.ts': [
     'src/coordination/journal-migration.ts',
     'src/slave/io/store-identity.ts',
+    'src/storage/migration/io/earlier-layout.ts',
     'src/archive/io/envelope.ts',
   ],
 };
