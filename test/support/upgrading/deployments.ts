@@ -9,8 +9,10 @@ import { Program } from '../processes/program.ts';
 export interface Server {
   readonly dir: string;
   program(): Program;
-  /** Starts it with the build in use, and resolves when it is ready. */
+  /** Starts it with the build in use, and resolves at its line `ready`. */
   start(): Promise<unknown>;
+  /** Whether it has a cluster to serve. Only a slave waits for that with its line `ready`. */
+  isReady(): Promise<boolean>;
 }
 
 export interface Deployment {
@@ -23,16 +25,21 @@ export interface Deployment {
 
 const RING = { slaves: 2, coordination: ['--partitions', '8'] };
 
+const isReadyAt = async (host: string, httpPort: number): Promise<boolean> =>
+  (await fetch(`http://${host}:${httpPort}/readyz`)).ok;
+
 const serversOf = (cluster: ClusterProcesses): readonly Server[] => [
   {
     dir: join(cluster.dir, 'coordination'),
     program: () => cluster.coordination,
     start: () => cluster.startCoordination(),
+    isReady: () => isReadyAt(HOST, cluster.ports.httpPort),
   },
   ...cluster.ids.map((id) => ({
     dir: cluster.location(id).dir,
     program: () => cluster.slave(id),
     start: () => cluster.startSlave(id),
+    isReady: () => Promise.resolve(cluster.slave(id).lines.some((line) => line.startsWith('ready '))),
   })),
 ];
 
@@ -63,6 +70,7 @@ export async function startRingWithStandby(): Promise<Deployment> {
       program = new Program('coordination-server', ['--dir', dir, ...ports, ...first, ...own]);
       return program.line('ready ');
     },
+    isReady: () => isReadyAt(HOST, httpPort),
   };
   await cluster.reach('kept by everybody', ({ journal }) => journal?.keepers.length === 3);
   await standby.start();
@@ -88,6 +96,7 @@ export async function startThreeMachines(): Promise<Deployment> {
           dir: machine.dir,
           program: () => machine.program,
           start: () => machine.start(),
+          isReady: () => isReadyAt(machine.host, machine.httpPort),
         }));
     },
     end: () => removeAll(machines),

@@ -18,8 +18,8 @@ import { GrowingKeys } from './growing-keys.ts';
 /** What a server says when it meets one of another protocol. */
 const ADVICE = /stop all servers/;
 
-/** The same, in the words of any release. */
-const REFUSAL = /(stop|upgrade) all servers/;
+/** The same, or what version 0.5.0 says when it is called in another protocol. */
+const REFUSAL = /stop all servers|not a message of this version/;
 
 export class Operator {
   readonly addresses: readonly string[];
@@ -80,8 +80,8 @@ export class Operator {
 
   /** Ends an attempt, in which the server must not have become ready. */
   async goBack(build: string, server: Server): Promise<void> {
+    expect(await server.isReady(), server.program().tail).to.equal(false);
     await stop(server.program(), 'SIGTERM');
-    expect(server.program().lines.join('\n')).not.to.match(/^ready /m);
     useBuild(build);
     await server.start();
     await this.#untilWhole();
@@ -101,7 +101,6 @@ export class Operator {
       ),
     );
     await this.#untilWhole();
-    await this.load.goOn();
   }
 
   async expectNothingLost(): Promise<void> {

@@ -29,16 +29,18 @@ import {
 import { launch, Operator } from '../../support/upgrading/operator.ts';
 import { expectReplies } from './released-replies.ts';
 
-/** The name and the digest of each file. Whoever opens LMDB writes to its table of locks, which holds no data. */
+/**
+ * A server that refuses a directory has taken LMDB's locks, and removed the mark of its last stop. Its logs have got a
+ * count of its start, or the empty commit with which a store is closed.
+ */
+const TOUCHED = /\/(lock\.mdb|stopped|log\.\d|flushed)$/;
+
+/** The name and the digest of each other file. */
 const filesIn = (dir: string): readonly string[] =>
   readdirSync(dir, { recursive: true, encoding: 'utf8' })
-    .filter((name) => statSync(join(dir, name)).isFile() && !name.endsWith('lock.mdb'))
-    .map(
-      (name) =>
-        `${name} ${createHash('sha256')
-          .update(readFileSync(join(dir, name)))
-          .digest('hex')}`,
-    );
+    .map((name) => join(dir, name))
+    .filter((path) => statSync(path).isFile() && !TOUCHED.test(path))
+    .map((path) => `${path} ${createHash('sha256').update(readFileSync(path)).digest('hex')}`);
 
 describeWithRelease(RELEASE_0_5, 'a cluster of version 0.5.0 under load', function () {
   this.timeout(180_000);
@@ -105,6 +107,7 @@ describeWithRelease(RELEASE_0_5, 'a cluster of version 0.5.0 under load', functi
       await operator.stopArchiver();
       await operator.stopAll();
       await operator.startAll(PRESENT_BUILD);
+      await operator.load.goOn();
       await operator.startArchiver();
       await operator.expectNothingLost();
     });
@@ -124,7 +127,7 @@ describeWithRelease(RELEASE_0_5, 'a cluster of version 0.5.0 under load', functi
       await client.finishUpgrade().finally(() => client.close());
     });
 
-    it('has directories that version 0.5.0 refuses, and leaves untouched', async () => {
+    it('has directories that version 0.5.0 refuses, and whose data it leaves untouched', async () => {
       await operator.stopAll();
       useBuild(earlier);
       for (const server of operator.servers) {
@@ -136,6 +139,8 @@ describeWithRelease(RELEASE_0_5, 'a cluster of version 0.5.0 under load', functi
         expect(program.errors.join('\n')).to.contain('was written by a later version of Piazza');
         expect(filesIn(server.dir)).to.have.members(files);
       }
+      await operator.startAll(PRESENT_BUILD);
+      await operator.expectNothingLost();
     });
   }
 
@@ -146,6 +151,7 @@ describeWithRelease(RELEASE_0_5, 'a cluster of version 0.5.0 under load', functi
       await operator.load.goOn();
       await operator.stopAll(others);
       await operator.startAll(PRESENT_BUILD);
+      await operator.load.goOn();
       await operator.expectNothingLost();
     });
   }
