@@ -10,7 +10,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { guardGroup } from '../support/processes/session.ts';
 import { BACKGROUND_SLOWNESS, moveToBackground } from './background.ts';
-import type { Duration } from './durations.ts';
 import { startMeter } from './processor-meter.ts';
 
 /** The output is read to its end, unless something that the process has left behind holds the pipe open. */
@@ -22,12 +21,13 @@ export interface ChildOptions {
   /** After this time the process is stuck. On a busy machine the time counts by our share of the processors. */
   readonly boundMs: number;
   readonly env?: NodeJS.ProcessEnv;
-  /** Without this, the processor time is given as 0. */
-  readonly isMetered?: boolean;
   readonly isInBackground?: boolean;
 }
 
-export interface End extends Duration {
+export interface End {
+  readonly seconds: number;
+  /** Includes its descendants. Only Linux tells it. */
+  readonly processorSeconds: number | undefined;
   /** The exit status, or the name of the signal. */
   readonly status: number | string;
   readonly isStuck: boolean;
@@ -53,7 +53,8 @@ export async function runChild([program, ...args]: readonly string[], options: C
   });
   guardGroup(child);
   if (options.isInBackground && child.pid !== undefined) moveToBackground(child.pid);
-  const stopMeter = options.isMetered && child.pid !== undefined ? startMeter(child.pid) : () => 0;
+  const stopMeter =
+    process.platform === 'linux' && child.pid !== undefined ? startMeter(child.pid) : undefined;
 
   let output = '';
   const streams = [child.stdout, child.stderr];
@@ -66,7 +67,7 @@ export async function runChild([program, ...args]: readonly string[], options: C
     if (leftMs <= 0) child.kill('SIGKILL');
   }, LOOK_MS);
   const [status, signal] = await once(child, 'exit').finally(() => clearInterval(bound));
-  const took = { seconds: (performance.now() - began) / 1_000, processorSeconds: stopMeter() };
+  const took = { seconds: (performance.now() - began) / 1_000, processorSeconds: stopMeter?.() };
 
   await Promise.race([closed, sleep(LAST_WORDS_MS, undefined, { ref: false })]);
   for (const stream of streams) stream.destroy();

@@ -30,11 +30,15 @@ const HUGE_PAGES = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
 export interface Options extends ChildOptions {
   /** Only the tests whose titles match are run. */
   readonly grep?: string | undefined;
+  /** Whether its duration is written to the table. */
+  readonly isRecorded?: boolean;
 }
 
 export interface Result {
   readonly counts: Counts;
   readonly output: string;
+  /** Set if it was measured, and all tests of the job's files have passed. */
+  readonly processorSeconds?: number;
 }
 
 export async function execute(job: Job, options: Options): Promise<Result> {
@@ -69,8 +73,11 @@ async function runBundles(job: Job, folder: string, options: Options): Promise<R
   const counts = empty
     .map((file) => failureOf(`${file} ran no test`))
     .reduce(sumOf, judge(job, end, report.counts));
-  if (options.isMetered && counts.failed + counts.skipped.length === 0) record(end, msByFile);
-  return { counts, output: end.output };
+  const { seconds, processorSeconds, output } = end;
+  const isWhole = options.grep === undefined && counts.failed + counts.skipped.length === 0;
+  if (!isWhole || processorSeconds === undefined) return { counts, output };
+  if (options.isRecorded) record({ seconds, processorSeconds }, msByFile);
+  return { counts, output, processorSeconds };
 }
 
 /** The options of V8 and the environment that save a job processor time. */

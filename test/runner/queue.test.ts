@@ -8,15 +8,15 @@ function job(name: string, seconds: number, load: number): Job {
 }
 
 /** The names of the jobs that run on two processors after each start. Jobs end in the order in which they began. */
-async function companiesOf(jobs: readonly Job[], jobsMax = 8): Promise<readonly string[]> {
+async function companiesOf(jobs: readonly Job[], jobsMax = 8, cost = 1): Promise<readonly string[]> {
   const running = new Set<string>();
   const companies: string[] = [];
   let last = Promise.resolve();
-  await runQueue(jobs, { processors: 2, jobsMax }, ({ name: own }, isInBackground) => {
+  await runQueue(jobs, { processors: 2, jobsMax }, ({ name: own, processorSeconds }, isInBackground) => {
     const name = isInBackground ? `(${own})` : own;
     companies.push([...running.add(name)].join(''));
     last = last.then(() => new Promise(setImmediate)).then(() => void running.delete(name));
-    return last;
+    return last.then(() => cost * processorSeconds);
   });
   return companies;
 }
@@ -34,6 +34,13 @@ describe('the queue of tests', () => {
 
   it('runs more jobs at once if they mostly wait, but leaves a reserve', async () => {
     expect(await companiesOf(waiting)).to.deep.equal(['a', 'ab', 'abc', 'abcd', 'bcde']);
+  });
+
+  it('runs more jobs at once on a machine that turns out to be faster than the table, and fewer on a slower one', async () => {
+    const jobsAt = (load: number): readonly Job[] => waiting.map(({ name }) => job(name, 1_000, load));
+    expect(await companiesOf(jobsAt(0.9), 8, 1)).to.deep.equal(['a', 'ab', 'bc', 'cd', 'de']);
+    expect(await companiesOf(jobsAt(0.9), 8, 0.1)).to.deep.equal(['a', 'ab', 'bc', 'bcd', 'cde']);
+    expect(await companiesOf(jobsAt(0.4), 8, 2)).to.deep.equal(['a', 'ab', 'abc', 'cd', 'de']);
   });
 
   it('runs one simulation in the background, but not beside a job that must be alone', async () => {

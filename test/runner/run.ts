@@ -48,13 +48,13 @@ let done = 0;
 
 const secondsSince = (began: number): string => `${((performance.now() - began) / 1_000).toFixed(0)} s`;
 
-async function run(job: Job, isInBackground: boolean): Promise<void> {
+async function run(job: Job, isInBackground: boolean): Promise<number | undefined> {
   const began = performance.now();
   running.add(job);
   const result = await execute(job, {
     boundMs: boundMsOf(job),
     grep: values.grep,
-    isMetered: values.record,
+    isRecorded: values.record,
     isInBackground,
   });
   running.delete(job);
@@ -70,6 +70,7 @@ async function run(job: Job, isInBackground: boolean): Promise<void> {
     `${progress} ${job.name} (${closingLine(counts)}; ${secondsSince(began)}${isInBackground ? ' in the background' : ''})`,
   );
   if (hasFailed || values.verbose) console.log(result.output.replace(/^(?=.)/gm, '    '));
+  return result.processorSeconds;
 }
 
 function close(): void {
