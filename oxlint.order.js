@@ -108,7 +108,7 @@ const VERSION_USERS = {
     'src/client/handshake.ts',
   ],
   'src/storage/format.ts': [
-    'src/coordination/journal-migration.ts',
+    'src/coordination/metadata-log-migration.ts',
     'src/slave/io/store-identity.ts',
     'src/storage/migration/io/earlier-layout.ts',
     'src/archive/io/envelope.ts',

@@ -11,6 +11,7 @@ import { faults, uncertainCauses } from '../src/common/fault.ts';
 import { piazzaSubcommands } from '../src/redis/resp/piazza/subcommands.ts';
 import { commands } from '../src/redis/commands/registry.ts';
 import { mapCluster, stringWorld, told } from './cli/string-world.ts';
+import { filesBelow, textOf } from './support/source-tree.ts';
 
 /** Our word, and what to say instead. */
 const PRIVATE: readonly (readonly [RegExp, string])[] = [
@@ -74,5 +75,50 @@ describe('the words of the field', () => {
     const all = commands.flatMap((spec) => [spec, ...(spec.subcommands ?? [])]);
     expectUsualWords(all.flatMap(({ summary, remark = '' }) => [summary, remark]));
     expectUsualWords(piazzaSubcommands.map(({ summary }) => summary));
+  });
+});
+
+/** Our word in an identifier, what to say instead, and the files in which it is another thing, or a kept name. */
+const PRIVATE_NAMES: readonly (readonly [RegExp, string, RegExp?])[] = [
+  // The status has a field `journal`, and a metric has the word. The first layout called its write-ahead log so.
+  [
+    /journal/i,
+    'metadata log',
+    /^src\/(status|dashboard|cli|storage)\/|\/(admin|observer|server-metrics)\.ts$|\/io\/web\//,
+  ],
+  // The status has a field `keepers`. Caches of collections and graphs are no voters.
+  [
+    /keeper/i,
+    'voter',
+    /\/(admin|quorum-status|quorum-text)\.ts$|^src\/(redis\/keyspace|slave\/(search|serving|replication))\//,
+  ],
+  // The library exports the type `RingSeat`.
+  [/^seat|Seat/, 'voter', /\/admin\.ts$|^src\/client\/index\.ts$/],
+  // Metadata logs of earlier formats store these two names, and the fingerprint of the options hashes them.
+  [/^promiseMs$|^promised/, 'lease', /-migration\.ts$|options-fingerprint\.ts$/],
+  [/^windowMs$/, 'failure timeout', /-migration\.ts$|options-fingerprint\.ts$/],
+  [/attend|colleague/i, 'standby'],
+  [/oath/i, 'hard state'],
+];
+
+const COMMENTS_AND_STRINGS =
+  /\/\*[^]*?\*\/|\/\/.*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/g;
+
+function complaintsAboutNames(file: string, source: string): readonly string[] {
+  const names = [...new Set(source.replaceAll(COMMENTS_AND_STRINGS, ' ').match(/\w+/g))];
+  return PRIVATE_NAMES.filter(([, , exempt]) => exempt?.test(file) !== true).flatMap(([word, usual]) =>
+    names.filter((name) => word.test(name)).map((name) => `say "${usual}" for "${name}" in ${file}`),
+  );
+}
+
+describe('the names in the source', () => {
+  it('are missed where they have our words, but not in comments or strings', () => {
+    expect(complaintsAboutNames('src/a.ts', 'const ownJournal = settings.windowMs;')).to.have.length(2);
+    expect(complaintsAboutNames('src/a.ts', "join(dir, 'journal'); // Also --keepers")).to.deep.equal([]);
+  });
+
+  it('have the words of the manual', () => {
+    const sources = [...filesBelow('src', '.ts'), ...filesBelow('src', '.tsx')];
+    expect(sources.flatMap((file) => complaintsAboutNames(file, textOf(file)))).to.deep.equal([]);
   });
 });

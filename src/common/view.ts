@@ -1,8 +1,8 @@
 /**
  * The view: which slaves are in the cluster, and which of them hold which partition, under which epoch.
  *
- * The coordination server writes the view to its metadata log (journal); slaves, gateways and clients keep copies. A
- * view is immutable, and describes the actual placement. The desired placement is decided by `coordination/placement`.
+ * The coordination server writes the view to its metadata log; slaves, gateways and clients keep copies. A view is
+ * immutable, and describes the actual placement. The desired placement is decided by `coordination/placement`.
  *
  * A partition's "configuration" is its list of replicas ("members"), with a version number, the epoch.
  *
@@ -42,14 +42,15 @@ export type {
 export const ELECTIONS_MAX = 2 ** 32;
 
 /**
- * After losing a majority of the journal's replicas, an operator can force the rest to continue (a "forced quorum").
- * The epoch then jumps to a multiple of `step` that is at least `first`. Epochs never get that high otherwise (J13).
+ * After losing a majority of the metadata log's replicas, an operator can force the rest to continue (a "forced
+ * quorum"). The epoch then jumps to a multiple of `step` that is at least `first`. Epochs never get that high otherwise
+ * (J13).
  */
 const FORCED = { first: 2 ** 44, step: 2 ** 16, stepsMin: 16, secondsMax: 2 ** 32 - 2 ** 20 };
 
 /**
- * The epoch after a forced quorum. It exceeds any epoch that the lost replicas of the journal may have used. Because it
- * is derived from the clock, it also exceeds the epochs of any earlier forced quorum.
+ * The epoch after a forced quorum. It exceeds any epoch that the lost replicas of the metadata log may have used.
+ * Because it is derived from the clock, it also exceeds the epochs of any earlier forced quorum.
  */
 export function forcedEpochAfter(last: number, wallMs: number): number {
   const { first, step, stepsMin, secondsMax } = FORCED;
@@ -86,7 +87,7 @@ export const replicasMinOf = (settings: ClusterSettings, replicasToWrite?: numbe
 
 export interface View {
   readonly clusterId: string;
-  /** The highest epoch that the journal has given out for anything in this view. */
+  /** The highest epoch that the metadata log has given out for anything in this view. */
   readonly epoch: Epoch;
   readonly settings: ClusterSettings;
   readonly slaves: ReadonlyMap<SlaveId, SlaveRecord>;

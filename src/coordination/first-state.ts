@@ -1,4 +1,4 @@
-/** The coordinator's initial state: the contents of the journal, with no slave connected yet. */
+/** The coordinator's initial state: the contents of the metadata log, with no slave connected yet. */
 import { librariesFrom } from '../redis/frontend/scripting/libraries.ts';
 import { linesOf, openUsers, usersFrom } from '../redis/acl/users.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
@@ -11,28 +11,28 @@ import { add, chronicleOf } from './reporting/event-log.ts';
 import { newSum } from './reporting/reported-sum.ts';
 import { QUIET_POLICY, endGrace, newGrace, noteStop, type Policy } from './membership/grace.ts';
 import { init as initTally, step as stepTally } from './health/heartbeat-tally.ts';
-import { type Journal, slaveGone } from './journal.ts';
-import { listedSlavesOf } from './journal-migration.ts';
+import { type ClusterMetadata, slaveGone } from './metadata-log.ts';
+import { listedSlavesOf } from './metadata-log-migration.ts';
 import { noNewcomers } from './membership/newcomers.ts';
 import { emptyRing } from './placement/ring.ts';
 import { noSums } from './reporting/sums.ts';
 import type { Closing, State, Timed } from './state.ts';
 import { noSicknesses } from './health/signs.ts';
 
-/** The slave stages that are restored from the journal. Slaves in any other stage start as `suspect`. */
+/** The slave stages that are restored from the metadata log. Slaves in any other stage start as `suspect`. */
 const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);
 
-const epochsIn = (journal: Journal): Pick<State, 'lostEpochs' | 'intentions' | 'removals'> => ({
-  lostEpochs: journal.lostEpochs,
-  intentions: new Map(journal.intentions),
-  removals: new Map(journal.removals),
+const epochsIn = (metadata: ClusterMetadata): Pick<State, 'lostEpochs' | 'intentions' | 'removals'> => ({
+  lostEpochs: metadata.lostEpochs,
+  intentions: new Map(metadata.intentions),
+  removals: new Map(metadata.removals),
 });
 
-export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QUIET_POLICY): State {
-  const { clusterId, settings, configurations, lastNumber } = journal;
+export function init(metadata: ClusterMetadata, { now, wall }: Timed, policy: Policy = QUIET_POLICY): State {
+  const { clusterId, settings, configurations, lastNumber } = metadata;
   invariant(configurations.length === settings.partitions, 'each partition has a configuration');
-  // Slaves in the journal may be alive. They get one full failure timeout to send a heartbeat.
-  const { slaves, surplus } = listedSlavesOf(journal);
+  // Slaves in the metadata log may be alive. They get one full failure timeout to send a heartbeat.
+  const { slaves, surplus } = listedSlavesOf(metadata);
   const view = { clusterId, epoch: lastNumber, settings, slaves: unheard(slaves), configurations };
   const state: State = {
     now,
@@ -40,10 +40,10 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     view,
     announced: view,
     lastNumber,
-    ...epochsIn(journal),
+    ...epochsIn(metadata),
     durableNumber: lastNumber,
     absentServers: [],
-    failedStores: new Set(journal.failedStores),
+    failedStores: new Set(metadata.failedStores),
     sessions: new Map(),
     links: new Map(),
     newcomers: noNewcomers(),
@@ -68,19 +68,19 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     busy: { at: LONG_AGO, slaves: new Map(), told: new Set(), toldAt: LONG_AGO, suspects: new Map() },
     sicknesses: noSicknesses(now),
     vetoes: new Map(),
-    users: usersOf(journal),
+    users: usersOf(metadata),
     unused: new Set(),
     departedLookAt: now,
     startedAt: now,
     layout: { ring: emptyRing, locations: new Map() },
-    planFrom: (now + settings.windowMs) as Instant,
+    planFrom: (now + settings.failureTimeoutMs) as Instant,
     gatherBy: now,
     mustPlan: true,
     planAgainFrom: now,
     health: 'unavailable',
-    chronicle: startedChronicle(journal, wall),
-    lastBackupAt: journal.lastBackupAt ?? 0,
-    archive: journal.archive,
+    chronicle: startedChronicle(metadata, wall),
+    lastBackupAt: metadata.lastBackupAt ?? 0,
+    archive: metadata.archive,
     sums: noSums(),
     copied: newSum(),
     answered: newSum(),
@@ -92,7 +92,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = QU
     changedSlaves: new Set(),
     changedPartitions: new Set(),
   };
-  awaitSlaves(state, journal);
+  awaitSlaves(state, metadata);
   return state;
 }
 
@@ -101,11 +101,11 @@ const unheard = (slaves: readonly SlaveRecord[]): ReadonlyMap<SlaveId, SlaveReco
     slaves.map((one) => [one.id, { ...one, stage: KEPT_STAGES.has(one.stage) ? one.stage : 'suspect' }]),
   );
 
-function awaitSlaves(state: State, { silent }: Journal): void {
+function awaitSlaves(state: State, { silent }: ClusterMetadata): void {
   const { now } = state;
   for (const { id: slave, store, boot, stage, isGivenUp = false } of state.view.slaves.values()) {
-    // The journal records a slave as dead only if the slave has stepped down, was forgotten by an operator, or has a
-    // log that conflicts with the cluster's history. Restart the grace period in which the slave may rejoin.
+    // The metadata log records a slave as dead only if the slave has stepped down, was forgotten by an operator, or has
+    // a log that conflicts with the cluster's history. Restart the grace period in which the slave may rejoin.
     if (stage === 'dead') {
       noteStop(state.grace, slave, now);
       if (isGivenUp) endGrace(state.grace, slave);
@@ -118,19 +118,19 @@ function awaitSlaves(state: State, { silent }: Journal): void {
   }
 }
 
-function startedChronicle(journal: Journal, wall: Timed['wall']): State['chronicle'] {
-  const chronicle = chronicleOf(journal.events);
-  const said = startPhrase(journal);
+function startedChronicle(metadata: ClusterMetadata, wall: Timed['wall']): State['chronicle'] {
+  const chronicle = chronicleOf(metadata.events);
+  const said = startPhrase(metadata);
   add(chronicle, { at: wall, level: 'info', kind: 'started', text: ringText(said), parts: partsOf(said) });
   return chronicle;
 }
 
-function startPhrase({ server, lastNumber }: Journal): Phrase {
+function startPhrase({ server, lastNumber }: ClusterMetadata): Phrase {
   const who = server === undefined ? 'the coordination server has started' : phrase`${named(server)} leads`;
   return phrase`${who}; its metadata log ends at epoch ${lastNumber}`;
 }
 
-function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
+function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: ClusterMetadata): State['users'] {
   const { version, lines, libraries, dump, maxmemory, maxmemoryOptions, move, redisVersion } = users;
   return {
     all: usersFrom(lines),

@@ -54,7 +54,7 @@ export function meaningOf(scene: Scene, counts: Counts, lostWith: readonly strin
   const { head, settings } = scene;
   if (head.isStarting) return 'Waiting for the slaves to register.';
   if (counts.lost > 0) return `Some keys cannot be read or written. Bring back ${listed(lostWith, 'or')}.`;
-  const closed = closedText(counts, settings.promiseMs);
+  const closed = closedText(counts, settings.leaseMs);
   return closed ?? MEANING[lastingState(scene)];
 }
 

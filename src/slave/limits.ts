@@ -14,7 +14,7 @@ export interface Limits {
   /** The size at which no more log entries are merged into one message to a peer. */
   readonly messageBytes: number;
   /**
-   * The most bytes of log entries in one message that brings a lagging replica up to date (the kinds `level` and
+   * The most bytes of log entries in one message that brings a lagging replica up to date (the kinds `catch-up` and
    * `fetched`). The rest follows in further messages.
    */
   readonly catchUpBytes: number;

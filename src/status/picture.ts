@@ -32,8 +32,8 @@ export interface PictureSettings extends Sharding {
   readonly replicas: number;
   readonly replication: string;
   readonly heartbeatMs: number;
-  readonly windowMs: number;
-  readonly promiseMs: number;
+  readonly failureTimeoutMs: number;
+  readonly leaseMs: number;
   /** Where slaves register. */
   readonly peerPort?: number;
   readonly databases?: number | undefined;

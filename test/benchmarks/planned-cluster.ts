@@ -1,7 +1,7 @@
 /**
  * The real coordinator with slaves that are names: each does at once what it is told, and nothing else costs time.
  *
- *     step ──► journal: durable at once ──► view, fence, grow ──► serving, fenced, grown ──► step …
+ *     step ──► metadata log: durable at once ──► view, fence, grow ──► serving, fenced, grown ──► step …
  *
  * So what is measured is the coordinator's own work, and what is counted is what it wants moved. The clock only
  * moves when nothing else does; the window is too long for anybody to miss it.
@@ -21,7 +21,7 @@ import {
   step,
   wakeAt,
 } from '../../src/coordination/coordinator.ts';
-import { newJournal } from '../../src/coordination/journal.ts';
+import { newMetadata } from '../../src/coordination/metadata-log.ts';
 import type { AdminCommand } from '../../src/coordination/membership/order.ts';
 import { healthOf } from '../../src/coordination/reporting/status.ts';
 
@@ -50,7 +50,7 @@ export interface Cost {
 
 type Untimed<Union> = Union extends unknown ? Omit<Union, 'now' | 'wall'> : never;
 
-const WINDOW_MS = 3_600_000;
+const FAILURE_TIMEOUT_MS = 3_600_000;
 const CLUSTER_ID = 'c'.repeat(32);
 /** A change that takes more steps than this goes in circles. */
 const STEPS_MAX = 2_000_000;
@@ -73,9 +73,9 @@ export class PlannedCluster {
       minCopies: 1,
       tokens: 32,
       replication: 'successor',
-      heartbeatMs: WINDOW_MS / 3,
-      windowMs: WINDOW_MS,
-      promiseMs: 500,
+      heartbeatMs: FAILURE_TIMEOUT_MS / 3,
+      failureTimeoutMs: FAILURE_TIMEOUT_MS,
+      leaseMs: 500,
       databases: 16,
       scriptErrors: 'undo',
       requestTimeoutMs: 3_000,
@@ -83,7 +83,7 @@ export class PlannedCluster {
     this.#countsBytes = countsBytes;
     // What waits for a grace is counted with the change that it waits for.
     const policy = { rejoinGraceMs: 0, handBackGraceMs: 0 };
-    this.state = init(newJournal(CLUSTER_ID, settings), { now: this.#now, wall: stamp(this.#now) }, policy);
+    this.state = init(newMetadata(CLUSTER_ID, settings), { now: this.#now, wall: stamp(this.#now) }, policy);
     for (const name of slaves) this.#register(name);
     this.#run();
     // Everybody is there: nobody else is waited for.
@@ -234,7 +234,7 @@ export class PlannedCluster {
   }
 
   #perform(effect: Effect): void {
-    if (effect.kind === 'journal') this.#inputs.push({ kind: 'durable' });
+    if (effect.kind === 'metadata') this.#inputs.push({ kind: 'durable' });
     if (effect.kind === 'read-heartbeats') this.#inputs.push({ kind: 'heartbeats-read' });
     if (effect.kind === 'dial') this.#inputs.push({ kind: 'dialled', link: effect.link, trouble: undefined });
     if (effect.kind !== 'send') return;
@@ -297,8 +297,8 @@ export class PlannedCluster {
     partition,
     end: { epoch: epoch(0), seq: 0 },
     adopted: this.state.view.configurations[partition] ?? { epoch: epoch(0), members: [], ownerNonce: '' },
-    promised: [],
-    promisedAllMs: 0,
+    leases: [],
+    unknownLeasesMs: 0,
   });
 }
 

@@ -42,9 +42,9 @@ describe('a slave that falls silent', () => {
   it('is suspected, then declared dead after a window; its partitions are fenced', () => {
     const { bench, owner, copy } = cast();
     bench.beating.delete(copy);
-    bench.wait(SETTINGS.windowMs - 10);
+    bench.wait(SETTINGS.failureTimeoutMs - 10);
     expect(bench.stageOf(copy)).to.equal('suspect');
-    bench.wait(SETTINGS.windowMs);
+    bench.wait(SETTINGS.failureTimeoutMs);
     expect(bench.stageOf(copy)).to.equal('dead');
     expect(bench.sent(owner, 'fence')).to.have.length(1);
   });
@@ -52,7 +52,7 @@ describe('a slave that falls silent', () => {
   it('and is heard again in time is alive as before', () => {
     const { bench, copy } = cast();
     bench.beating.delete(copy);
-    bench.wait(SETTINGS.windowMs - 10);
+    bench.wait(SETTINGS.failureTimeoutMs - 10);
     bench.beating.add(copy);
     bench.wait(100);
     expect(bench.stageOf(copy)).to.equal('alive');
@@ -61,7 +61,7 @@ describe('a slave that falls silent', () => {
   it('is told that it was declared dead, and nothing that it says counts until it registers afresh', () => {
     const { bench, owner, copy } = cast('ab');
     bench.beating.delete(copy);
-    bench.wait(2 * SETTINGS.windowMs);
+    bench.wait(2 * SETTINGS.failureTimeoutMs);
     expect(bench.sent(copy, 'buried')).to.have.length(1);
     bench.answers(owner);
     bench.persist();
@@ -141,13 +141,13 @@ describe('a slave that leaves', () => {
 
 /** Whom the fence that is intended leaves out. */
 function withoutOf(bench: CoordinatorBench): readonly string[] | undefined {
-  const intention = bench.journal.intentions[0]?.[1];
+  const intention = bench.metadata.intentions[0]?.[1];
   return intention?.kind === 'fence' ? intention.without : undefined;
 }
 
 /** They beat as always, and complain of these peers, until it is believed. */
 function complain(bench: CoordinatorBench, complaints: Readonly<Record<string, string>>): void {
-  for (const end = bench.now + 2 * SETTINGS.windowMs; bench.now < end; bench.now += 50) {
+  for (const end = bench.now + 2 * SETTINGS.failureTimeoutMs; bench.now < end; bench.now += 50) {
     for (const [name, peers] of Object.entries(complaints)) bench.beat(name, peers.split('').map(slaveId));
     bench.tick();
     bench.persist();
@@ -217,7 +217,7 @@ describe('a coordination server that restarts', () => {
     expect(again.state.view.configurations).to.deep.equal(bench.state.view.configurations);
     expect(again.state.lastNumber).to.equal(bench.state.lastNumber);
     for (const name of [owner, copy]) again.register(name);
-    again.wait(SETTINGS.windowMs - 100);
+    again.wait(SETTINGS.failureTimeoutMs - 100);
     expect(again.state.intentions.size).to.equal(0);
     expect(again.members).to.equal(bench.members);
   });
@@ -229,7 +229,7 @@ describe('a coordination server that restarts', () => {
       again.register(name);
       again.beating.add(name);
     }
-    again.wait(3 * SETTINGS.windowMs);
+    again.wait(3 * SETTINGS.failureTimeoutMs);
     expect(again.stageOf(copy)).to.equal('dead');
     expect(again.sent(owner, 'fence')).to.not.deep.equal([]);
   });
@@ -244,7 +244,7 @@ describe('a coordination server that restarts', () => {
       again.register(name);
       again.beating.add(name);
     }
-    again.wait(SETTINGS.windowMs - 100);
+    again.wait(SETTINGS.failureTimeoutMs - 100);
     expect(again.sent(owner, 'fence'), 'it listens first').to.deep.equal([]);
     again.wait(200);
     for (const name of [owner, copy]) expect(again.lastSent(name, 'fence').epoch).to.be.above(number);
@@ -253,15 +253,15 @@ describe('a coordination server that restarts', () => {
     expect(again.members, 'and keeps in mind who was to go').to.equal(owner);
   });
 
-  it('uses no number again that was journaled, though nobody heard of it', () => {
+  it('uses no number again that was committed, though nobody heard of it', () => {
     const { bench, owner, copy } = cast();
     bench.kill(copy);
     bench.disk.completeNext();
-    const number = bench.journal.lastNumber;
+    const number = bench.metadata.lastNumber;
     const again = bench.restart();
     again.register(owner);
     again.beating.add(owner);
-    again.wait(3 * SETTINGS.windowMs);
+    again.wait(3 * SETTINGS.failureTimeoutMs);
     expect(again.lastSent(owner, 'fence').epoch).to.be.above(number);
   });
 
@@ -273,7 +273,7 @@ describe('a coordination server that restarts', () => {
       again.register(name);
       again.beating.add(name);
     }
-    again.wait(SETTINGS.windowMs + 100);
+    again.wait(SETTINGS.failureTimeoutMs + 100);
     expect(again.lastSent(owner, 'drop-grow').epoch).to.equal(number);
     expect(again.sent(owner, 'grow')).to.deep.equal([]);
   });

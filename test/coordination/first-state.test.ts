@@ -8,10 +8,10 @@ import { running } from '../support/fakes/coordinator-bench.ts';
 
 describe('a coordinator that takes over from a silent leader', () => {
   it('gives the slave in that process one window, and the others two', () => {
-    const { journal, state, settings } = running('ab');
-    const { tally } = init({ ...journal, silent: slaveId('a') }, state);
+    const { metadata, state, settings } = running('ab');
+    const { tally } = init({ ...metadata, silent: slaveId('a') }, state);
     const deadAfter = (windows: number): readonly string[] => {
-      const now = after(state.now, windows * settings.windowMs);
+      const now = after(state.now, windows * settings.failureTimeoutMs);
       step(tally, { kind: 'tick', now });
       return step(tally, { kind: 'socket-read', now }).flatMap((one) =>
         one.kind === 'dead' ? [one.slave] : [],
@@ -21,8 +21,8 @@ describe('a coordinator that takes over from a silent leader', () => {
   });
 
   it('marks its address as a name in its first event', () => {
-    const { journal, state } = running('ab');
-    const { chronicle } = init({ ...journal, server: 'coordination server a:16379' }, state);
+    const { metadata, state } = running('ab');
+    const { chronicle } = init({ ...metadata, server: 'coordination server a:16379' }, state);
     expect(chronicle.events.at(-1)?.parts).to.deep.include({
       text: 'coordination server a:16379',
       isName: true,

@@ -31,7 +31,7 @@ export interface Outcome {
   readonly omitted: readonly string[];
 }
 
-/** A fault that costs a store waits so long for every copy of the data and of the journal to be whole. */
+/** A fault that costs a store waits so long for every copy of the data and of the metadata log to be whole. */
 const WHOLE_MS = 30_000;
 
 interface UnderWay {

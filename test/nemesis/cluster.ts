@@ -97,8 +97,8 @@ export class Cluster implements World {
   }
 
   /**
-   * Every coordination server finds a cluster with all copies that there should be, every slave alive, and a journal that
-   * outlives the loss of any directory. Fails with the last status after that time.
+   * Every coordination server finds a cluster with all copies that there should be, every slave alive, and a metadata
+   * log that outlives the loss of any directory. Fails with the last status after that time.
    */
   async isWhole(withinMs: number): Promise<void> {
     const visitors = new Set(this.visitors.map(({ id }) => id));
@@ -119,7 +119,7 @@ export class Cluster implements World {
   }
 }
 
-/** Nothing is under way, and everybody who keeps the journal is there and can be lost. */
+/** Nothing is under way, and everybody who keeps the metadata log is there and can be lost. */
 const isSafe = (journal: QuorumStatus | undefined): boolean =>
   journal?.away === 0 && journal.critical.length === 0 && journal.trouble === undefined;
 
@@ -127,5 +127,5 @@ function summaryOf({ state, epoch, healing, slaves, journal }: Status): string {
   const each = slaves.map(
     ({ id, state: stage, own, previous }) => `${id} ${stage} ${own.partitions}+${previous.partitions}`,
   );
-  return `${state}, epoch ${epoch}, ${healing.partitions} partitions healing; ${each.join(', ')}; journal ${JSON.stringify(journal)}`;
+  return `${state}, epoch ${epoch}, ${healing.partitions} partitions healing; ${each.join(', ')}; metadata log ${JSON.stringify(journal)}`;
 }

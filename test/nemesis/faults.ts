@@ -5,7 +5,7 @@ import { damageFaults } from './faults/damage.ts';
 import { diskCallFaults } from './faults/disk-calls.ts';
 import { diskFullFaults } from './faults/disk-full.ts';
 import { dnsFaults } from './faults/dns.ts';
-import { journalFaults } from './faults/journal.ts';
+import { metadataLogFaults } from './faults/metadata-log.ts';
 import { kills } from './faults/kill.ts';
 import { networkFaults } from './faults/network.ts';
 import { pauses } from './faults/pause.ts';
@@ -23,7 +23,7 @@ export const usualFaults: readonly Fault[] = [
   ...diskFullFaults,
   ...powerFaults,
   ...clockFaults,
-  ...journalFaults,
+  ...metadataLogFaults,
 ];
 
 /**

@@ -17,7 +17,7 @@ import { fields } from './bugs/fields.ts';
 import { files } from './bugs/files.ts';
 import { flushes } from './bugs/flushes.ts';
 import { grow } from './bugs/grow.ts';
-import { journal } from './bugs/journal.ts';
+import { metadataLog } from './bugs/metadata-log.ts';
 import { migrate } from './bugs/migrate.ts';
 import { moves } from './bugs/moves.ts';
 import { once } from './bugs/once.ts';
@@ -75,7 +75,7 @@ export const bugs: readonly Bug[] = [
   ...chain,
   ...twoPhase,
   ...raft,
-  ...journal,
+  ...metadataLog,
   ...users,
   ...translation,
   ...zones,

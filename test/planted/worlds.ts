@@ -62,8 +62,8 @@ export const RESENDING: Choice = {
   ],
 };
 
-/** The journal's voters and those who write to it crash. */
+/** The metadata log's voters and those who write to it crash. */
 export const KEEPING: Choice = {
   ...SMALL,
-  kinds: ['crash-coordination-behind', 'slow-journal', 'lose-coordination', 'crash-behind', 'crash-all'],
+  kinds: ['crash-coordination-behind', 'slow-metadata-log', 'lose-coordination', 'crash-behind', 'crash-all'],
 };

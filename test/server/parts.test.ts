@@ -1,13 +1,13 @@
-/** The line `min-replicas-to-write` of a `redis.conf` is the journal's `minCopies`, as in earlier versions. */
+/** The line `min-replicas-to-write` of a `redis.conf` is the metadata log's `minCopies`, as in earlier versions. */
 import { expect } from 'chai';
 
 import { createLog } from '../../src/common/io/log.ts';
-import { keepOptions, takeDirectory } from '../../src/common/journal/io/own-directory.ts';
+import { keepOptions, takeDirectory } from '../../src/common/metadata-log/io/own-directory.ts';
 import { NO_MAXMEMORY } from '../../src/common/maxmemory.ts';
-import { changesOfStart } from '../../src/coordination/io/journal-store.ts';
+import { changesOfStart } from '../../src/coordination/io/metadata-log-store.ts';
 import { fingerprintOf } from '../../src/coordination/io/options-fingerprint.ts';
-import { StartJournals } from '../../src/coordination/io/start-journals.ts';
-import type { Journal } from '../../src/coordination/journal.ts';
+import { MetadataLoader } from '../../src/coordination/io/metadata-loader.ts';
+import type { ClusterMetadata } from '../../src/coordination/metadata-log.ts';
 import { directivesIn } from '../../src/server/config/directives.ts';
 import { type Setup, setupOf } from '../../src/server/config/setup.ts';
 import { type Parts, partsOf } from '../../src/server/parts.ts';
@@ -35,9 +35,9 @@ function newStore(): MemoryStore {
   return store;
 }
 
-async function start(store: MemoryStore, ...lines: readonly string[]): Promise<StartJournals> {
+async function start(store: MemoryStore, ...lines: readonly string[]): Promise<MetadataLoader> {
   const directory = { store, own: await takeDirectory(store) };
-  return new StartJournals({ config: optionsOf(...lines), directory, log }, 'server');
+  return new MetadataLoader({ config: optionsOf(...lines), directory, log }, 'server');
 }
 
 describe('min-replicas-to-write in a file', () => {
@@ -45,11 +45,11 @@ describe('min-replicas-to-write in a file', () => {
 
   beforeEach(() => ([a, b] = [newStore(), newStore()]));
 
-  function lead(journals: StartJournals): Journal {
-    const journal = journals.next();
-    for (const store of [a, b]) store.commit(changesOfStart(journal), () => undefined);
-    journals.begun();
-    return journal;
+  function lead(loader: MetadataLoader): ClusterMetadata {
+    const metadata = loader.next();
+    for (const store of [a, b]) store.commit(changesOfStart(metadata), () => undefined);
+    loader.begun();
+    return metadata;
   }
 
   it('has the mark of the last release, so an upgrade changes nothing', () => {
@@ -69,7 +69,7 @@ describe('min-replicas-to-write in a file', () => {
     expect(lead(await start(b, GUARD, 'maxmemory 100')).users?.maxmemory?.bytes).to.equal(5_000);
   });
 
-  it('reaches the journal after CONFIG REWRITE, for a machine with a new directory and for a rollback', async () => {
+  it('reaches the metadata log after CONFIG REWRITE, for a machine with a new directory and for a rollback', async () => {
     const [founder, other] = [await start(a), await start(b)];
     lead(founder);
     await other.noteRewrite({ kind: 'written', settled: { options: NO_MAXMEMORY } });

@@ -10,8 +10,8 @@
  * is by the real server (I8).
  */
 import { invariant } from '../../src/common/invariant.ts';
-import type { Question } from '../../src/common/journal/voter.ts';
-import { encodeVoterMessage } from '../../src/common/journal/voter-codec.ts';
+import type { Question } from '../../src/common/metadata-log/voter.ts';
+import { encodeVoterMessage } from '../../src/common/metadata-log/voter-codec.ts';
 import { encodeControl } from '../../src/common/message/control-codec.ts';
 import { isVoterProven, isRegistrationProven } from '../../src/common/message/claims.ts';
 import type { FromSlave, ToSlave } from '../../src/common/message/control.ts';
@@ -73,7 +73,7 @@ export class ControlNetwork {
   readonly beside = new Map<SlaveProcess, CoordinationProcess>();
   readonly #world: World;
   readonly #servers: readonly CoordinationProcess[];
-  readonly #windowMs: number;
+  readonly #failureTimeoutMs: number;
   readonly #cuts: Cuts;
   readonly #links = new Map<number, ControlLink>();
   readonly #ofSlave = new Map<SlaveProcess, ControlLink>();
@@ -97,12 +97,16 @@ export class ControlNetwork {
   constructor(
     world: World,
     servers: readonly CoordinationProcess[],
-    { cuts, windowMs, onlooker }: { cuts: Cuts; windowMs: number; onlooker?: Onlooker | undefined },
+    {
+      cuts,
+      failureTimeoutMs,
+      onlooker,
+    }: { cuts: Cuts; failureTimeoutMs: number; onlooker?: Onlooker | undefined },
   ) {
     this.#onlooker = onlooker;
     this.#world = world;
     this.#servers = servers;
-    this.#windowMs = windowMs;
+    this.#failureTimeoutMs = failureTimeoutMs;
     this.#cuts = cuts;
   }
 
@@ -402,7 +406,7 @@ export class ControlNetwork {
   /** A server that has answered heartbeats, and has fallen silent, is given up. */
   #lookElsewhere(slave: SlaveProcess): void {
     const link = this.#ofSlave.get(slave);
-    if (link?.answeredAt === undefined || this.#world.now <= link.answeredAt + this.#windowMs) return;
+    if (link?.answeredAt === undefined || this.#world.now <= link.answeredAt + this.#failureTimeoutMs) return;
     if (!this.asksFirst || this.#isContradicted(link)) this.break(slave);
   }
 

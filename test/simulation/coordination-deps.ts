@@ -1,6 +1,6 @@
 /** What a simulated coordination server needs of the cluster around it. */
 import type { Partition, SlaveId, StoreId } from '../../src/common/ids.ts';
-import type { Question } from '../../src/common/journal/voter.ts';
+import type { Question } from '../../src/common/metadata-log/voter.ts';
 import type { ToSlave } from '../../src/common/message/control.ts';
 import type { UntimedInput as Untimed } from '../../src/common/runner.ts';
 import type { View } from '../../src/common/view.ts';
@@ -9,7 +9,7 @@ import type { LeaderClaim } from '../../src/coordination/election/known-leaders.
 import type { AdminRefusal } from '../../src/coordination/membership/order.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
 import type { Delays } from './delays.ts';
-import type { JournalInvariants } from './journal-invariants.ts';
+import type { MetadataLogInvariants } from './metadata-log-invariants.ts';
 
 export type Happening = Untimed<coordinator.Input>;
 
@@ -22,7 +22,7 @@ export interface Word extends LeaderClaim {
 
 export interface CoordinationDeps {
   readonly delays: Delays;
-  readonly invariants: JournalInvariants;
+  readonly invariants: MetadataLogInvariants;
   /** The voter in the directory of a slave, or of another server. */
   ask(link: number, question: Question): void;
   /** All other servers are told whether this one hears a leader, or leads. */

@@ -41,8 +41,8 @@ export interface Coverage extends StorageCounts {
   ledOnFromBacklog: number;
   crashesBehindAWord: number;
   coordinationCrashesBehindAWord: number;
-  /** Directories that were lost with a copy of the journal, and with the coordination server's own. */
-  journalsLost: number;
+  /** Directories that were lost with a copy of the metadata log, and with the coordination server's own. */
+  metadataLogsLost: number;
   coordinationsLost: number;
   /** Coordination servers that were replaced, or heard nobody any more, and went on as one of the others. */
   leadersReplaced: number;
@@ -107,7 +107,7 @@ export const newCoverage = (): Coverage => ({
   ledOnFromBacklog: 0,
   crashesBehindAWord: 0,
   coordinationCrashesBehindAWord: 0,
-  journalsLost: 0,
+  metadataLogsLost: 0,
   coordinationsLost: 0,
   leadersReplaced: 0,
   loneReturns: 0,

@@ -44,7 +44,7 @@ describe('a directory', () => {
     const directory = new Directory(new World(1), { given: 0 });
     directory.fullUntil = 5_000;
     expect(directory.isFull).to.equal(true);
-    expect(directory.journalMs()).to.be.within(5_000, 5_100);
+    expect(directory.metadataLogMs()).to.be.within(5_000, 5_100);
     expect(directory.isStuck).to.equal(false);
     directory.data.log.add(PUT);
     expect(directory.isStuck).to.equal(true);

@@ -5,7 +5,7 @@
 import { storeId, type StoreId } from '../../src/common/ids.ts';
 import { createMemoryStore, type MemoryStore } from '../../src/storage/memory/memory-store.ts';
 import type { OrderedStore, StoredRecord } from '../../src/common/store/ordered-store.ts';
-import { Voter } from '../../src/common/journal/voter.ts';
+import { Voter } from '../../src/common/metadata-log/voter.ts';
 import { COMMIT_MARK_KEY, tableOfKey, totalsKey } from '../../src/slave/log/store-layout.ts';
 import type { StoreName } from '../../src/slave/state.ts';
 import type { World } from './world.ts';
@@ -51,8 +51,11 @@ export class Directory {
   data: SimulatedStore;
   /** The folder with the cache of search indexes. Only trials of search have one. */
   indexes: Volume | undefined;
-  /** The copy of the coordination server's journal. It lies beside the data, and outlives it unless it is lost itself. */
-  journal: JournalDisk;
+  /**
+   * The copy of the coordination server's metadata log. It lies beside the data, and outlives it unless it is lost
+   * itself.
+   */
+  metadataLog: MetadataLogDisk;
   /** An old copy is put back anew for each start, until it is let in or turned away: that it was started twice before anybody saw it cannot be told (I2). */
   #bootsWhenCopied: number | undefined;
   readonly #world: World;
@@ -63,7 +66,7 @@ export class Directory {
     this.data = new SimulatedStore(world);
     this.#names = names;
     this.store = store;
-    this.journal = new JournalDisk(nextName(names));
+    this.metadataLog = new MetadataLogDisk(nextName(names));
   }
 
   /** An old copy, and the cluster has not said yet what it thinks of it. */
@@ -98,18 +101,18 @@ export class Directory {
     return this.slowUntil > world.now ? usual + world.between(50, 900) : usual;
   }
 
-  /** How long a commit of the journal takes, which waits while the disk is full. */
-  journalMs(): number {
+  /** How long a commit of the metadata log takes, which waits while the disk is full. */
+  metadataLogMs(): number {
     return Math.max(0, this.fullUntil - this.#world.now) + this.flushMs('log');
   }
 
-  /** The voter that this process runs on the copy of the journal. */
+  /** The voter that this process runs on the copy of the metadata log. */
   openVoter(process: Process): Voter {
     const soon = (then: () => void): void =>
-      process.in(this.journalMs() + process.diskDelayMs, () => {
+      process.in(this.metadataLogMs() + process.diskDelayMs, () => {
         if (!this.isHeld) then();
       });
-    return new Voter(this.journal.store, timed(this.journal.disk, soon));
+    return new Voter(this.metadataLog.store, timed(this.metadataLog.disk, soon));
   }
 
   get isFull(): boolean {
@@ -127,7 +130,7 @@ export class Directory {
     if (this.isHeld) this.data.volume.losePower(0);
     else if (!world.chance(KILL_PERCENT))
       for (const one of [this.data.volume, this.indexes]) one?.losePower();
-    this.journal.crash(world, this.isHeld);
+    this.metadataLog.crash(world, this.isHeld);
     this.isHeld = false;
     this.boots = this.#bootsWhenCopied ?? this.boots;
   }
@@ -147,19 +150,19 @@ export class Directory {
   clone(): Directory {
     const clone = this.copy();
     clone.#bootsWhenCopied = undefined;
-    clone.journal = this.journal.clone();
+    clone.metadataLog = this.metadataLog.clone();
     return clone;
   }
 
   wiped(): Directory {
     const wiped = new Directory(this.#world, this.#names);
-    wiped.journal = this.journal;
+    wiped.metadataLog = this.metadataLog;
     return wiped;
   }
 
   /** Nobody has it open. */
-  loseJournal(): void {
-    this.journal = new JournalDisk(nextName(this.#names));
+  loseMetadataLog(): void {
+    this.metadataLog = new MetadataLogDisk(nextName(this.#names));
   }
 
   /** Flips a byte somewhere in the values of a store that nobody has open. */
@@ -212,8 +215,8 @@ function withFlippedBit(value: Buffer, world: World): Buffer {
   return flipped;
 }
 
-/** A directory that keeps the coordination server's journal, or could. */
-export class JournalDisk {
+/** A directory that keeps the coordination server's metadata log, or could. */
+export class MetadataLogDisk {
   readonly store: StoreId;
   disk: MemoryStore = createMemoryStore();
 
@@ -221,8 +224,8 @@ export class JournalDisk {
     this.store = store;
   }
 
-  clone(): JournalDisk {
-    const clone = new JournalDisk(this.store);
+  clone(): MetadataLogDisk {
+    const clone = new MetadataLogDisk(this.store);
     clone.disk = storeWith(allOf(this.disk));
     return clone;
   }

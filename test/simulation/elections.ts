@@ -3,7 +3,7 @@
  * strike the leader, while every server that takes itself for the leader writes to the metadata log.
  *
  * Invariants
- *   1. Those of `journal-invariants.ts` and `leader-invariants.ts`, at every event.
+ *   1. Those of `metadata-log-invariants.ts` and `leader-invariants.ts`, at every event.
  *   2. After the faults one server leads, commits, and stays the leader. All others follow it.
  */
 import { invariant } from '../../src/common/invariant.ts';

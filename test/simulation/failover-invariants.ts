@@ -47,9 +47,9 @@ export class FailoverInvariants {
   /** A slave sends this message to the coordination server. */
   checkTold(slave: SlaveProcess, message: FromSlave): void {
     if (message.kind !== 'fenced') return;
-    for (const { partition, promised, promisedAllMs } of message.answers)
+    for (const { partition, leases, unknownLeasesMs } of message.answers)
       for (const { holder, leftMs } of this.#leasesFrom(slave, partition, message.epoch)) {
-        const ms = Math.max(promisedAllMs, promised.find((one) => one.slave === holder)?.ms ?? 0);
+        const ms = Math.max(unknownLeasesMs, leases.find((one) => one.slave === holder)?.ms ?? 0);
         invariant(
           leftMs <= slave.process.clock.inWorld(ms),
           `F1: ${slave.id} reports a lease of ${ms} ms on partition ${partition}, and ${holder} relies on ${leftMs} ms`,

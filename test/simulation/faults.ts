@@ -120,7 +120,7 @@ const injectors: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
   'stalled-tables': (cluster, { target, ms }) => {
     target.directory.tablesStallUntil = cluster.world.now + ms;
   },
-  'slow-journal': (cluster, { ms }) => {
+  'slow-metadata-log': (cluster, { ms }) => {
     cluster.coordination.slowUntil = cluster.world.now + ms;
   },
   // Nobody has warned it: the disk had promised more space than it has.
@@ -145,8 +145,8 @@ const injectors: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
     });
   },
   wipe: (cluster, { target, ms }) => replaced(cluster, target, ms, () => target.directory.wiped()),
-  'lose-journal': (cluster, { target, ms }) => {
-    if (!cluster.loseJournalOf(target)) return;
+  'lose-metadata-log': (cluster, { target, ms }) => {
+    if (!cluster.loseMetadataLogOf(target)) return;
     cluster.world.in(ms, () => cluster.startSlave(target));
   },
   'lose-coordination': (cluster, { ms }) => {
@@ -199,7 +199,10 @@ function starve(cluster: Cluster, { target, ms, number }: Struck): void {
   if (starving.length > 1) coverage.allStarved += 1;
 }
 
-/** The last one that is up and knows the journal stays: without it, nobody could tell new ones that there is a cluster. */
+/**
+ * The last one that is up and knows the metadata log stays: without it, nobody could tell new ones that there is a
+ * cluster.
+ */
 function strikeDown(cluster: Cluster, target: SlaveProcess): void {
   const others = [...cluster.slaves.values(), ...cluster.servers].filter((one) => one !== target);
   if (others.some(({ isUp, voter }) => isUp && voter.mark.isWhole)) cluster.crashSlave(target);
@@ -300,7 +303,7 @@ function crashBehind(cluster: Cluster, { target, ms, number }: Struck): void {
 /** The directory as it was is put under a later start of the slave. */
 function putBack(cluster: Cluster, target: SlaveProcess, ms: number, meanwhile: () => void): void {
   const copy = target.directory.copy();
-  // It was started since, and the journal knows: a copy of the present start cannot be told from it (I2).
+  // It was started since, and the metadata log knows: a copy of the present start cannot be told from it (I2).
   crash(cluster, [target], 1);
   const tryTo = (triesLeft: number): void => {
     if (cluster.isAtPeace) return;

@@ -44,7 +44,9 @@ export class HangUpTrial {
     this.#heal();
     const gateways = ring?.gateways ?? [...this.cluster.slaves.values()].map(({ gateway }) => gateway);
     const commandsMax = this.#world.pick([4, 16, 97]);
-    this.#ports = gateways.map((gateway) => new Port(gateway, this.cluster.settings.windowMs, commandsMax));
+    this.#ports = gateways.map(
+      (gateway) => new Port(gateway, this.cluster.settings.failureTimeoutMs, commandsMax),
+    );
   }
 
   run(): this {

@@ -18,8 +18,8 @@ const SETTINGS = {
   replicas: 2,
   partitions: 1,
   heartbeatMs: 200,
-  windowMs: 600,
-  promiseMs: 500,
+  failureTimeoutMs: 600,
+  leaseMs: 500,
   requestTimeoutMs: 3_000,
 };
 

@@ -12,7 +12,7 @@
  *     one content          at one entry all tables hold the same, and who becomes a member holds all (`content-invariants.ts`)
  *     promises are kept    what is counted on was promised, and still is (`lease-invariants.ts`)
  *     all have agreed      where members vote, to each value that is logged (`vote-invariants.ts`)
- *     a quorum of disks    has each entry and each metadata change at its commit (`commit-invariants.ts`, `journal-invariants.ts`)
+ *     a quorum of disks    has each entry and each metadata change at its commit (`*-invariants.ts`)
  *     sound failovers      votes and answers to fences respect logs and leases (`failover-invariants.ts`)
  *     replies wait         for the commit of what a write has read and written (`write-invariants.ts`)
  *     once in a log        a numbered write is evaluated once, and remembered long enough (`dedup-invariants.ts`)
@@ -36,7 +36,7 @@ import { checkLeasesKept } from './leases-kept.ts';
 import type { Happening } from './coordination-deps.ts';
 import { CommitInvariants } from './commit-invariants.ts';
 import { FailoverInvariants } from './failover-invariants.ts';
-import { JournalInvariants } from './journal-invariants.ts';
+import { MetadataLogInvariants } from './metadata-log-invariants.ts';
 import { ContentInvariants } from './content-invariants.ts';
 import { checkStrongReader, type Given, LeaseInvariants } from './lease-invariants.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
@@ -107,7 +107,7 @@ export class Invariants {
   readonly contents: ContentInvariants;
   readonly votes = new VoteInvariants();
   readonly writes = new WriteInvariants();
-  readonly journal = new JournalInvariants();
+  readonly metadataLog = new MetadataLogInvariants();
   readonly commits = new CommitInvariants();
   readonly failovers: FailoverInvariants;
 
@@ -268,7 +268,7 @@ export class Invariants {
     return dead;
   }
 
-  /** A coordinator takes something in; undefined: it has just started, and knows only what its journal knows. */
+  /** A coordinator takes something in; undefined: it has just started, and knows only what its metadata log knows. */
   serverHears(server: Place, happening: Happening | undefined): void {
     const dead = this.#deadAt(server);
     if (happening === undefined) dead.clear();

@@ -4,7 +4,7 @@
  *
  *     an authority counts on nothing      that a member did not promise, nor for longer than it did
  *                                         by the store that is named: another under its id is a stranger (N3)
- *     who answers a READONLY client       is a level member of its configuration, and its owner has promised
+ *     who answers a READONLY client       is a caught-up member of its configuration, and its owner has promised
  *     who answers as the owner            is the authority in the moment that the reply is given, not only before
  *     who answers without promises        answers what came before anybody else opened the partition under a later epoch
  *

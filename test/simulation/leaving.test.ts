@@ -12,8 +12,8 @@ const SETTINGS = {
   replicas: 2,
   partitions: 32,
   heartbeatMs: 200,
-  windowMs: 600,
-  promiseMs: 500,
+  failureTimeoutMs: 600,
+  leaseMs: 500,
   requestTimeoutMs: 3_000,
 };
 const CLIENTS = 8;

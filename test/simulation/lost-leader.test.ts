@@ -38,7 +38,9 @@ describe('the slave in the process of a leader that falls silent', () => {
     const leader = () => others.find(({ isLeading }) => isLeading);
     machines.pass(5_000, () => leader() !== undefined);
     const { state, now } = leader();
-    const silent = [...slaves.keys()].filter((id) => quietMsOf(state.tally, id, now) > SETTINGS.windowMs / 2);
+    const silent = [...slaves.keys()].filter(
+      (id) => quietMsOf(state.tally, id, now) > SETTINGS.failureTimeoutMs / 2,
+    );
     expect(silent).to.deep.equal(['s1']);
   });
 });

@@ -42,7 +42,7 @@ describe('plans', () => {
   });
 
   it('now and then have promises that outlast a window, and mostly the usual ones', () => {
-    expect(PLANS.some(({ pace }) => pace.promiseMs > pace.windowMs)).to.equal(true);
+    expect(PLANS.some(({ pace }) => pace.leaseMs > pace.failureTimeoutMs)).to.equal(true);
     expect(PLANS.some(({ pace }) => pace === USUAL_PACE)).to.equal(true);
   });
 

@@ -16,7 +16,7 @@ import { QUIET, type Weather } from './weather.ts';
 import { type Manner, MANNERS } from './workload.ts';
 
 /** How fast a cluster beats, and for how long its slaves promise. */
-export type Pace = Pick<ClusterSettings, 'heartbeatMs' | 'windowMs' | 'promiseMs' | 'requestTimeoutMs'>;
+export type Pace = Pick<ClusterSettings, 'heartbeatMs' | 'failureTimeoutMs' | 'leaseMs' | 'requestTimeoutMs'>;
 
 export interface Plan {
   readonly seed: number;
@@ -77,14 +77,14 @@ const MIX: Readonly<Record<FaultKind, readonly [weight: number, msLeast: number,
   storm: [6, 500, 6_000],
   rush: [6, 200, 1_500],
   'slow-disk': [6, 200, 4_000],
-  'slow-journal': [4, 200, 4_000],
+  'slow-metadata-log': [4, 200, 4_000],
   'stalled-tables': [5, 500, 8_000],
   'full-disk': [3, 200, 4_000],
   'full-at-flush': [3, 200, 8_000],
   veto: [2, 200, 3_000],
   'failing-disk': [3, 1, 2],
   wipe: [4, 20, 3_000],
-  'lose-journal': [4, 20, 3_000],
+  'lose-metadata-log': [4, 20, 3_000],
   'lose-coordination': [6, 20, 3_000],
   'old-copy': [3, 500, 5_000],
   'old-copy-alone': [5, 500, 5_000],
@@ -111,7 +111,7 @@ const MIX: Readonly<Record<FaultKind, readonly [weight: number, msLeast: number,
 export const ALL_FAULTS = Object.keys(MIX) as readonly FaultKind[]; // The names of the record above.
 
 /** They came later. They are drawn after everything else, so that all else in the plan of a seed stays as it was. */
-const LATER_FAULTS: readonly FaultKind[] = ['full-at-flush', 'lose-journal', 'lose-coordination'];
+const LATER_FAULTS: readonly FaultKind[] = ['full-at-flush', 'lose-metadata-log', 'lose-coordination'];
 
 const FIRST_FAULTS = ALL_FAULTS.filter(
   (kind) => ![...LATER_FAULTS, 'busy', 'step-down'].includes(kind) && !isOfServers(kind),
@@ -133,13 +133,23 @@ export function faultsNamed(text: string | undefined): readonly FaultKind[] | un
 /** The founding and the first writes are mostly left in peace. */
 export const QUIET_MS = 3_500;
 
-export const USUAL_PACE: Pace = { heartbeatMs: 200, windowMs: 600, promiseMs: 500, requestTimeoutMs: 3_000 };
+export const USUAL_PACE: Pace = {
+  heartbeatMs: 200,
+  failureTimeoutMs: 600,
+  leaseMs: 500,
+  requestTimeoutMs: 3_000,
+};
 
 /** They outlast the window: whoever is asked and says nothing still reads when it is over. */
-export const LONG_LEASES: Pace = { ...USUAL_PACE, promiseMs: 1_400 };
+export const LONG_LEASES: Pace = { ...USUAL_PACE, leaseMs: 1_400 };
 
 /** Long enough for clocks that run apart to show beside what is allowed for sleeps. */
-export const LONGEST_LEASES: Pace = { ...USUAL_PACE, heartbeatMs: 500, windowMs: 2_000, promiseMs: 5_000 };
+export const LONGEST_LEASES: Pace = {
+  ...USUAL_PACE,
+  heartbeatMs: 500,
+  failureTimeoutMs: 2_000,
+  leaseMs: 5_000,
+};
 
 /** What the settings' own relations allow: a promise shorter than three windows. */
 const PACES: readonly Pace[] = [
@@ -148,9 +158,9 @@ const PACES: readonly Pace[] = [
   USUAL_PACE,
   LONG_LEASES,
   LONG_LEASES,
-  { heartbeatMs: 300, windowMs: 1_000, promiseMs: 2_400, requestTimeoutMs: 3_000 },
+  { heartbeatMs: 300, failureTimeoutMs: 1_000, leaseMs: 2_400, requestTimeoutMs: 3_000 },
   LONGEST_LEASES,
-  { heartbeatMs: 60, windowMs: 200, promiseMs: 150, requestTimeoutMs: 3_000 },
+  { heartbeatMs: 60, failureTimeoutMs: 200, leaseMs: 150, requestTimeoutMs: 3_000 },
 ];
 
 /** Far from every seed that anybody begins with. */

@@ -49,8 +49,8 @@ describe('machines that are put back to a snapshot, while names are slow', () =>
     expectRefusal('two-phase', ['stepped-down', 'not-missed'], (trial) => trial.run(script));
   });
 
-  it('do not make it overwrite one whose journal they have taken over', () => {
+  it('do not make it overwrite one whose metadata log they have taken over', () => {
     const script = { isThirdKilled: false, stepsDown: true, awayMs: 0, apartMs: 1_000 };
-    expectRefusal('two-phase', ['journal-taken-over'], (trial) => trial.run(script));
+    expectRefusal('two-phase', ['metadata-log-taken-over'], (trial) => trial.run(script));
   });
 });

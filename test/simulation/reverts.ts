@@ -8,7 +8,7 @@
  *   3. Where there is only one history, no machine is refused for having another.
  */
 import { invariant } from '../../src/common/invariant.ts';
-import { compare } from '../../src/common/journal/votes.ts';
+import { compare } from '../../src/common/metadata-log/votes.ts';
 import { Failure } from '../../src/common/reply.ts';
 import type { Replication } from '../../src/common/replication.ts';
 import { DivergedLog } from '../../src/slave/replication/history.ts';
@@ -42,7 +42,7 @@ export type Ending = 'refused' | 'joined' | 'stalled';
 export type RevertSituation =
   | 'stepped-down'
   | 'not-missed'
-  | 'journal-taken-over'
+  | 'metadata-log-taken-over'
   | 'later-epoch'
   | 'second-history-longer'
   | 'log-outlasted';
@@ -198,7 +198,7 @@ export class RevertTrial {
     const isNewest = others.every(({ voter }) => compare(voter.durable.at, at) < 0);
     this.#pass(SETTLED_MS);
     if (isNewest && servers.some(({ electedAt }) => electedAt.some((end) => compare(end, at) === 0)))
-      this.situations.add('journal-taken-over');
+      this.situations.add('metadata-log-taken-over');
   }
 
   #compareLogs(place: number): void {
@@ -285,8 +285,8 @@ export class RevertTrial {
   /** The usual checks hold all servers to one history. */
   #forgetHistory(): void {
     const { invariants, losses } = this.cluster;
-    const { leaders, journal, failovers, writes } = invariants;
-    for (const checks of [invariants, leaders, journal, failovers, writes.dedup, losses])
+    const { leaders, metadataLog, failovers, writes } = invariants;
+    for (const checks of [invariants, leaders, metadataLog, failovers, writes.dedup, losses])
       for (const [name, { value }] of Object.entries(
         Object.getOwnPropertyDescriptors(Object.getPrototypeOf(checks)),
       ))

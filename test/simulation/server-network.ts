@@ -7,8 +7,8 @@
  * A link keeps its order. When it breaks, the two ends may hear of it at different times, and whoever has opened it makes a
  * new one; a cut lets what is said vanish until both notice.
  */
-import type { VoterReply, Question } from '../../src/common/journal/voter.ts';
-import { encodeVoterMessage } from '../../src/common/journal/voter-codec.ts';
+import type { VoterReply, Question } from '../../src/common/metadata-log/voter.ts';
+import { encodeVoterMessage } from '../../src/common/metadata-log/voter-codec.ts';
 import { SILENCE_MS } from '../../src/common/message/servers.ts';
 import { wireOf } from '../../src/common/view.ts';
 import type { CoordinationProcess } from './coordination.ts';

@@ -1,6 +1,8 @@
-/** What a simulated slave says when it registers, with the signatures of its store and of its copy of the journal. */
+/**
+ * What a simulated slave says when it registers, with the signatures of its store and of its copy of the metadata log.
+ */
 import type { SlaveId } from '../../src/common/ids.ts';
-import type { Voter } from '../../src/common/journal/voter.ts';
+import type { Voter } from '../../src/common/metadata-log/voter.ts';
 import { voterClaim, registrationClaim } from '../../src/common/message/claims.ts';
 import type { Registration } from '../../src/common/message/control.ts';
 import { registrationOf } from '../../src/slave/control/registration.ts';
@@ -36,7 +38,7 @@ export function signedRegistrationOf(slave: Registering, zone: string | undefine
   });
   const { store, durable: mark } = slave.voter;
   const voter = { store, mark, proof: signedBy(store, voterClaim(store, unsigned)).toString('base64') };
-  const registration = { ...unsigned, keeper: voter };
+  const registration = { ...unsigned, voter };
   const proof = signedBy(slave.directory.store, registrationClaim(registration)).toString('base64');
   return { ...registration, proof };
 }

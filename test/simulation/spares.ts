@@ -21,7 +21,7 @@ export function canSpare(cluster: Cluster, slave: SlaveProcess): boolean {
       const other = cluster.slaves.get(member.slave);
       if (other === undefined || !other.isUp || other.directory.store !== member.store) return false;
       const replica = other.state.replicas[partition];
-      // A majority can commit what a level copy does not have yet.
+      // A majority can commit what a caught-up copy does not have yet.
       return replica?.configuration.epoch === epoch && isInSync(replica) && replica.durable >= committed;
     });
     const quorum = governsItself ? majorityOf(members.length) : 1;

@@ -33,7 +33,7 @@ const WORST: readonly FromSlave[] = [
   { kind: 'vetoing', isOn: true },
 ];
 
-/** Nobody has a newer journal. */
+/** Nobody has a newer metadata log. */
 const LATEST = U48_MAX;
 
 /** Begins as no slave's store does. */
@@ -101,22 +101,22 @@ export class Stranger {
     const boot = { count: world.between(1, 100), nonce: `stranger.${this.#stores}` };
     const itself = { slave, store, boot, host: 'nowhere', epoch: number, adopted };
     const registration = { ...claimed.registration(), ...itself };
-    // A server with an empty directory has to believe whoever claims a journal. Only the secret protects it.
+    // A server with an empty directory has to believe whoever claims a metadata log. Only the secret protects it.
     const mayHavePassword = coordination.voter.mark.lists.length > 0;
     return this.#signed(
-      mayHavePassword ? this.withVoter(registration) : { ...registration, keeper: undefined },
+      mayHavePassword ? this.withVoter(registration) : { ...registration, voter: undefined },
       store,
     );
   }
 
-  /** It says that it has the newest journal, and that nobody else has a vote. */
+  /** It says that it has the newest metadata log, and that nobody else has a vote. */
   withVoter(registration: Registration): Registration {
     const store = this.newStore();
     const at = { term: LATEST, number: LATEST };
     const proof = signedBy(store, voterClaim(store, registration)).toString('base64');
     return {
       ...registration,
-      keeper: { store, proof, mark: { term: LATEST, at, lists: [[store]], isWhole: true } },
+      voter: { store, proof, mark: { term: LATEST, at, lists: [[store]], isWhole: true } },
     };
   }
 
@@ -155,8 +155,8 @@ export class Stranger {
   }
 
   /**
-   * Until a partition has been given out, anybody may know that the journal is an old one, and the coordination server stops
-   * (N4). So it claims no later epoch before that.
+   * Until a partition has been given out, anybody may know that the metadata log is an old one, and the coordination
+   * server stops (N4). So it claims no later epoch before that.
    */
   #anyEpoch(): Epoch {
     const { world, coordination } = this.#cluster;

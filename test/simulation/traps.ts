@@ -8,7 +8,7 @@
  * knows the names of messages, not what they mean.
  */
 import { invariant } from '../../src/common/invariant.ts';
-import type { VoterReply } from '../../src/common/journal/voter.ts';
+import type { VoterReply } from '../../src/common/metadata-log/voter.ts';
 import type { FromSlave, ToSlave } from '../../src/common/message/control.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import type { Effect } from '../../src/slave/state.ts';
@@ -35,7 +35,7 @@ export const SLAVE_WORDS = [
   'serving',
   'copy-begin',
   'probe',
-  'level',
+  'catch-up',
   'append',
   'commit',
 ] satisfies readonly Word[];
@@ -50,14 +50,14 @@ export const COORDINATION_WORDS = [
   'drop-grow',
 ] satisfies readonly Word[];
 
-/** What coordination servers say where there are several: to slaves, and of the journal in their directories. */
+/** What coordination servers say where there are several: to slaves, and of the metadata log in their directories. */
 export const SERVER_WORDS = [
   'supported',
   'supported',
   'kept',
   'kept',
   'is-sure',
-  'journal',
+  'metadata',
   'fence',
   'view',
   'confirmed',

@@ -1,7 +1,7 @@
 /** A slave that has lost its data names no cluster, but its replica of the metadata log still has a history. */
 import { expect } from 'chai';
 
-import { votersOf } from '../../src/common/journal/votes.ts';
+import { votersOf } from '../../src/common/metadata-log/votes.ts';
 import { QUIET_POLICY } from '../../src/coordination/membership/grace.ts';
 import { Cluster } from './cluster.ts';
 import { strike } from './faults.ts';

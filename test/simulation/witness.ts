@@ -48,10 +48,10 @@ export class Witness {
     if (reply instanceof Simple && reply.text.startsWith('PARTS ')) this.#coverage.answersInParts += 1;
   }
 
-  #fenced(replies: readonly { readonly promised: readonly { readonly slave: SlaveId }[] }[]): void {
+  #fenced(replies: readonly { readonly leases: readonly { readonly slave: SlaveId }[] }[]): void {
     this.#coverage.fencesAnswered += replies.length;
-    for (const { promised } of replies) {
-      if (promised.some(({ slave }) => this.#slaves.get(slave)?.isUp !== true))
+    for (const { leases } of replies) {
+      if (leases.some(({ slave }) => this.#slaves.get(slave)?.isUp !== true))
         this.#coverage.fencesThatWaited += 1;
     }
   }
@@ -70,7 +70,7 @@ export class Witness {
       this.#offered(slave, message.partition);
     } else if (message.kind === 'copy-part') {
       if (message.part.number > 0) this.#coverage.laterParts += 1;
-    } else if (message.kind === 'level' || message.kind === 'fetched') {
+    } else if (message.kind === 'catch-up' || message.kind === 'fetched') {
       this.#lookAtEnds(slave);
     }
   }

@@ -43,8 +43,8 @@ const settings = fc.record({
   tokens: fc.nat({ max: 1_024 }),
   replication: fc.constant('successor' as const),
   heartbeatMs: ms,
-  windowMs: ms,
-  promiseMs: ms,
+  failureTimeoutMs: ms,
+  leaseMs: ms,
   databases: fc.integer({ min: 1, max: 16_384 }),
   scriptErrors: fc.constantFrom('undo', 'keep'),
   requestTimeoutMs: ms,
@@ -53,8 +53,8 @@ const replies = fc.record({
   partition: partitions,
   end: fc.record({ epoch: epochs, seq: counts }),
   adopted: configurations,
-  promised: lists(fc.record({ slave: slaves, ms })),
-  promisedAllMs: ms,
+  leases: lists(fc.record({ slave: slaves, ms })),
+  unknownLeasesMs: ms,
 });
 
 const registrations: fc.Arbitrary<FromSlave> = fc.record({
@@ -200,13 +200,13 @@ const marks = fc.record({
 
 export const fromServers: fc.Arbitrary<FromServer> = fc.oneof(
   fc.record({
-    ...kind('attend'),
+    ...kind('server-hello'),
     ...places,
     start: names,
     isLed: fc.boolean(),
     clusterId: fc.option(names, { nil: undefined }),
     version: phrases,
-    keeper: fc.record({ store: stores, mark: marks, proof: phrases }),
+    voter: fc.record({ store: stores, mark: marks, proof: phrases }),
   }),
   fc.record({ ...kind('hears'), isLed: fc.boolean(), users: safe, slackMs: ms }),
 );
@@ -215,7 +215,7 @@ const infoParts = fc.record({ title: phrases, lines: lists(fc.record({ name: phr
 
 export const toServers: fc.Arbitrary<ToServer> = fc.oneof(
   fc.record({
-    ...kind('attended'),
+    ...kind('server-welcome'),
     store: stores,
     others: lists(fc.record({ store: stores, host: phrases, port: ports })),
     info: fc.option(lists(infoParts), { nil: undefined }),

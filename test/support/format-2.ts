@@ -22,7 +22,7 @@ export async function closeInFormat2(store: DiskStore, dir: string): Promise<voi
   lmdb.writeNow(() => {
     for (const signpost of ['i', 'm']) data.remove(Buffer.from(signpost));
     for (const { key, value } of records) data.put(key, value);
-    meta.put(Buffer.from('mark'), markOfEmptyJournals());
+    meta.put(Buffer.from('mark'), markOfEmptyMetadataLogs());
     meta.remove(Buffer.from('layout'));
   });
   noteTransaction(platform.files, lmdb.file.transaction);
@@ -37,7 +37,7 @@ export function noteTransaction(files: Files, transaction: number): void {
   marks.close();
 }
 
-function markOfEmptyJournals(): Buffer {
+function markOfEmptyMetadataLogs(): Buffer {
   const bytes = Buffer.alloc(13 + GENERATION_BYTES);
   bytes[4] = 1;
   bytes.writeUInt32BE(checksum(bytes.subarray(4)), 0);

@@ -85,10 +85,10 @@ const fromOne = partitions.chain((partition) =>
   }),
 );
 
-const level = fc
+const catchUp = fc
   .tuple(fromOne, epochs, counts, finite, fc.option(position, { nil: undefined }))
   .map(([one, epoch, round, sentAt, end]) => ({
-    kind: 'level' as const,
+    kind: 'catch-up' as const,
     item: { ...one, epoch, round, sentAt, end },
   }));
 
@@ -155,7 +155,7 @@ const withItems: readonly fc.Arbitrary<PeerMessage>[] = [
 ];
 
 const ofOne: readonly fc.Arbitrary<PeerMessage>[] = [
-  level,
+  catchUp,
   fetched,
   copyPart,
   fc.record({ kind: fc.constant('fetch' as const), ...epochItem, after: counts }),

@@ -7,7 +7,7 @@
  *   s1 late (1 silent window)
  *
  * Above the rule, one command; below it, what the machine answered. A blank line ends an exchange, so a
- * reply holds none. Run with UPDATE=1 to rewrite the replies, then read the diff as if a colleague had sent it.
+ * reply holds none. Run with UPDATE=1 to rewrite the replies, then read the diff as if somebody else had sent it.
  *
  *   describe('heartbeat tally', () => {
  *     for (const path of transcriptsIn('coordination')) {

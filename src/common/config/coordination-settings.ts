@@ -5,7 +5,7 @@ import { SCRIPT_ERRORS, SCRIPT_ERRORS_PRESET } from '../script-errors.ts';
 import { PORT_MAX } from '../address.ts';
 import { REPLICATIONS } from '../replication.ts';
 import { childrenSettings } from './children-settings.ts';
-import { journalSettings } from './journal-settings.ts';
+import { voterSettings } from './voter-settings.ts';
 import { dashboardSettings } from './dashboard-settings.ts';
 import { divisionSettings } from './division-settings.ts';
 import { logSettings } from './log-settings.ts';
@@ -111,7 +111,7 @@ export const coordinationSettings = {
     what: "ms between a slave's heartbeats",
     why: 'Default: Short enough to detect a failure while clients still wait.',
   },
-  windowMs: {
+  failureTimeoutMs: {
     kind: 'integer',
     option: 'failure-timeout',
     alias: 'window',
@@ -123,7 +123,7 @@ export const coordinationSettings = {
     what: 'ms without a heartbeat after which a slave is declared dead and failover begins',
     why: 'Default: Three heartbeats, so two may be lost.',
   },
-  promiseMs: {
+  leaseMs: {
     kind: 'integer',
     option: 'lease',
     alias: 'promise',
@@ -189,7 +189,7 @@ export const coordinationSettings = {
     why: 'Without it, a cluster keeps [its version](commands.md#the-version-of-redis). A new one takes 7.4, or 8.4 from the files of a Redis 8.',
   },
   ...maxmemorySettings,
-  ...journalSettings,
+  ...voterSettings,
   ...childrenSettings,
   ...pipelineSettings,
   ...translationSettings,

@@ -94,17 +94,15 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'complaint',
-    holds: ({ windowMs: failureTimeoutMs, heartbeatMs }) =>
-      failureTimeoutMs >= HEARTBEATS_PER_WINDOW_MIN * heartbeatMs,
-    otherwise: ({ windowMs: failureTimeoutMs, heartbeatMs }) =>
+    holds: ({ failureTimeoutMs, heartbeatMs }) => failureTimeoutMs >= HEARTBEATS_PER_WINDOW_MIN * heartbeatMs,
+    otherwise: ({ failureTimeoutMs, heartbeatMs }) =>
       `--failure-timeout ${failureTimeoutMs} is too short for three heartbeats, so lost datagrams would look like failures: ` +
       `with --heartbeat ${heartbeatMs}, choose ${HEARTBEATS_PER_WINDOW_MIN * heartbeatMs} or more`,
   },
   {
     kind: 'complaint',
-    holds: ({ windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
-      leaseMs < LEASE_RENEWALS * failureTimeoutMs,
-    otherwise: ({ windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
+    holds: ({ failureTimeoutMs, leaseMs }) => leaseMs < LEASE_RENEWALS * failureTimeoutMs,
+    otherwise: ({ failureTimeoutMs, leaseMs }) =>
       `--lease ${leaseMs} is too long: leases are renewed every third of it, and a slave without one for the failure timeout counts as cut off: ` +
       `with --failure-timeout ${failureTimeoutMs}, choose less than ${LEASE_RENEWALS * failureTimeoutMs}`,
   },
@@ -172,9 +170,8 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'warning',
-    holds: ({ requestTimeoutMs, windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
-      requestTimeoutMs > failureTimeoutMs + leaseMs,
-    otherwise: ({ requestTimeoutMs, windowMs: failureTimeoutMs, promiseMs: leaseMs }) =>
+    holds: ({ requestTimeoutMs, failureTimeoutMs, leaseMs }) => requestTimeoutMs > failureTimeoutMs + leaseMs,
+    otherwise: ({ requestTimeoutMs, failureTimeoutMs, leaseMs }) =>
       `--request-timeout ${requestTimeoutMs} is shorter than a failover can take (--failure-timeout ${failureTimeoutMs} plus --lease ${leaseMs}): ` +
       'requests during a failover get errors',
   },

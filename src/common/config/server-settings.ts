@@ -21,7 +21,7 @@ import { tlsSettings } from './tls-settings.ts';
 import { usersSettings } from './users-settings.ts';
 
 const { httpPort, replication, allowFlush } = coordinationSettings;
-const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
+const { heartbeatMs, failureTimeoutMs, leaseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
 const { scriptErrors, redisVersion } = coordinationSettings;
 const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage } = slaveSettings;
 const { compact, logKeepBytes, backlogSizeBytes, indexMemoryBytes, vectorGraphs } = slaveSettings;
@@ -113,8 +113,8 @@ export const serverSettings = {
   replication,
   copyRate,
   heartbeatMs,
-  windowMs,
-  promiseMs,
+  failureTimeoutMs,
+  leaseMs,
   requestTimeoutMs,
   scriptTimeLimitMs,
   scriptErrors,

@@ -427,7 +427,7 @@ const coordination = record({
 });
 export type Coordination = TypeOf<typeof coordination>;
 
-/** The state of the voters: the replicas of the coordination servers' metadata log (journal). */
+/** The state of the voters: the replicas of the coordination servers' metadata log. */
 const quorum = record({
   /** The coordination server that leads, if there are several. */
   leader: optional(phrase),

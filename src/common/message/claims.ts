@@ -26,7 +26,7 @@ export const helloClaim = (hello: Omit<Hello, 'proof'>, to: Member): Claim => {
 
 /** The claim for a slave's replica of the metadata log (its voter). It is valid until the slave restarts. */
 export const voterClaim = (voter: string, { slave, store, boot }: Registration): Claim => [
-  'keeper',
+  'voter',
   voter,
   slave,
   store,
@@ -34,8 +34,8 @@ export const voterClaim = (voter: string, { slave, store, boot }: Registration):
 ];
 
 /** The claim for a coordination server's data directory. It is valid until the server restarts. */
-export const serverHelloClaim = ({ start, port, peerPort, httpPort, keeper: voter }: ServerHello): Claim => [
-  'attend',
+export const serverHelloClaim = ({ start, port, peerPort, httpPort, voter }: ServerHello): Claim => [
+  'server-hello',
   voter.store,
   start,
   port,
@@ -53,13 +53,13 @@ export function isRegistrationProven(registration: Registration, isProven: IsPro
 }
 
 export const isVoterProven = (registration: Registration, isProven: IsProven): boolean => {
-  const { keeper: voter } = registration;
+  const { voter } = registration;
   if (voter === undefined) return true;
   return isProven(voter.store, voterClaim(voter.store, registration), Buffer.from(voter.proof, 'base64'));
 };
 
 export const isServerHelloProven = (serverHello: ServerHello, isProven: IsProven): boolean => {
-  const { store, proof } = serverHello.keeper;
+  const { store, proof } = serverHello.voter;
   return isProven(store, serverHelloClaim(serverHello), Buffer.from(proof, 'base64'));
 };
 

@@ -1,7 +1,7 @@
 /** The shapes of the plain fields that control messages share: numbers, ids, texts and bounded lists. */
 import { PORT_MAX } from '../address.ts';
 import { type Epoch, isName, type Partition, slaveId, SLOTS, storeId } from '../ids.ts';
-import type { Position, VoterState } from '../journal/votes.ts';
+import type { Position, VoterState } from '../metadata-log/votes.ts';
 import { MEMBERS_MAX } from '../wire/configuration-check.ts';
 import { isDatagramText } from '../wire/datagram.ts';
 import { U48_MAX } from '../wire/fields.ts';

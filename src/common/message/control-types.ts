@@ -5,10 +5,10 @@ import type { FromServer, ToServer } from './servers.ts';
 
 /** The direction of each kind of message. The compiler checks that none is missing. */
 export const TYPES = {
-  attend: TO_SERVER,
+  'server-hello': TO_SERVER,
   hears: TO_SERVER,
   declares: TO_SERVER,
-  attended: FROM_SERVER,
+  'server-welcome': FROM_SERVER,
   leads: FROM_SERVER,
   lost: FROM_SERVER,
   register: TO_SERVER,

@@ -6,7 +6,7 @@
  * original.
  *
  * A partition's "configuration" is its list of replicas, owner first. A "fence" makes a replica durably reject all
- * older epochs. A "grow" adds a replica. The "journal" is the coordination servers' metadata log.
+ * older epochs. A "grow" adds a replica.
  *
  * A slave that is being drained sets `isLeaving` in each registration, until it receives `drained` or `drain-refused`.
  * If it has already left the cluster, it gets `drained` at once.
@@ -100,9 +100,9 @@ const fenceReply = record({
   /** The newest configuration that the slave has adopted; epoch 0 if there is none. */
   adopted: configuration,
   /** The slaves to which this slave has granted a lease under any epoch, and how long each lease still runs (F1). */
-  promised: perSlave(record({ slave, ms })),
+  leases: perSlave(record({ slave, ms })),
   /** How much longer any slave might hold a lease that this slave granted before its restart, and so has forgotten. */
-  promisedAllMs: ms,
+  unknownLeasesMs: ms,
   /**
    * Set if the slave has caught up with an owner since it started, and so regained any entries lost in a reboot (F10).
    */
@@ -135,7 +135,9 @@ const membersRequest = record({
 });
 export type MembersRequest = TypeOf<typeof membersRequest>;
 
-/** Describes a voter: a store that holds a replica of the journal, or is able to (`common/journal/voter.ts`). */
+/**
+ * Describes a voter: a store that holds a replica of the metadata log, or is able to (`common/metadata-log/voter.ts`).
+ */
 export const voter = record({
   store,
   mark,
@@ -218,14 +220,16 @@ const registration = {
   zone,
   /** The highest epoch recorded in this store (N4). */
   epoch,
-  /** The configurations that the slave has adopted. They may reveal a grow that the journal has not recorded yet. */
+  /**
+   * The configurations that the slave has adopted. They may reveal a grow that the metadata log has not recorded yet.
+   */
   adopted: perPartition(held),
   /** The partitions that the slave has left, for example by stepping down, but whose data it still has (N6). */
   former: optional(perPartition(held)),
   /** Undefined if the slave knows of no damage. */
   damaged: optional(record(damage)),
-  /** The slave's replica of the journal (see `VoterClaim`). Undefined if it has none. */
-  keeper: optional(voter),
+  /** The slave's replica of the metadata log (see `VoterClaim`). Undefined if it has none. */
+  voter: optional(voter),
   /** Proves that the slave owns the store (I8), in base64. It is added when the message is sent. */
   proof: optional(phrase),
 };

@@ -1,9 +1,9 @@
 /**
  * The messages between coordination servers. Each server opens a link to the peer port of every other, and sends a
- * hello (`attend`):
+ * `server-hello`:
  *
- *              a standby ── attend, hears, request ─► the leader
- *                        ◄── attended, leads, view, lost, users, reply, and metadata log requests ──
+ *              a standby ── server-hello, hears, request ─► the leader
+ *                        ◄── server-welcome, leads, view, lost, users, reply, and metadata log requests ──
  *
  * `hears` is a heartbeat. `request` and `reply` are the same as for slaves (`control.ts`). `leads`, `view`, `lost` and
  * `users` carry the cluster's state from the leader to the standbys, which use it to serve their own clients.
@@ -102,7 +102,7 @@ const serverHello = {
   /** The version of Piazza, for people. */
   version: phrase,
   /** The sender's replica of the metadata log. */
-  keeper: voter,
+  voter,
   /**
    * True if the sender is the leader or is in contact with one (J9). Also true if it abstains from elections (U6), or
    * knows of the cluster only through slaves (J12).
@@ -120,10 +120,10 @@ const serverHello = {
 };
 
 export const fromServer = union({
-  attend: serverHello,
+  'server-hello': serverHello,
   /**
-   * The sender's declared users. Sent after `attend`, and whenever they change (S4). `users` is omitted if the sender's
-   * options and config file declare none.
+   * The sender's declared users. Sent after `server-hello`, and whenever they change (S4). `users` is omitted if the
+   * sender's options and config file declare none.
    */
   declares: {
     users: optional(declaredUsers),
@@ -156,7 +156,7 @@ export const fromServer = union({
   },
 });
 export type FromServer = TypeOf<typeof fromServer>;
-export type ServerHello = Extract<FromServer, { kind: 'attend' }>;
+export type ServerHello = Extract<FromServer, { kind: 'server-hello' }>;
 
 const infoPart = record({
   title: phrase,
@@ -170,11 +170,11 @@ export type ServerPlace = TypeOf<typeof serverPlace>;
 
 export const toServer = union({
   /**
-   * The reply to `attend` and `hears`. `store` is the replying server's store id, and `others` lists the other servers
-   * that are connected to it. `info` holds the cluster's INFO sections, and is sent only by the leader. `entry` is the
-   * replying server's address in the configured server list, if known.
+   * The reply to `server-hello` and `hears`. `store` is the replying server's store id, and `others` lists the other
+   * servers that are connected to it. `info` holds the cluster's INFO sections, and is sent only by the leader. `entry`
+   * is the replying server's address in the configured server list, if known.
    */
-  attended: {
+  'server-welcome': {
     store,
     others: list(serverPlace, MEMBERS_MAX),
     info: optional(list(infoPart, INFO_MAX)),

@@ -3,7 +3,7 @@
  * the dashboard can import those files without the validation code.
  */
 import { BUCKETS, type Histogram } from '../histogram.ts';
-import type { EpochHistory, LostEpochs } from '../journal/forced-quorum.ts';
+import type { EpochHistory, LostEpochs } from '../metadata-log/forced-quorum.ts';
 import { ID_LENGTH_MAX, type Move, STAGES } from '../move.ts';
 import {
   flag,

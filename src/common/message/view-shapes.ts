@@ -116,9 +116,9 @@ const settings = record({
   replication: oneOf(...REPLICATIONS),
   heartbeatMs: ms,
   /** The failure timeout (`--failure-timeout`). The field's name is fixed by the wire and disk formats. */
-  windowMs: ms,
+  failureTimeoutMs: ms,
   /** The lease duration (`--lease`). The field's name is fixed by the wire and disk formats. */
-  promiseMs: ms,
+  leaseMs: ms,
   requestTimeoutMs: ms,
   /** How many databases clients can use. */
   databases: integer(1, DATABASES_MAX),

@@ -1,5 +1,5 @@
 /**
- * Small records as JSON with a checksum, such as a slave's epochs and the journal of the coordination server.
+ * Small records as JSON with a checksum, such as a slave's epochs and the metadata log of the coordination server.
  *
  *     u32 checksum │ JSON
  */

@@ -1,13 +1,13 @@
 /**
- * Decides which unreachable voters (replicas of the metadata log, or journal) keep their vote. An absent coordination
- * server keeps its vote as long as fewer servers are connected than are configured (J15).
+ * Decides which unreachable voters (replicas of the metadata log) keep their vote. An absent coordination server keeps
+ * its vote as long as fewer servers are connected than are configured (J15).
  *
- * The journal identifies voters by store id, and does not say whether a voter is a coordination server or a slave. So
- * this class remembers the kind of each voter that disconnects. A voter that has not connected since this server
+ * The metadata log identifies voters by store id, and does not say whether a voter is a coordination server or a slave.
+ * So this class remembers the kind of each voter that disconnects. A voter that has not connected since this server
  * started is assumed to be a coordination server, unless all missing servers are already accounted for.
  */
 import type { StoreId } from '../../common/ids.ts';
-import { votersOf, type List } from '../../common/journal/votes.ts';
+import { votersOf, type List } from '../../common/metadata-log/votes.ts';
 import { type Caller, isServer } from './callers.ts';
 import type { Candidate } from './voter-choice.ts';
 

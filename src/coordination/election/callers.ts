@@ -1,9 +1,9 @@
 /**
  * Tracks the callers: the slaves and coordination servers that have connected to this server. They are the actual and
- * potential voters of the metadata log (journal).
+ * potential voters of the metadata log.
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import { votersOf, type List } from '../../common/journal/votes.ts';
+import { votersOf, type List } from '../../common/metadata-log/votes.ts';
 import type { VoterClaim, Registration } from '../../common/message/control.ts';
 import type { ServerHello } from '../../common/message/servers.ts';
 import type { Instant } from '../../common/time.ts';
@@ -13,7 +13,7 @@ export interface Caller {
   /** The name in messages for operators. */
   readonly name: string;
   readonly clusterId: string | undefined;
-  /** The id and state of the caller's journal replica. Undefined for a slave without a disk. */
+  /** The id and state of the caller's metadata log replica. Undefined for a slave without a disk. */
   readonly voter: VoterClaim | undefined;
   /** The machine on which the caller runs. */
   readonly machine: string;
@@ -34,7 +34,7 @@ export type Called = readonly [LinkId, Caller];
 export const isServer = ({ registration }: Caller): boolean => registration === undefined;
 
 export function slaveCallerOf(registration: Registration, machine: string, since: Instant): Caller {
-  const { slave: name, clusterId, keeper: voter, zone } = registration;
+  const { slave: name, clusterId, voter, zone } = registration;
   return { name, clusterId, voter, machine, zone, registration, since, isLed: false };
 }
 
@@ -46,7 +46,7 @@ export interface ServerCall {
 }
 
 export function serverCallerOf({ serverHello, machine, name }: ServerCall, since: Instant): Caller {
-  const { clusterId, keeper: voter, isLed, beside, zone } = serverHello;
+  const { clusterId, voter, isLed, beside, zone } = serverHello;
   return { name, clusterId, voter, machine, zone, registration: undefined, beside, since, isLed };
 }
 
@@ -80,12 +80,12 @@ export class Callers {
   }
 
   /**
-   * The connected slaves that already belong to a cluster, and can be voters. Their cluster's journal may exist
+   * The connected slaves that already belong to a cluster, and can be voters. Their cluster's metadata log may exist
    * elsewhere.
    */
   get members(): readonly SlaveId[] {
     return this.registrations
-      .filter(([, { clusterId, keeper: voter }]) => clusterId !== undefined && voter !== undefined)
+      .filter(([, { clusterId, voter }]) => clusterId !== undefined && voter !== undefined)
       .map(([, { slave }]) => slave);
   }
 
@@ -111,7 +111,7 @@ export class Callers {
 
   /**
    * The callers that belong to `cluster`. A slave that has lost its data names no cluster, but may have kept its copy
-   * of the journal, so it can count, too. `lists`: the lists of voters that we know.
+   * of the metadata log, so it can count, too. `lists`: the lists of voters that we know.
    */
   of(cluster: string | undefined, lists: readonly List[]): readonly Called[] {
     const named = votersOf([

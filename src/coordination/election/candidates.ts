@@ -3,7 +3,7 @@
  * live slaves.
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import { votersOf, type List } from '../../common/journal/votes.ts';
+import { votersOf, type List } from '../../common/metadata-log/votes.ts';
 import type { View } from '../../common/view.ts';
 import type { Called } from './callers.ts';
 import type { Candidate } from './voter-choice.ts';

@@ -1,26 +1,26 @@
 /**
- * Keeps two metadata logs (journals) apart that have diverged because an operator ran `force-quorum` on one side, so
- * that neither overwrites the other (J13). `server-admission.ts` checks a server when it connects. The checks here are
- * for slaves, and for servers that were connected before either side had the forced log.
+ * Keeps two metadata logs apart that have diverged because an operator ran `force-quorum` on one side, so that neither
+ * overwrites the other (J13). `server-admission.ts` checks a server when it connects. The checks here are for slaves,
+ * and for servers that were connected before either side had the forced log.
  */
 import {
   type EpochHistory,
   historyOf,
   isAheadOfForced,
   isLostEpoch,
-} from '../../common/journal/forced-quorum.ts';
+} from '../../common/metadata-log/forced-quorum.ts';
 import type { Registration } from '../../common/message/control.ts';
-import type { Journal } from '../journal.ts';
+import type { ClusterMetadata } from '../metadata-log.ts';
 import type { LinkId } from '../state.ts';
 
 /**
- * Which epochs the cluster has used and skipped, as this server knows. `elected`: on the leader, the journal with which
- * it was elected, which includes a `force-quorum` that is not stored yet.
+ * Which epochs the cluster has used and skipped, as this server knows. `elected`: on the leader, the metadata with
+ * which it was elected, which includes a `force-quorum` that is not stored yet.
  */
 export function ownHistoryOf(
   stored: EpochHistory,
-  elected: Journal | undefined,
-  configurations: Journal['configurations'],
+  elected: ClusterMetadata | undefined,
+  configurations: ClusterMetadata['configurations'],
 ): EpochHistory {
   if (elected === undefined) return historyOf(stored.last, stored.lost, configurations);
   return historyOf(Math.max(stored.last, elected.lastNumber), elected.lostEpochs ?? [], configurations);
@@ -28,13 +28,13 @@ export function ownHistoryOf(
 
 /**
  * A slave that knows a skipped epoch has newer metadata than the forced quorum had, and will be refused. Its replica of
- * the journal is hidden from the election, so that the replica is not overwritten.
+ * the metadata log is hidden from the election, so that the replica is not overwritten.
  */
 export const withoutDivergedVoter = (
   registration: Registration,
   ours: EpochHistory | undefined,
 ): Registration =>
-  isLostEpoch(ours?.lost ?? [], registration.epoch) ? { ...registration, keeper: undefined } : registration;
+  isLostEpoch(ours?.lost ?? [], registration.epoch) ? { ...registration, voter: undefined } : registration;
 
 /** The history that each connected server has last reported. */
 export class ServerHistories {
@@ -53,14 +53,14 @@ export class ServerHistories {
     this.#reported.delete(link);
   }
 
-  /** Whether our journal has changes that the other server's journal lost in a `force-quorum`. */
+  /** Whether our metadata log has changes that the other server's metadata log lost in a `force-quorum`. */
   isAheadOf(theirs: EpochHistory | undefined): boolean {
     if (theirs === undefined) return false;
     const ours = this.#own();
     return ours !== undefined && isAheadOfForced(ours, theirs);
   }
 
-  /** The links of the servers whose journals have changes that our journal lost in a `force-quorum`. */
+  /** The links of the servers whose metadata logs have changes that our metadata log lost in a `force-quorum`. */
   get linksAhead(): readonly LinkId[] {
     const ours = this.#own();
     if (ours === undefined) return [];

@@ -1,6 +1,6 @@
 /** What the parts of one server's election share (`leadership.ts`). */
 import type { SlaveId } from '../../common/ids.ts';
-import type { Question, Voter } from '../../common/journal/voter.ts';
+import type { Question, Voter } from '../../common/metadata-log/voter.ts';
 import type { Instant } from '../../common/time.ts';
 import type { LinkId } from '../state.ts';
 import type { Callers } from './callers.ts';
@@ -10,15 +10,17 @@ import { isAlone, type ServerPosition } from './server-position.ts';
 
 export interface LeadershipOptions extends ElectionTiming {
   readonly own: Voter;
-  /** The cluster id in this server's own copy of the journal. */
+  /** The cluster id in this server's own copy of the metadata log. */
   readonly clusterId: string | undefined;
   /** A unique id for this run of the server. */
   readonly leader: string;
-  /** The target number of voters (replicas of the journal). */
+  /** The target number of voters (replicas of the metadata log). */
   readonly votersMax: number;
   readonly startedAt: Instant;
-  /** Whether our directory has held a journal that was damaged. If so, this server never founds a cluster (I15). */
-  readonly hasLostJournal?: boolean;
+  /**
+   * Whether our directory has held a metadata log that was damaged. If so, this server never founds a cluster (I15).
+   */
+  readonly hasLostMetadataLog?: boolean;
   readonly serverPosition: () => ServerPosition;
   /** The slave that runs in the same process, if there is one. */
   readonly beside?: SlaveId | undefined;

@@ -1,15 +1,16 @@
 /**
- * Leader election, and management of the voters: the servers and slaves that replicate the metadata log (journal).
+ * Leader election, and management of the voters: the servers and slaves that replicate the metadata log.
  *
  *     looking ──(a majority of the voters is here)──► asking ──(it supports us)──► fetching ──► leading
- *        │                                               └─(too late)─► looking      the newest journal
- *        └──(nobody knows a journal)──► leading a new cluster
+ *        │                                               └─(too late)─► looking      the newest log
+ *        └──(nobody knows a log)──────► leading a new cluster
  *
  * A server that holds a majority of the votes by itself leads at once. A server with an empty data directory fetches
- * the journal from other voters. There are no timers or sockets here: the server or the simulation drives this class.
+ * the metadata log from other voters. There are no timers or sockets here: the server or the simulation drives this
+ * class.
  */
 import type { StoreId } from '../../common/ids.ts';
-import type { VoterReply, JournalPart, Voter } from '../../common/journal/voter.ts';
+import type { VoterReply, MetadataLogPart, Voter } from '../../common/metadata-log/voter.ts';
 import {
   compare,
   knownOf,
@@ -17,12 +18,12 @@ import {
   type VoterState,
   newestOf,
   newestWhere,
-} from '../../common/journal/votes.ts';
+} from '../../common/metadata-log/votes.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { LastCandidacy } from './election-timer.ts';
 import { VoterChange, type VoterRequest } from './voter-change.ts';
-import { type Ask, JournalWriter } from './journal-writer.ts';
+import { type Ask, MetadataLogWriter } from './metadata-log-writer.ts';
 
 /** An election without enough replies is tried again after this time. */
 const ELECTION_TIMEOUT_MS = 1_000;
@@ -34,8 +35,8 @@ export type Source = 'own' | 'others' | 'nobody';
 
 export interface LeadingCallbacks {
   /**
-   * Called when this server has won the election, and has stored the newest journal. `source`: where that journal came
-   * from.
+   * Called when this server has won the election, and has stored the newest metadata log. `source`: where that metadata
+   * log came from.
    */
   leads(source: Source): void;
   /** Called when this server stops leading, as when another server leads or campaigns in a later term. */
@@ -61,7 +62,7 @@ interface Candidacy {
   readonly marks: Map<StoreId, VoterState>;
   /** Whether the quorum is forced: the connected voters are enough, since the others are gone for good (J13). */
   readonly isRescue: boolean;
-  /** The voter from which the newest journal is being fetched. */
+  /** The voter from which the newest metadata log is being fetched. */
   from: StoreId | undefined;
 }
 
@@ -78,10 +79,10 @@ export class Election {
   readonly #callbacks: LeadingCallbacks;
   readonly #contacts = new Map<StoreId, Contact>();
   #highest = 0;
-  /** Where this server's copy of the journal came from. */
+  /** Where this server's copy of the metadata log came from. */
   #source: Source = 'own';
   #candidacy: Candidacy | undefined;
-  #writer: JournalWriter | undefined;
+  #writer: MetadataLogWriter | undefined;
   /** The voter lists to write with this leader's first commit. Set only for a new cluster or a forced quorum. */
   #firstLists: readonly List[] | undefined;
   readonly #voterChange: VoterChange;
@@ -132,12 +133,12 @@ export class Election {
     return this.#writer?.hasConfirmed(voter, since) === true;
   }
 
-  /** Whether this server or a connected voter knows of an existing journal. */
+  /** Whether this server or a connected voter knows of an existing metadata log. */
   get isKnown(): boolean {
     return this.lists.length > 0;
   }
 
-  /** Founds a new cluster and leads it, unless an existing journal is known. */
+  /** Founds a new cluster and leads it, unless an existing metadata log is known. */
   found(): void {
     if (this.isLeading || this.isKnown) return;
     this.#lead(this.#nextTerm(this.#marks()), 'nobody');
@@ -152,7 +153,9 @@ export class Election {
     if (newestOf(free) !== undefined) this.#stand(now, false);
   }
 
-  /** Forces a quorum with the newest reachable journal, after an operator has declared the other voters lost (J13). */
+  /**
+   * Forces a quorum with the newest reachable metadata log, after an operator has declared the other voters lost (J13).
+   */
   rescue(now: Instant): void {
     this.#writer?.end();
     this.#writer = undefined;
@@ -207,10 +210,10 @@ export class Election {
       this.#writer.answered(voter, reply);
       if (reply.kind === 'is-sure') this.#voterChange.advance(this.#writer, now);
     } else if (reply.kind === 'supported') this.#onSupported(voter, reply, now);
-    else if (reply.kind === 'journal') this.#onFetched(voter, reply);
+    else if (reply.kind === 'metadata') this.#onFetched(voter, reply);
   }
 
-  /** Appends changes to the journal, and calls `then` once they are durable. Only the leader may call this. */
+  /** Appends changes to the metadata log, and calls `then` once they are durable. Only the leader may call this. */
   commit(changes: readonly Change[], then: () => void): void {
     const lists = this.#firstLists;
     this.#firstLists = undefined;
@@ -227,8 +230,8 @@ export class Election {
   }
 
   /**
-   * The states of our own voter and of the trusted connected voters: those that our journal lists, and those that their
-   * journals list in turn (J5).
+   * The states of our own voter and of the trusted connected voters: those that our metadata log lists, and those that
+   * their metadata logs list in turn (J5).
    */
   #marks(): ReadonlyMap<StoreId, VoterState> {
     const marks = new Map([...this.#contacts].map(([voter, { mark }]) => [voter, mark]));
@@ -268,8 +271,8 @@ export class Election {
     if (from !== undefined) this.#contacts.get(from)?.ask({ kind: 'fetch', term });
   }
 
-  /** Stores the fetched journal in place of our own copy, and then starts to lead. */
-  #onFetched(voter: StoreId, part: JournalPart): void {
+  /** Stores the fetched metadata log in place of our own copy, and then starts to lead. */
+  #onFetched(voter: StoreId, part: MetadataLogPart): void {
     const candidacy = this.#candidacy;
     if (candidacy?.from !== voter || part.term !== candidacy.term) return;
     this.#source = 'others';
@@ -284,14 +287,14 @@ export class Election {
     this.#firstLists = isAlone ? [[this.#own.store]] : undefined;
     this.#candidacy = undefined;
     const deposed = (): void => this.#stepAside(writer);
-    const writer = new JournalWriter({ term, leader: this.#leader, own: this.#own, deposed });
+    const writer = new MetadataLogWriter({ term, leader: this.#leader, own: this.#own, deposed });
     this.#writer = writer;
     for (const [voter, { mark, ask }] of this.#contacts) writer.opened(voter, mark, ask);
     // A voter may have supported another server meanwhile, which has deposed us already.
     if (this.#writer === writer) this.#callbacks.leads(source);
   }
 
-  #stepAside(writer: JournalWriter): void {
+  #stepAside(writer: MetadataLogWriter): void {
     if (this.#writer !== writer) return;
     this.#writer = undefined;
     this.#callbacks.deposed();

@@ -51,9 +51,9 @@ export class Founding {
   }
 
   /**
-   * Whether slaves of an existing cluster are connected while this server has no journal. The server that may found a
-   * cluster (see `#mayFound`) cannot see these slaves. So this server claims to have a leader, which keeps that server
-   * from founding a second cluster.
+   * Whether slaves of an existing cluster are connected while this server has no metadata log. The server that may
+   * found a cluster (see `#mayFound`) cannot see these slaves. So this server claims to have a leader, which keeps that
+   * server from founding a second cluster.
    */
   get mustBlockOthers(): boolean {
     const { options, callers } = this.#context;
@@ -68,7 +68,7 @@ export class Founding {
     const { options, callers } = this.#context;
     const { place, servers } = options.serverPosition();
     const withoutCluster = callers.servers.filter(([, { clusterId }]) => clusterId === undefined);
-    const isFree = options.hasLostJournal !== true && obstacleOf(this.#context) === undefined;
+    const isFree = options.hasLostMetadataLog !== true && obstacleOf(this.#context) === undefined;
     return isFree && place === 0 && (1 + withoutCluster.length) * 2 > servers;
   }
 }

@@ -1,11 +1,11 @@
 /**
  * Runs the leader election at one coordination server. It connects the algorithm (`election.ts`) with the voters: the
- * replicas of the metadata log (journal), which slaves and coordination servers hold. The server can lead once a
- * majority of voters is connected and hears from no other leader, and it has fetched their newest journal.
+ * replicas of the metadata log, which slaves and coordination servers hold. The server can lead once a majority of
+ * voters is connected and hears from no other leader, and it has fetched their newest metadata log.
  *
- *     slaves register, ─► their voters ─► a majority is here, ─► the newest journal ─► `leads`
+ *     slaves register, ─► their voters ─► a majority is here, ─► the newest log ─► `leads`
  *     servers connect      │                and hears no leader
- *                          └─ nobody knows a journal ─► a new cluster
+ *                          └─ nobody knows a metadata log ─► a new cluster
  *
  * Servers tell each other whether they hear from a leader (pre-vote, J9). This file decides when to campaign and for
  * whom to vote. The other jobs have files of their own:
@@ -20,7 +20,7 @@
  *     quorum-status.ts   what operators are told
  */
 import type { SlaveId } from '../../common/ids.ts';
-import type { Question, VoterReply } from '../../common/journal/voter.ts';
+import type { Question, VoterReply } from '../../common/metadata-log/voter.ts';
 import type { QuorumStatus } from '../../common/message/admin.ts';
 import type { Registration } from '../../common/message/control.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
@@ -59,8 +59,8 @@ const SHORT_TICK_MS = 200;
 const ELECTION_TIMEOUT_MS_MIN = 2.5 * TICK_MS;
 
 /**
- * How long a server without a journal delays its campaign after a server with a journal has connected. The latter
- * should lead, since it may have been restarted with new options (J14).
+ * How long a server without a metadata log delays its campaign after a server with a metadata log has connected. The
+ * latter should lead, since it may have been restarted with new options (J14).
  */
 const DEFERENCE_MS = 3_000;
 
@@ -222,7 +222,7 @@ export class Leadership {
     if (voter !== undefined) this.#election.answered(voter.store, reply, now);
   }
 
-  /** Writes to the journal. `then` is called when that is durable. Only for a server that leads. */
+  /** Writes to the metadata log. `then` is called when that is durable. Only for a server that leads. */
   commit(changes: readonly Change[], then: () => void): void {
     this.#election.commit(changes, then);
   }
@@ -337,7 +337,10 @@ export class Leadership {
   }
 
   get #electionTimeoutMs(): number {
-    return Math.max(ELECTION_TIMEOUT_MS_MIN, this.#view?.settings.windowMs ?? ELECTION_TIMEOUT_MS_MIN);
+    return Math.max(
+      ELECTION_TIMEOUT_MS_MIN,
+      this.#view?.settings.failureTimeoutMs ?? ELECTION_TIMEOUT_MS_MIN,
+    );
   }
 
   get #slavesOfOtherServers(): readonly (SlaveId | undefined)[] {
@@ -345,7 +348,8 @@ export class Leadership {
   }
 
   /**
-   * The id of the cluster in our own journal, or else of the cluster to which most connected slaves and servers belong.
+   * The id of the cluster in our own metadata log, or else of the cluster to which most connected slaves and servers
+   * belong.
    */
   get #clusterId(): string | undefined {
     return this.#view?.clusterId ?? this.#options.clusterId ?? this.#callers.commonest;

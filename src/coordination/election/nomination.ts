@@ -14,7 +14,7 @@ export function nominateVoters(context: ElectionContext, absent: AbsentVoters, v
   const servers = callers.servers.map(([, caller]) => caller);
   const listed = options.serverPosition().servers;
   const kept = absent.keptCandidatesOf({ lists, candidates, servers, listed });
-  const { windowMs: failureTimeoutMs } = view.settings;
+  const { failureTimeoutMs } = view.settings;
   election.nominate({ candidates: [...candidates, ...kept], votersMax, failureTimeoutMs });
 }
 

@@ -1,5 +1,5 @@
 /** A leader checks regularly that a majority still answers it, and steps down otherwise (check quorum, J10). */
-import { votersOf } from '../../common/journal/votes.ts';
+import { votersOf } from '../../common/metadata-log/votes.ts';
 import { after, type Instant } from '../../common/time.ts';
 import { type ElectionContext, hasOtherServers } from './election-context.ts';
 

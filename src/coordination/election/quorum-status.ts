@@ -3,7 +3,7 @@
  * if there is no quorum.
  */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import { areMajority, votersOf, type List } from '../../common/journal/votes.ts';
+import { areMajority, votersOf, type List } from '../../common/metadata-log/votes.ts';
 import type { QuorumStatus } from '../../common/message/admin.ts';
 import { serverName } from '../../status/text/quorum-text.ts';
 import { HERE } from './candidates.ts';

@@ -7,7 +7,7 @@ import type { ElectionContext } from './election-context.ts';
 /**
  * Without a leader, slaves try one server after another, but an election needs the voting slaves to be connected to the
  * same server. So the server with the lowest store id keeps slaves waiting longest. Other servers send slaves on
- * sooner: by `SHORTER_MS` if the server has no journal, and otherwise by up to `SPREAD_MS`, varying per slave.
+ * sooner: by `SHORTER_MS` if the server has no metadata log, and otherwise by up to `SPREAD_MS`, varying per slave.
  */
 const SHORTER_MS = 3_000;
 const SPREAD_MS = 2_000;

@@ -8,7 +8,7 @@ import {
   isAheadOfForced,
   LOST_QUORUM,
   supersedes,
-} from '../../common/journal/forced-quorum.ts';
+} from '../../common/metadata-log/forced-quorum.ts';
 import type { ServerHello } from '../../common/message/servers.ts';
 
 /** What the server that decides knows of itself. */

@@ -14,7 +14,7 @@ interface SlaveLinks {
   send(link: LinkId, message: ToSlave): void;
 }
 
-/** Whether the message announces a decision that the leader makes without writing to the journal (J8). */
+/** Whether the message announces a decision that the leader makes without writing to the metadata log (J8). */
 const needsQuorumCheck = (message: ToSlave): boolean =>
   message.kind === 'confirmed' ||
   message.kind === 'buried' ||

@@ -1,15 +1,15 @@
 /**
- * Membership change of the metadata log (journal): one voter at a time, by joint consensus (J6). Each bracket below is
- * a list of voters. To replace voter b with c, while P and a stay:
+ * Membership change of the metadata log: one voter at a time, by joint consensus (J6). Each bracket below is a list of
+ * voters. To replace voter b with c, while P and a stay:
  *
  *     [P a b] ─► [P a c] [P a b] ─► [P a c] ─► b is released
  *                 both majorities
  */
 import type { StoreId } from '../../common/ids.ts';
-import { areMajority, type List } from '../../common/journal/votes.ts';
+import { areMajority, type List } from '../../common/metadata-log/votes.ts';
 import { after, type Instant } from '../../common/time.ts';
 import { nextList, type Candidate, wantedVoters } from './voter-choice.ts';
-import type { JournalWriter } from './journal-writer.ts';
+import type { MetadataLogWriter } from './metadata-log-writer.ts';
 
 /**
  * A voter that is silent for this many failure timeouts is replaced, or removed if there is no replacement. An absent
@@ -20,7 +20,7 @@ const SILENT_TIMEOUTS = 2;
 export interface VoterRequest {
   /** The servers and slaves that could be voters, including this server. */
   readonly candidates: readonly Candidate[];
-  /** The target number of voters (replicas of the journal). */
+  /** The target number of voters (replicas of the metadata log). */
   readonly votersMax: number;
   readonly failureTimeoutMs: number;
 }
@@ -50,7 +50,7 @@ export class VoterChange {
   }
 
   /** Continues the current change of voters, or starts the next change. */
-  advance(writer: JournalWriter, now: Instant): void {
+  advance(writer: MetadataLogWriter, now: Instant): void {
     const [list, before] = writer.lists;
     this.isDone = false;
     if (list === undefined || !writer.isSettled) return;
@@ -80,7 +80,7 @@ export class VoterChange {
   }
 
   /** Ends the joint consensus: commits the new list alone, and releases the voters that have left. */
-  #finish(writer: JournalWriter, list: List, before: List): void {
+  #finish(writer: MetadataLogWriter, list: List, before: List): void {
     const leaving = before.filter((voter) => !list.includes(voter));
     writer.commit([], () => leaving.forEach((voter) => writer.release(voter)), [list]);
   }
@@ -88,9 +88,9 @@ export class VoterChange {
   /**
    * Whether enough existing voters for a majority of both lists have just confirmed that they are caught up. Without
    * this check, an isolated leader would remove all other voters as dead, or losing the new voter could lose the
-   * journal.
+   * metadata log.
    */
-  #isConfirmed(writer: JournalWriter, [list, next]: readonly [List, List], now: Instant): boolean {
+  #isConfirmed(writer: MetadataLogWriter, [list, next]: readonly [List, List], now: Instant): boolean {
     const freshMs = (this.#request?.failureTimeoutMs ?? 0) / 2;
     if (this.#poll === undefined || now > after(this.#poll.at, freshMs)) {
       this.#poll = { number: writer.lastCheck + 1, at: now };

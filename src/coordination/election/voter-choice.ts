@@ -17,7 +17,7 @@
  * Invariant (Z2, Z3): with several servers, and candidates in three zones or more, no zone has a majority of the wanted votes.
  */
 import type { StoreId } from '../../common/ids.ts';
-import type { List } from '../../common/journal/votes.ts';
+import type { List } from '../../common/metadata-log/votes.ts';
 
 /** A coordination server or slave that could be a voter. */
 export interface Candidate {
@@ -143,7 +143,7 @@ export function nextList(list: List, wanted: readonly StoreId[], servers: Server
   const goes = now.find((voter) => !wanted.includes(voter));
   const stay = now.filter((voter) => voter !== goes);
   const directories = comes === undefined ? stay : [...stay, comes];
-  // A new voter never gets extra votes, since it cannot cast them until it has received the journal.
+  // A new voter never gets extra votes, since it cannot cast them until it has received the metadata log.
   const next =
     only !== undefined && stay.includes(only)
       ? withVotes(directories, only)

@@ -1,7 +1,7 @@
 /** Tells the election which voters of our cluster are connected, and over which link each is asked. */
 import type { StoreId } from '../../common/ids.ts';
-import type { Question } from '../../common/journal/voter.ts';
-import { votersOf } from '../../common/journal/votes.ts';
+import type { Question } from '../../common/metadata-log/voter.ts';
+import { votersOf } from '../../common/metadata-log/votes.ts';
 import type { LinkId } from '../state.ts';
 import type { ElectionContext } from './election-context.ts';
 
@@ -39,8 +39,8 @@ export class VoterLinks {
   }
 
   /**
-   * A former voter names no cluster if it is a server that has deleted its journal (J7), or a slave that has lost its
-   * data. `update` leaves such a caller out when it connects, and must run again once the caller has a new vote.
+   * A former voter names no cluster if it is a server that has deleted its metadata log (J7), or a slave that has lost
+   * its data. `update` leaves such a caller out when it connects, and must run again once the caller has a new vote.
    */
   addReturnedVoters(): void {
     const { election, callers } = this.#context;

@@ -1,5 +1,5 @@
 /** Holds back the message that lets a drained slave shut down, until that slave is no longer a voter. */
-import { votersOf } from '../../common/journal/votes.ts';
+import { votersOf } from '../../common/metadata-log/votes.ts';
 import type { LinkId } from '../state.ts';
 import type { ElectionContext } from './election-context.ts';
 

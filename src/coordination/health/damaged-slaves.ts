@@ -2,7 +2,7 @@
  * Decides what happens to a slave whose tables are damaged (K4). This runs each time before partitions are reassigned.
  * The message `rebuild` tells a slave to set its data aside, and to start again with an empty store.
  *
- *     all its partitions have an intact replica    its store is journaled as failed ─► `rebuild` ─► it rejoins empty
+ *     all its partitions have an intact replica    its store is recorded as failed ─► `rebuild` ─► it rejoins empty
  *     otherwise                                    it stays, and is removed wherever another member is less damaged
  *
  * A damaged slave may hold the last copy of a partition. So it is rebuilt only if other members are connected, and
@@ -143,7 +143,7 @@ function partitionsOf(state: State, self: Member): readonly Partition[] {
 }
 
 /**
- * The partition's members. A member list that is still being journaled already counts, because it will be durable
+ * The partition's members. A member list that is still being committed already counts, because it will be durable
  * before anything that this step writes.
  */
 const membersOf = (state: State, partition: Partition): readonly Member[] =>

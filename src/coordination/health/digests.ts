@@ -4,7 +4,7 @@
  *     a majority of the members agrees    each of the others is told that it is damaged (`damaged-slaves.ts`)
  *     all have reported, no majority      nobody knows who is right: the partition is reported as diverged
  *
- * Only the last report of each slave is kept. Nothing of this is in the journal.
+ * Only the last report of each slave is kept. Nothing of this is in the metadata log.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { PartitionDigests, TableDigest } from '../../common/message/control.ts';

@@ -148,7 +148,7 @@ function noteSuspicion(state: State, slave: SlaveId): void {
 
 function declareUnheardDead(state: State, slave: SlaveId, why: 'window' | 'stuck' | 'refused'): void {
   const session = state.sessions.get(slave);
-  // A slave sends heartbeats only once its registration is acknowledged, which may wait for a slow journal commit.
+  // A slave sends heartbeats only once its registration is acknowledged, which may wait for a slow commit.
   if (why === 'window' && session?.link !== undefined && !session.isWelcome)
     return expectHeartbeats(state, session);
   const record = state.view.slaves.get(slave);
@@ -156,7 +156,7 @@ function declareUnheardDead(state: State, slave: SlaveId, why: 'window' | 'stuck
     if (isSpared(state, slave)) return spare(state, record);
     noteCause(state, record);
   }
-  const silentMs = why === 'refused' ? 0 : settingsOf(state).windowMs;
+  const silentMs = why === 'refused' ? 0 : settingsOf(state).failureTimeoutMs;
   closeAllOf(state, slave, after(state.now, -silentMs));
   const deaths: Readonly<Record<typeof why, Death>> = {
     window: state.newcomers.unheard.has(slave)

@@ -19,7 +19,7 @@ export interface HeartbeatTiming {
   /** The time between two heartbeats. */
   readonly heartbeatMs: number;
   /** The length of a window, which is the failure timeout. At least two heartbeats fit into it, so that one may be lost. */
-  readonly windowMs: number;
+  readonly failureTimeoutMs: number;
 }
 
 export interface Beat {
@@ -60,7 +60,7 @@ export function counts(beat: Beat, heard: Heard): boolean {
  */
 export const suspicionAt = (
   quietSince: Instant,
-  { windowMs: failureTimeoutMs, heartbeatMs }: HeartbeatTiming,
+  { failureTimeoutMs, heartbeatMs }: HeartbeatTiming,
 ): Instant => after(quietSince, Math.max(failureTimeoutMs / 2, BEATS_MISSED * heartbeatMs));
 
 /** Two heartbeats, and half an interval in case the third is late. */

@@ -45,7 +45,7 @@ export function isHeardByTcpOnly(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
   const session = state.sessions.get(slave);
   if (record === undefined || session?.link === undefined) return false;
-  const { heartbeatMs, windowMs: failureTimeoutMs } = settingsOf(state);
+  const { heartbeatMs, failureTimeoutMs } = settingsOf(state);
   const beatAt = Math.max(signsOf(state.sicknesses, record).beatAt, session.since);
   return (
     session.heardAt >= beatAt + OUTLIVED_BEATS * heartbeatMs &&
@@ -58,7 +58,7 @@ export function isSpared(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
   const isHung = (one: SlaveRecord): boolean => {
     const { isHung: says, beatAt } = signsOf(state.sicknesses, one);
-    return says && state.now < after(beatAt, settingsOf(state).windowMs);
+    return says && state.now < after(beatAt, settingsOf(state).failureTimeoutMs);
   };
   if (record === undefined) return false;
   if (isHung(record) && state.view.slaves.size === 1) {
@@ -68,7 +68,7 @@ export function isSpared(state: State, slave: SlaveId): boolean {
   if (isHung(record)) return areMost(state, isHung) || holdsUpNobody(state, record);
   if (!state.sessions.has(slave)) return areMostMissing(state);
   if (areMost(state, ({ id }) => isHeardByTcpOnly(state, id))) return resign(state) < RESIGNING_MS;
-  const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).windowMs;
+  const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).failureTimeoutMs;
   if (isSilentWithMost(state, record)) return silentMsOf(state, record) < Math.max(RESIGNING_MS, unluckyMs);
   return (
     silentMsOf(state, record) < unluckyMs &&
@@ -81,7 +81,7 @@ const silentMsOf = (state: State, record: SlaveRecord): number =>
 
 /** Whether no heartbeats arrive at all. A slave whose main loop is stuck still sends them, so it is not silent. */
 const isSilent = (state: State, record: SlaveRecord): boolean =>
-  silentMsOf(state, record) >= settingsOf(state).windowMs / 2;
+  silentMsOf(state, record) >= settingsOf(state).failureTimeoutMs / 2;
 
 const isSilentWithMost = (state: State, record: SlaveRecord): boolean =>
   isSymmetric(settingsOf(state)) && isSilent(state, record) && areMost(state, (one) => isSilent(state, one));
@@ -101,7 +101,7 @@ export function wasWindowLost(state: State, { slave, store, bootNonce, sequence 
   const signs = signsOf(state.sicknesses, record);
   if (!signs.isMissing) return false;
   signs.isMissing = false;
-  const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).windowMs;
+  const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).failureTimeoutMs;
   const missing = [...state.sicknesses.signs.values()].filter(
     ({ missedAt }) => state.now < after(missedAt, unluckyMs),
   );

@@ -14,8 +14,8 @@
  * slave's main loop nor its disk is stuck (`failure-detector.ts`). What happens after a death is up to the planner.
  *
  * Enrolling counts as a heartbeat in the current window. So when the server starts and enrols all slaves in the
- * journal, each gets one more full window before it can be declared dead. The exception is a slave already known to be
- * silent, which is judged at the end of the first window.
+ * metadata log, each gets one more full window before it can be declared dead. The exception is a slave already known
+ * to be silent, which is judged at the end of the first window.
  *
  * On overloaded hosts heartbeats arrive late, so every slave gets more time. `lateness.ts` computes how much, from the
  * delays that the coordinator records.
@@ -113,8 +113,8 @@ export interface State {
 
 export function init(config: Config, now: Instant): State {
   invariant(config.heartbeatMs > 0, 'heartbeats have an interval');
-  invariant(config.windowMs >= 2 * config.heartbeatMs, 'two heartbeats or more fit into a window');
-  const listeningUntil = after(now, config.windowMs);
+  invariant(config.failureTimeoutMs >= 2 * config.heartbeatMs, 'two heartbeats or more fit into a window');
+  const listeningUntil = after(now, config.failureTimeoutMs);
   const closed = { number: 0, heard: new Map() };
   const window = { windowStart: now, closed, listeningUntil, readingSince: undefined };
   return { config, livenessBySlave: new Map(), lateness: new Map(), ...window };
@@ -132,7 +132,7 @@ export function step(state: State, input: Input): readonly Effect[] {
 /** When the next tick is needed, if nothing else happens first. */
 export function wakeAt(state: State): Instant {
   // A `socket-read` input is expected. If it never comes, this late tick begins a new window.
-  if (state.readingSince !== undefined) return after(state.readingSince, state.config.windowMs);
+  if (state.readingSince !== undefined) return after(state.readingSince, state.config.failureTimeoutMs);
   return dueAt(state);
 }
 
@@ -144,9 +144,9 @@ export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, Rea
     const accused = livenessBySlave.get(peer);
     if (accused === undefined) return false;
     if (accused.linkClosed) return true;
-    const dueAt = sooner(suspicionAt(accused.beatAt, config), after(since, config.windowMs));
+    const dueAt = sooner(suspicionAt(accused.beatAt, config), after(since, config.failureTimeoutMs));
     // After either slave was busy, the two need time to hear each other, and to report that in a heartbeat.
-    const recoveredAt = after(later(by.busyAt, accused.busyAt), 2 * config.windowMs);
+    const recoveredAt = after(later(by.busyAt, accused.busyAt), 2 * config.failureTimeoutMs);
     return now >= after(extended(dueAt, recoveredAt), slackMs);
   };
   const all = new Map<SlaveId, ReadonlySet<SlaveId>>();
@@ -179,7 +179,7 @@ export const quietMsOf = ({ livenessBySlave }: State, slave: SlaveId, now: Insta
 /** A slave whose failure timeout may end before its next heartbeat, even if it is running now. */
 export const overdueSlaveOf = (state: State, now: Instant): SlaveId | undefined =>
   tallied(state).find(
-    (slave) => quietMsOf(state, slave, now) > state.config.windowMs - state.config.heartbeatMs,
+    (slave) => quietMsOf(state, slave, now) > state.config.failureTimeoutMs - state.config.heartbeatMs,
   );
 
 /** Whether heartbeats arrive and the control link is open. */
@@ -242,7 +242,7 @@ function onSilentBefore({ livenessBySlave, config }: State, slave: SlaveId): rea
   const liveness = livenessBySlave.get(slave);
   if (liveness === undefined) return [];
   liveness.heard = 0;
-  liveness.quietSince = after(liveness.quietSince, -config.windowMs);
+  liveness.quietSince = after(liveness.quietSince, -config.failureTimeoutMs);
   return [];
 }
 
@@ -319,14 +319,14 @@ function onSocketRead(state: State, now: Instant): readonly Effect[] {
 function closeWindow(state: State, now: Instant): readonly Effect[] {
   const { config, lateness } = state;
   const isDead = ({ heard, quietSince, identity: { slave } }: Liveness): boolean =>
-    heard === 0 && now >= after(quietSince, config.windowMs + slackOf(lateness, now, slave));
+    heard === 0 && now >= after(quietSince, config.failureTimeoutMs + slackOf(lateness, now, slave));
   const dead = [...state.livenessBySlave.values()].filter(isDead);
   const heard = new Map([...state.livenessBySlave].map(([slave, liveness]) => [slave, liveness.heard]));
   state.closed = { number: state.closed.number + 1, heard };
   for (const { identity } of dead) state.livenessBySlave.delete(identity.slave);
   beginWindow(state, now);
   return dead.map(({ identity: { slave }, beatAt }) => {
-    const isStuck = now < after(beatAt, config.windowMs);
+    const isStuck = now < after(beatAt, config.failureTimeoutMs);
     return { kind: 'dead', slave, why: isStuck ? 'stuck' : 'window' };
   });
 }
@@ -368,7 +368,7 @@ function dueAt(state: State): Instant {
   return due;
 }
 
-const windowEnd = ({ config, windowStart }: State): Instant => after(windowStart, config.windowMs);
+const windowEnd = ({ config, windowStart }: State): Instant => after(windowStart, config.failureTimeoutMs);
 
 const isSuspect = ({ silent, linkClosed }: Liveness): boolean => silent || linkClosed;
 

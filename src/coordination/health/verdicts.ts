@@ -12,7 +12,7 @@ import type { HealthReport } from '../../common/message/control.ts';
 import { sicknessPhrase } from '../../status/text/sickness-text.ts';
 import { type SlaveRecord, type View, isSymmetric } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
-import { slaveChange } from '../journal.ts';
+import { slaveChange } from '../metadata-log.ts';
 import { perSecond } from '../reporting/reported-sum.ts';
 import { note, setRecord, settingsOf, type State } from '../state.ts';
 import { hearClock, isClockWrong } from './clocks.ts';
@@ -131,7 +131,7 @@ function linksMsAfter(
 }
 
 function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observed {
-  const { heartbeatMs, windowMs: failureTimeoutMs } = view.settings;
+  const { heartbeatMs, failureTimeoutMs } = view.settings;
   const signs = signsOf(sicknesses, record);
   const isBeating = now - signs.beatAt < FRESH_TIMEOUTS * failureTimeoutMs;
   const gaps = [signs.gapAt, signs.gapBeforeAt].filter((at) => now - at <= GAPS_MS).length;
@@ -205,11 +205,12 @@ export function declareSick(state: State, slave: SlaveId, symptom: Measured): vo
   publish(state, record);
 }
 
-/** Writes the slave's worst sickness into its record, and journals it. */
+/** Writes the slave's worst sickness into its record, and commits it. */
 function publish(state: State, record: SlaveRecord): void {
   const { id: slave } = record;
   const sick = sicknessOf(state, record);
-  // The final record of a slave that is leaving or stopping is on its way to the journal, and must not be overwritten.
+  // The final record of a slave that is leaving or stopping is on its way to the metadata log, and must not be
+  // overwritten.
   if (sick === record.sick || state.parting.has(slave) || state.stopping.get(slave) === 'released') return;
   const changed = { ...record, sick };
   setRecord(state, changed);
@@ -230,7 +231,7 @@ function extendDeadlines(state: State): void {
   state.effects.push({ kind: 'busy', slaves: [] });
 }
 
-/** The slave's worst sickness. The journaled record fills in whatever the slave has not yet reported to this leader. */
+/** The slave's worst sickness. The committed record fills in whatever the slave has not yet reported to this leader. */
 function sicknessOf(state: State, record: SlaveRecord): Sickness | undefined {
   const session = state.sessions.get(record.id);
   const known: readonly (Sickness | false | undefined)[] = [

@@ -5,10 +5,10 @@
  *     accepted ─► unregistered ──(registered)──► a slave's
  *                   │  │  ▲                         │
  *          5 s, closed │  └─────────(buried)────────┘
- *                      └──(attend)──► a server's ──(silent)──► closed
+ *                      └──(hello)───► a server's ──(silent)──► closed
  *
  * The leader sends `registered` to accept a slave, and `buried` to tell a slave that it was declared dead and must
- * register again. `attend` is another coordination server's greeting.
+ * register again. `server-hello` is another coordination server's greeting.
  *
  * Before `begin`, links are accepted but not read, so slaves that connect early wait for their reply.
  *
@@ -23,8 +23,12 @@ import type { Link, LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { RateLimitedLog } from '../../common/io/rate-limited-log.ts';
 import { isProven } from '../../common/io/store-key.ts';
-import type { VoterReply, Question } from '../../common/journal/voter.ts';
-import { decodeVoterReply, encodeVoterMessage, isVoterMessage } from '../../common/journal/voter-codec.ts';
+import type { VoterReply, Question } from '../../common/metadata-log/voter.ts';
+import {
+  decodeVoterReply,
+  encodeVoterMessage,
+  isVoterMessage,
+} from '../../common/metadata-log/voter-codec.ts';
 import { isServerHelloProven, isVoterProven, isRegistrationProven } from '../../common/message/claims.ts';
 import {
   decodeFromServer,
@@ -253,8 +257,8 @@ export class ControlLinks {
   #tookFromServer(known: Known, frame: Buffer): boolean {
     const message = decodeFromServer(frame);
     if (message === undefined) return false;
-    const isProvenNow = message.kind === 'attend' && isServerHelloProven(message, isProven);
-    if (!isProvenNow && (message.kind === 'attend' || known.greetedAt === undefined)) return false;
+    const isProvenNow = message.kind === 'server-hello' && isServerHelloProven(message, isProven);
+    if (!isProvenNow && (message.kind === 'server-hello' || known.greetedAt === undefined)) return false;
     known.greetedAt = now();
     this.#forgetDeadline(known);
     this.#events.onServer(known.id, message);

@@ -41,7 +41,7 @@ import type { Observer } from './observer.ts';
 import { OwnGateway, type ServerParts, type Shown } from './own-gateway.ts';
 import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from '../settings/io/users-files.ts';
-import type { UsersRecord } from '../journal.ts';
+import type { UsersRecord } from '../metadata-log.ts';
 import { followLoglevel, loglevelFor } from '../../redis/settings/loglevel.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
 
@@ -168,7 +168,7 @@ export class FrontEnd {
 
   get #slackMs(): number {
     const { state } = this.#options.runner;
-    return replyTimeoutMsOf(state) - state.view.settings.windowMs;
+    return replyTimeoutMsOf(state) - state.view.settings.failureTimeoutMs;
   }
 
   /** Answers a request of this process (`forwarded-requests.ts`), or has the leader answer it. */

@@ -1,8 +1,8 @@
 /**
  * The keys with which slaves sign their heartbeats: one for each start of a slave, sent to it when it registers.
  *
- * They are derived from a secret in the journal. So a coordination server that has just started can check the heartbeats
- * of slaves that have not registered with it yet.
+ * They are derived from a secret in the metadata log. So a coordination server that has just started can check the
+ * heartbeats of slaves that have not registered with it yet.
  */
 import { createHmac } from 'node:crypto';
 

@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
-import type { Voter } from '../../common/journal/voter.ts';
+import type { Voter } from '../../common/metadata-log/voter.ts';
 import type { QuorumStatus } from '../../common/message/admin.ts';
 import type { Instant } from '../../common/time.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
@@ -91,7 +91,7 @@ export class LastContact {
 export const lastContactOf = (config: CoordinationConfig, voter: Voter, log: Log): LastContact =>
   new LastContact({
     file: config.coordination.length > 1 ? resolve(config.dir, FILE) : undefined,
-    confirmMs: confirmMsOf(config.windowMs),
+    confirmMs: confirmMsOf(config.failureTimeoutMs),
     isVoter: () => voter.mark.isWhole,
     log,
   });

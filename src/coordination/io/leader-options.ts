@@ -7,14 +7,14 @@ import type { ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import type { RunningCommands } from '../../redis/acl/running-commands.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
-import type { UsersRecord } from '../journal.ts';
+import type { UsersRecord } from '../metadata-log.ts';
 import type { ControlLinks } from './control-links.ts';
-import type { JournalDirectory } from './journal-store.ts';
+import type { MetadataLogDirectory } from './metadata-log-store.ts';
 import type { KnownLeader } from './standby.ts';
 
 export interface LeaderOptions {
   readonly config: CoordinationConfig;
-  readonly directory: JournalDirectory;
+  readonly directory: MetadataLogDirectory;
   readonly log: Log;
   readonly secret: ClusterSecret | undefined;
   /** The slave that runs in the same process, if there is one. */

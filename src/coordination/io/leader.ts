@@ -1,18 +1,18 @@
 /**
- * Drives the leader election: finds the metadata log (journal), and runs the coordinator while this server leads.
+ * Drives the leader election: finds the metadata log, and runs the coordinator while this server leads.
  *
  *     slaves register ─► `election/leadership.ts` ─► the leader's first commit is durable ─► the coordinator begins
  *     servers connect
  *
- * Until this server leads, its state reflects the local copy of the journal, and registering slaves wait, or are
+ * Until this server leads, its state reflects the local copy of the metadata log, and registering slaves wait, or are
  * redirected to the leader.
  */
 import { resolve } from 'node:path';
 
 import { type Address, plainHost, isLoopback } from '../../common/address.ts';
-import type { EpochHistory } from '../../common/journal/forced-quorum.ts';
+import type { EpochHistory } from '../../common/metadata-log/forced-quorum.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
-import type { VoterReply } from '../../common/journal/voter.ts';
+import type { VoterReply } from '../../common/metadata-log/voter.ts';
 import type { QuorumStatus } from '../../common/message/admin.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
 import { type FromServer, type ServerFront, SIGN_EVERY_MS } from '../../common/message/servers.ts';
@@ -22,7 +22,7 @@ import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.t
 import type { View } from '../../common/view.ts';
 import type { Partition } from '../../common/ids.ts';
 import { requestChange } from '../../gateway/io/leader-requests.ts';
-import { clusterIn, formatIn, historyIn, type Journal, type UsersRecord } from '../journal.ts';
+import { clusterIn, formatIn, historyIn, type ClusterMetadata, type UsersRecord } from '../metadata-log.ts';
 import { isInContact } from '../election/contact-tracker.ts';
 import { ownHistoryOf, withoutDivergedVoter } from '../election/divergence.ts';
 import { Leadership } from '../election/leadership.ts';
@@ -36,13 +36,13 @@ import type { LinkId } from '../state.ts';
 import { type Others, Peers } from './peers.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { heartbeatKeys, type KeyOf } from './heartbeat-keys.ts';
-import { changesOfStart, type StartJournal } from './journal-store.ts';
+import { changesOfStart, type InitialMetadata } from './metadata-log-store.ts';
 import { type LastContact, lastContactOf } from './last-contact.ts';
 import type { LeaderOptions } from './leader-options.ts';
 import { Roster } from './roster.ts';
 import type { KnownLeader } from './standby.ts';
 import type { RewriteStep } from '../../common/maxmemory.ts';
-import { StartJournals } from './start-journals.ts';
+import { MetadataLoader } from './metadata-loader.ts';
 import { addressOf, ownPlaceOf } from './own-address.ts';
 import { QuorumWarning } from './quorum-warning.ts';
 import type { Declarer } from '../settings/io/users-files.ts';
@@ -51,7 +51,8 @@ import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 import { isAlone } from '../election/server-position.ts';
 
 /**
- * The number of voters (journal replicas) with `--keepers all`. Five survive any two failures; more only add latency.
+ * The number of voters (replicas of the metadata log) with `--journal-voters all`. Five survive any two failures; more
+ * only add latency.
  */
 const VOTERS_MAX = 5;
 
@@ -60,10 +61,12 @@ export class Leader {
   readonly #options: LeaderOptions;
   readonly #leadership: Leadership;
   readonly #peers: Peers;
-  /** The journal with which this server would begin to lead. It is replaced if other voters have a newer journal. */
-  #journal: StartJournal;
+  /**
+   * The metadata with which this server would begin to lead. It is replaced if other voters have a newer metadata log.
+   */
+  #metadata: InitialMetadata;
   #keyOf: KeyOf;
-  readonly #journals: StartJournals;
+  readonly #loader: MetadataLoader;
   readonly #storedHistory = new Memo(() => historyIn(this.#options.directory.store));
   readonly #migration = new MigrationWait(() => formatIn(this.#options.directory.store));
   #runner: CoordinatorRunner | undefined;
@@ -79,14 +82,14 @@ export class Leader {
     this.#lastContact = lastContactOf(config, directory.voter, log);
     const { own, voter } = directory;
     const { ownHosts, place, address } = ownPlaceOf(config);
-    this.#journals = new StartJournals(options, options.beside ?? address);
-    this.#journal = this.#journals.next();
-    this.#keyOf = heartbeatKeys(this.#journal.heartbeatSecret);
+    this.#loader = new MetadataLoader(options, options.beside ?? address);
+    this.#metadata = this.#loader.next();
+    this.#keyOf = heartbeatKeys(this.#metadata.heartbeatSecret);
     this.#leadership = new Leadership({
       own: voter,
       clusterId: clusterIn(directory.store),
       leader: `${own.store}.${own.start}`,
-      votersMax: config.keepers === 'all' ? VOTERS_MAX : config.keepers,
+      votersMax: config.voters === 'all' ? VOTERS_MAX : config.voters,
       startedAt: now(),
       serverPosition: () => this.#peers.serverPosition,
       address,
@@ -94,7 +97,7 @@ export class Leader {
       zone: config.zone,
       chance: Math.random(),
       slackMs,
-      hasLostJournal: directory.hasLostJournal,
+      hasLostMetadataLog: directory.hasLostMetadataLog,
       isWanted: () => this.#runner?.hasOrders === true,
       obstacle: () => this.#migration.obstacleAt(now()),
       ask: (link, question) => links().ask(link, question),
@@ -118,7 +121,7 @@ export class Leader {
       ports,
 
       info,
-      declarations: this.#journals.declarations,
+      declarations: this.#loader.declarations,
       declared: (declarations) => this.#runner?.feed({ kind: 'declarations', declarations }),
       usage: options.usage,
       running: options.running,
@@ -134,7 +137,7 @@ export class Leader {
       absences: () => this.#noteAbsent(),
       lost: () => {
         this.#tickNow();
-        this.#showOwnJournal();
+        this.#showOwnMetadata();
       },
       events: this.#leaderEvents(),
     });
@@ -168,18 +171,18 @@ export class Leader {
         const { elsewhere } = this;
         if (elsewhere === undefined) return;
         this.#options.users(users);
-        void this.#journals.handOver(users, async (change) => {
-          const ask = (args: readonly Buffer[]) => this.ask(elsewhere, args, this.#journals.name);
+        void this.#loader.handOver(users, async (change) => {
+          const ask = (args: readonly Buffer[]) => this.ask(elsewhere, args, this.#loader.name);
           return (await requestChange({ kind: 'options', change }, ask)) === undefined;
         });
       },
     };
   }
 
-  /** Falls back to the stored journal while there is no leader, since the state in memory is outdated. */
-  #showOwnJournal(): void {
+  /** Falls back to the stored metadata while there is no leader, since the state in memory is outdated. */
+  #showOwnMetadata(): void {
     if (!this.isLeading && this.elsewhere === undefined)
-      this.#runner?.show(this.#journals.stored() ?? this.#journal);
+      this.#runner?.show(this.#loader.stored() ?? this.#metadata);
   }
 
   /**
@@ -189,8 +192,8 @@ export class Leader {
   get #history(): EpochHistory | undefined {
     const stored = this.#storedHistory.at(this.#options.directory.voter.durable);
     if (stored === undefined) return undefined;
-    const elected = this.#leadership.election.isLeading ? this.#journal : undefined;
-    const { configurations } = this.#runner?.state.view ?? this.#journal;
+    const elected = this.#leadership.election.isLeading ? this.#metadata : undefined;
+    const { configurations } = this.#runner?.state.view ?? this.#metadata;
     return ownHistoryOf(stored, elected, configurations);
   }
 
@@ -254,22 +257,22 @@ export class Leader {
     if (isInContact(this.#leadership, this.isLeading, now())) this.#lastContact.note(now(), wallNow());
   }
 
-  /** The journal with which this server begins to lead. Before an election, it is based on the local copy. */
-  get journal(): Journal {
-    return this.#journal;
+  /** The metadata with which this server begins to lead. Before an election, it is based on the local copy. */
+  get metadata(): ClusterMetadata {
+    return this.#metadata;
   }
 
   get firstUsers(): Users | undefined {
-    return this.#journals.firstUsers(this.#journal);
+    return this.#loader.firstUsers(this.#metadata);
   }
 
   /** The object through which this server announces the ACL users in its config files to the other servers. */
   get declarer(): Declarer {
-    return this.#journals.declarerAmong(this.#peers);
+    return this.#loader.declarerAmong(this.#peers);
   }
 
   noteRewrite(step: RewriteStep): Promise<void> {
-    return this.#journals.noteRewrite(step);
+    return this.#loader.noteRewrite(step);
   }
 
   /** The key with which the given run of a slave signs its heartbeats. */
@@ -358,7 +361,7 @@ export class Leader {
   onServer(link: LinkId, message: FromServer): void {
     this.#peers.onServer(link, message);
     if (message.kind === 'hears' && message.report !== undefined) this.roster.reported(link, message.report);
-    if (message.kind !== 'attend') return;
+    if (message.kind !== 'server-hello') return;
     this.roster.onServer(link, message);
     this.#options.changed();
   }
@@ -375,7 +378,7 @@ export class Leader {
     this.#runner?.feed({ kind: 'link-closed', link });
   }
 
-  /** Writes to the journal. `then` is called when that is durable. */
+  /** Writes to the metadata log. `then` is called when that is durable. */
   commit(changes: readonly Change[], then: () => void): void {
     this.#leadership.commit(changes, then);
   }
@@ -434,7 +437,7 @@ export class Leader {
     this.#options.links().closeAll();
     // The new leader has sent its state already, which was ignored while this server led.
     this.#peers.standby.showAll();
-    this.#showOwnJournal();
+    this.#showOwnMetadata();
   }
 
   #rest(): void {
@@ -448,25 +451,25 @@ export class Leader {
   rescue(): string | undefined {
     const refusal = this.#leadership.rescue(now());
     if (refusal !== undefined) return refusal;
-    this.#journals.force();
+    this.#loader.force();
     this.#options.log.warn('an operator forces a new metadata quorum: the other voters are gone for good');
     this.#rest();
     return undefined;
   }
 
   #lead(source: Source): void {
-    // Reread the stored journal, which may have changed while another server led.
-    this.#journal = this.#journals.withUsers(source === 'nobody' ? this.#journal : this.#journals.next());
+    // Reread the stored metadata, which may have changed while another server led.
+    this.#metadata = this.#loader.withUsers(source === 'nobody' ? this.#metadata : this.#loader.next());
     this.#peers.refuseDiverged();
-    this.#leadership.commit(changesOfStart(this.#journal), () => this.#begin(source));
+    this.#leadership.commit(changesOfStart(this.#metadata), () => this.#begin(source));
   }
 
   #begin(source: Source): void {
     const runner = this.#runner;
     if (runner === undefined) return;
-    this.#journals.begun();
+    this.#loader.begun();
     const { log, config, begun } = this.#options;
-    const { clusterId, heartbeatSecret } = this.#journal;
+    const { clusterId, heartbeatSecret } = this.#metadata;
     const dir = resolve(config.dir);
     const isOther = source === 'others';
     const which = source === 'nobody' ? 'a new cluster' : 'the cluster';
@@ -475,7 +478,7 @@ export class Leader {
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
     const silent = this.#leadership.callers.silentSlaveOf(this.#peers.followedStore);
-    runner.begin({ ...this.#journal, silent, ...(server && { server }) }, isOther);
+    runner.begin({ ...this.#metadata, silent, ...(server && { server }) }, isOther);
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
     this.#peers.standbys.lead({
@@ -485,7 +488,7 @@ export class Leader {
       users: users.durable,
     });
     begun();
-    runner.feed({ kind: 'declarations', declarations: this.#journals.declarations.all });
+    runner.feed({ kind: 'declarations', declarations: this.#loader.declarations.all });
     this.#noteAbsent();
     this.#options.changed();
     for (const [link, message] of this.#leadership.registrations)

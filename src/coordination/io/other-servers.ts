@@ -1,8 +1,9 @@
 /**
- * This server's outgoing links to all other coordination servers. A link begins with a hello (`attend`) and its reply
- * (`attended`); see `message/servers.ts`. A server is identified by its store id, the random id of its data directory.
+ * This server's outgoing links to all other coordination servers. A link begins with a `server-hello` and its reply
+ * (`server-welcome`); see `message/servers.ts`. A server is identified by its store id, the random id of its data
+ * directory.
  *
- *     dialling ─► attend ─► attended, with the other end's store id ──┬─ ours: this is our own address
+ *     dialling ─► hello ───► welcome, with the other end's store id ──┬─ ours: this is our own address
  *        ▲                                                            └─ another: the link stays open, and both
  *        └────────────── closed, or silent ◄──────────────────────────── ends send keep-alives
  *
@@ -17,8 +18,8 @@ import { dialLink, type Link, type LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Redial } from '../../common/io/redial.ts';
 import type { StoreId } from '../../common/ids.ts';
-import type { VoterReply, Question } from '../../common/journal/voter.ts';
-import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/journal/voter-codec.ts';
+import type { VoterReply, Question } from '../../common/metadata-log/voter.ts';
+import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/metadata-log/voter-codec.ts';
 import {
   decodeToServer,
   decodeToSlave,
@@ -68,7 +69,7 @@ interface Other {
   heardAt: Instant;
 }
 
-type Attended = ToServer & { readonly kind: 'attended' };
+type ServerWelcome = ToServer & { readonly kind: 'server-welcome' };
 
 /** Another configured server. `store`: the store id of the server that last answered at its address. */
 export type ListedServer = Readonly<Pick<Other, 'address' | 'store'>>;
@@ -247,7 +248,7 @@ export class OtherServers {
       return;
     }
     if (message.kind === 'refused') return this.#onRefused(name, message);
-    if (message.kind === 'attended') {
+    if (message.kind === 'server-welcome') {
       if (this.#isMisled(link, other, message))
         return this.#hangUp(other, message.store, 'its name leads to another server');
       this.#onWelcome(other, message);
@@ -257,17 +258,17 @@ export class OtherServers {
   }
 
   /** Records which server answered at a host name. Returns true if the link should be dropped (I18). */
-  #isMisled(link: Link, other: Other, attended: Attended): boolean {
-    if (attended.store === this.#options.own) return false;
+  #isMisled(link: Link, other: Other, welcome: ServerWelcome): boolean {
+    if (welcome.store === this.#options.own) return false;
     const { host } = other.address;
     const servers = { dialled: other, listed: this.#listed };
-    const verdict = identityVerdictOf(attended, servers, {
+    const verdict = identityVerdictOf(welcome, servers, {
       isName: isName(host),
       noteProven: () => link.noteProven(),
       notePlausible: () => link.notePlausible(),
       hasUntried: () => names.hasUntried(host, link.remoteAddress ?? ''),
     });
-    if (verdict === 'expected') other.expected = attended.store;
+    if (verdict === 'expected') other.expected = welcome.store;
     return verdict === 'misled';
   }
 
@@ -285,7 +286,7 @@ export class OtherServers {
     this.#refusal = why;
   }
 
-  #onWelcome(other: Other, { store, others }: Attended): void {
+  #onWelcome(other: Other, { store, others }: ServerWelcome): void {
     other.redial.reset();
     other.store = store;
     this.#missNoMore(formatAddress(other.address), store);

@@ -12,7 +12,7 @@ import { bindPort } from '../../common/io/ports.ts';
 import type { Ending } from '../../common/io/process.ts';
 import { UncertainLog } from '../../common/io/uncertain-log.ts';
 import { packageVersion } from '../../common/io/version.ts';
-import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
+import { type OwnDirectory, takeDirectory } from '../../common/metadata-log/io/own-directory.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { View } from '../../common/view.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
@@ -25,8 +25,8 @@ import type { Interpreter } from '../../redis/frontend/scripting/interpreter.ts'
 import type { Sentinel } from '../../redis/frontend/sentinel/sentinel.ts';
 import type { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
 import type { Settings } from '../../redis/settings/settings.ts';
-import type { UsersRecord } from '../journal.ts';
-import type { JournalDirectory } from './journal-store.ts';
+import type { UsersRecord } from '../metadata-log.ts';
+import type { MetadataLogDirectory } from './metadata-log-store.ts';
 import type { Leader } from './leader.ts';
 
 /** The cluster as clients see it. */
@@ -40,7 +40,7 @@ export interface ServerParts {
   readonly config: CoordinationConfig;
   readonly log: Log;
   readonly ending: Ending;
-  readonly directory: JournalDirectory;
+  readonly directory: MetadataLogDirectory;
   readonly secret: ClusterSecret | undefined;
   readonly encryption: ClientTls | undefined;
   readonly accounts: Accounts;

@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { type Address, formatAddress } from '../../common/address.ts';
-import type { EpochHistory } from '../../common/journal/forced-quorum.ts';
+import type { EpochHistory } from '../../common/metadata-log/forced-quorum.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -17,9 +17,9 @@ import type { Log } from '../../common/io/log.ts';
 import { serverName } from '../../status/text/quorum-text.ts';
 import { proverOf } from '../../common/io/store-key.ts';
 import { packageVersion } from '../../common/io/version.ts';
-import type { OwnDirectory } from '../../common/journal/io/own-directory.ts';
-import type { Voter } from '../../common/journal/voter.ts';
-import { areMajority } from '../../common/journal/votes.ts';
+import type { OwnDirectory } from '../../common/metadata-log/io/own-directory.ts';
+import type { Voter } from '../../common/metadata-log/voter.ts';
+import { areMajority } from '../../common/metadata-log/votes.ts';
 import { serverHelloClaim } from '../../common/message/claims.ts';
 import type { ServerHello, FromServer, ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
@@ -144,7 +144,7 @@ export class Peers {
         },
         told: (server, message, host) => {
           this.standby.told(server, message, host);
-          if (message.kind === 'attended') options.reached();
+          if (message.kind === 'server-welcome') options.reached();
         },
         lost: (server) => {
           leadership().onServerLost(server, now());
@@ -241,7 +241,7 @@ export class Peers {
   /** Handles a message on a link that another server has opened to us. */
   onServer(link: LinkId, message: FromServer): void {
     const leadership = this.#options.leadership();
-    if (message.kind === 'attend' && this.#isRefused(link, message)) return;
+    if (message.kind === 'server-hello' && this.#isRefused(link, message)) return;
     // Every keep-alive is checked, since the other server may receive a forced log after it has connected.
     if (message.kind === 'hears' && this.#histories.isAheadOf(message.history))
       return this.#options.links().close(link);
@@ -255,7 +255,7 @@ export class Peers {
       noteSlackElsewhere(message.slackMs);
       leadership.onLeaderContact(link, message.isLed, now());
     }
-    if (message.kind === 'attend') this.#onHello(link, message);
+    if (message.kind === 'server-hello') this.#onHello(link, message);
   }
 
   #onHello(link: LinkId, message: ServerHello): void {
@@ -339,19 +339,19 @@ export class Peers {
     const { own, voter, clusterId, history, ports, beside, zone } = this.#options;
     const { store, start } = own;
     const serverHello: ServerHello = {
-      kind: 'attend',
+      kind: 'server-hello',
       clusterId: clusterId(),
       history: history(),
       start: `${start}`,
       isLed: this.#isLed,
       ...ports(),
       version: packageVersion(),
-      keeper: { store, mark: voter.durable, proof: '' },
+      voter: { store, mark: voter.durable, proof: '' },
       beside,
       zone,
       meshName: this.meshName,
     };
     const proof = proverOf(own.secret)(serverHelloClaim(serverHello)).toString('base64');
-    return { ...serverHello, keeper: { ...serverHello.keeper, proof } };
+    return { ...serverHello, voter: { ...serverHello.voter, proof } };
   }
 }

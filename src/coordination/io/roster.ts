@@ -8,7 +8,7 @@ import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { machineClock, now } from '../../common/io/clock.ts';
 import { packageVersion } from '../../common/io/version.ts';
-import type { VoterReply, Question } from '../../common/journal/voter.ts';
+import type { VoterReply, Question } from '../../common/metadata-log/voter.ts';
 import type { ServerHello } from '../../common/message/servers.ts';
 import type { Usage, UsageReport } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
@@ -70,7 +70,7 @@ export class Roster {
     return this.#options.own;
   }
 
-  onServer(link: LinkId, { keeper: { store }, peerPort, beside, zone, version }: ServerHello): void {
+  onServer(link: LinkId, { voter: { store }, peerPort, beside, zone, version }: ServerHello): void {
     if (store === this.own) return;
     const links = this.#options.links();
     const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });

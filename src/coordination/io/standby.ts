@@ -10,7 +10,7 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import { LEADER_GONE } from '../../common/message/order-errors.ts';
 import { LONG_AGO } from '../../common/time.ts';
 import { changeView, type View, viewOf } from '../../common/view.ts';
-import type { UsersRecord } from '../journal.ts';
+import type { UsersRecord } from '../metadata-log.ts';
 import { KnownLeaders, type LeaderClaim } from '../election/known-leaders.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
 import { PendingRequests, type RequestMessage } from '../../gateway/io/leader-requests.ts';
@@ -70,7 +70,7 @@ export class Standby {
       if (this.leader?.server === server) this.#events.users(message);
     } else if (known === undefined) return;
     else if (message.kind === 'busy') this.busyAt = now();
-    else if (message.kind === 'attended')
+    else if (message.kind === 'server-welcome')
       this.#leaders.learn({ ...known, info: (message.info ?? []).map(sectionOf) });
     else if (message.kind === 'view') this.#learn({ ...known, view: changeView(known.view, message) });
     else if (message.kind === 'lost') this.#learn({ ...known, lost: new Set(message.partitions) });

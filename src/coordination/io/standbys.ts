@@ -19,7 +19,7 @@ import {
 } from '../../common/message/servers.ts';
 import { changeBetween, type View, wireOf } from '../../common/view.ts';
 import type { InfoSection } from '../../redis/frontend/info/info.ts';
-import { usersMessageOf, type UsersRecord } from '../journal.ts';
+import { usersMessageOf, type UsersRecord } from '../metadata-log.ts';
 import { type SharedCommand, unconfirmedText } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
 
@@ -110,7 +110,7 @@ export class Standbys {
   }
 
   heard(link: LinkId, message: FromServer): void {
-    if (message.kind === 'attend') this.#greet(link, message);
+    if (message.kind === 'server-hello') this.#greet(link, message);
     const known = this.#known.get(link);
     if (message.kind === 'hears' && known !== undefined) {
       known.users = message.users;
@@ -120,11 +120,11 @@ export class Standbys {
     const others = [...this.#known.values()].flatMap((other) => (other === known ? [] : [other.place]));
     const info = this.#court && this.#options.info().map(partOf);
     const { own: store, entry } = this.#options;
-    this.#options.send(link, { kind: 'attended', store, others, info, entry });
+    this.#options.send(link, { kind: 'server-welcome', store, others, info, entry });
   }
 
   #greet(link: LinkId, serverHello: ServerHello): void {
-    const { keeper: voter, port, peerPort, sentinelPort, advertise } = serverHello;
+    const { voter, port, peerPort, sentinelPort, advertise } = serverHello;
     const host = this.#options.hostOf(link);
     // This server has dialled itself, which is how it finds its own entry in the list of servers.
     if (voter.store === this.#options.own) return;

@@ -69,7 +69,7 @@ function refusalOfClone(
   if (!isElsewhere || !mayStillRun(state, known)) return undefined;
   const where = `${known.host}:${known.port}`;
   const since = rivalSince(state.newcomers, known.id, boot.nonce, state.now);
-  if (signsOf(state.sicknesses, known).beatAt < after(since, settingsOf(state).windowMs))
+  if (signsOf(state.sicknesses, known).beatAt < after(since, settingsOf(state).failureTimeoutMs))
     return {
       why:
         `its store may still be in use at ${where}. If its directory is a copy, start it with an empty one. ` +

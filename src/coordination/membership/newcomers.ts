@@ -1,7 +1,7 @@
 /**
  * A newly started slave gets no partitions until its ports have been reached and a heartbeat has arrived (I7).
  *
- *     registers ─► its ports are dialled ─► journaled, welcome ─► a heartbeat comes ─► may be given partitions
+ *     registers ─► its ports are dialled ─► committed, welcome ─► a heartbeat comes ─► may be given partitions
  *                        │ unreachable                                │ none in a whole window
  *                        └──► refused for a while ◄── registers again ◄───┘ declared dead
  *

@@ -8,8 +8,8 @@
  *     upgrade   nothing is left to do, since the first leader of a release migrates the metadata log
  *     transfer  see `transfer.ts`
  *
- * "Durable" means that the change is committed to the cluster's metadata log (journal). A partition is lost if no live
- * slave has its data; a forfeit restarts it empty, with a new list of replicas (its configuration).
+ * "Durable" means that the change is committed to the cluster's metadata log. A partition is lost if no live slave has
+ * its data; a forfeit restarts it empty, with a new list of replicas (its configuration).
  *
  * The reply says only whether the command was accepted. The work continues in the background, and shows in the status.
  */
@@ -21,7 +21,7 @@ import { copyCountOf } from '../../common/failure-domains.ts';
 import { replicasMinOf, type SlaveRecord } from '../../common/view.ts';
 import { forfeit } from '../reconfiguration/director.ts';
 import { endGrace, forgetGrace } from './grace.ts';
-import { slaveChange, slaveGone } from '../journal.ts';
+import { slaveChange, slaveGone } from '../metadata-log.ts';
 import type { AdminCommand, SharedCommand } from './order.ts';
 import {
   holdersNow,
@@ -142,7 +142,7 @@ function drain(state: State, slave: SlaveId): Phrase | undefined {
   const why = refusalToDrain(state, record);
   if (why !== undefined) return why;
   changeStage(state, slave, 'asked');
-  journalRecord(state, slave);
+  commitRecord(state, slave);
   sendTo(state, slave, { kind: 'drain' });
   const text = phrase`${named(slave)} is leaving: it moves ${partitionsPhrase(heldBy(state, slave))} to other slaves first`;
   note(state, 'draining', text, { slave });
@@ -173,7 +173,7 @@ function refusalToDrain(state: State, { id, stage }: SlaveRecord): Phrase | unde
   return undefined;
 }
 
-function journalRecord(state: State, slave: SlaveId): void {
+function commitRecord(state: State, slave: SlaveId): void {
   const record = state.view.slaves.get(slave);
   if (record === undefined) return;
   state.changes.push(slaveChange(record));
@@ -234,7 +234,7 @@ function giveUp(state: State, record: SlaveRecord): Phrase | undefined {
     return phrase`${named(slave)} may hold the last replica of ${partitionsPhrase(its.length)}: try again when the failover has ended`;
   endGrace(state.grace, slave);
   setRecord(state, { ...record, isGivenUp: true });
-  journalRecord(state, slave);
+  commitRecord(state, slave);
   return undefined;
 }
 
@@ -252,7 +252,7 @@ export function forgetGivenUp(state: State): void {
  * of this, so the operator must have stopped them (N5).
  */
 function forfeitLost(state: State, partitions: readonly Partition[]): Phrase | undefined {
-  // If a new configuration is on its way to the journal, the partition is no longer lost.
+  // If a new configuration is on its way to the metadata log, the partition is no longer lost.
   const served = partitions.filter(
     (partition) => !state.lost.has(partition) || state.concluding.has(partition),
   );
@@ -265,7 +265,7 @@ function forfeitLost(state: State, partitions: readonly Partition[]): Phrase | u
   return undefined;
 }
 
-/** Removes a slave from the journal. When that is durable, `then` runs, and the slave leaves the view. */
+/** Removes a slave from the metadata log. When that is durable, `then` runs, and the slave leaves the view. */
 export function part(state: State, slave: SlaveId, then: () => void): void {
   state.parting.add(slave);
   state.changes.push(slaveGone(slave));

@@ -8,7 +8,7 @@ import type { ArchiveReport } from '../../common/message/archive.ts';
 import type { Instant } from '../../common/time.ts';
 import type { Maxmemory } from '../../common/maxmemory.ts';
 import type { Move, MoveChange } from '../../common/move.ts';
-import type { AskedMaxmemory } from '../journal.ts';
+import type { AskedMaxmemory } from '../metadata-log.ts';
 import type { RedisVersion } from '../../common/redis-version.ts';
 
 export type AdminCommand =

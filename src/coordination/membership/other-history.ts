@@ -3,7 +3,7 @@
  * snapshots (`reconfiguration/removals.ts`).
  *
  * A *claim* is what a registering slave reports about one of its partitions, including the configuration (epoch and
- * members). Claims are compared with the metadata log (journal). A *fence* starts a partition's new epoch.
+ * members). Claims are compared with the metadata log. A *fence* starts a partition's new epoch.
  */
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { HeldPartition, Registration } from '../../common/message/control.ts';
@@ -15,7 +15,7 @@ import { namedIn } from '../reconfiguration/holders.ts';
 import { contradictsOpenings } from '../reconfiguration/past-openings.ts';
 import { hasUnknownOwner, predatesOwner } from '../reconfiguration/past-owners.ts';
 import { isOfOtherHistory } from '../reconfiguration/removals.ts';
-import { slaveChange } from '../journal.ts';
+import { slaveChange } from '../metadata-log.ts';
 import { configurationAt, noteRateLimited, sendTo, setRecord, type State, traitsOf } from '../state.ts';
 
 export const OTHER_HISTORY_REFUSAL = { why: OTHER_HISTORY, isFinal: true, hasOtherHistory: true } as const;
@@ -51,15 +51,16 @@ function contradictsFences(state: State, store: StoreId, claim: HeldPartition): 
   const past = state.removals.get(partition);
   const isUnknown = hasUnknownOwner(configuration, past?.owners);
   if (!isNamed(state, partition, store)) return isUnknown || isOfOtherHistory(claim, store, past);
-  // If a member's configuration is newer than the journal's, the journal may simply be outdated (N4).
+  // If a member's configuration is newer than the metadata log's, that log may simply be outdated (N4).
   const { epoch: newest } = state.concluding.get(partition) ?? configurationAt(state, partition);
   if (configuration.epoch <= newest || hasEndedOwner(state, claim)) return isUnknown;
   return isUnknown && !isAcrossForce(state, claim) && predatesOwner(claim, past?.owners);
 }
 
 /**
- * Whether the claim names as owner a slave process that has since restarted, and the journal lists both the old and the
- * new process as owners. The old process is then gone, so no later fence in our history can have made it the owner.
+ * Whether the claim names as owner a slave process that has since restarted, and the metadata log lists both the old
+ * and the new process as owners. The old process is then gone, so no later fence in our history can have made it the
+ * owner.
  */
 function hasEndedOwner(state: State, { partition, configuration }: HeldPartition): boolean {
   const { members, ownerNonce } = configuration;
@@ -72,15 +73,15 @@ function hasEndedOwner(state: State, { partition, configuration }: HeldPartition
 }
 
 /**
- * Whether a `force-quorum` happened between the claim's epoch and the journal's. The journal may then have lost a
- * fence's result, so a claim can be newer than the journal without having diverged.
+ * Whether a `force-quorum` happened between the claim's epoch and the metadata log's. The metadata log may then have
+ * lost a fence's result, so a claim can be newer than the metadata log without having diverged.
  */
 const isAcrossForce = ({ lastNumber }: State, { configuration }: HeldPartition): boolean =>
   forcedAtOf(configuration.epoch) !== forcedAtOf(lastNumber);
 
 /**
- * The configurations that a slave says it was removed from, although the journal has no later configuration. Except
- * with `raft`, that cannot happen within a single history.
+ * The configurations that a slave says it was removed from, although the metadata log has no later configuration.
+ * Except with `raft`, that cannot happen within a single history.
  */
 const leftUnknown = (state: State, former: readonly HeldPartition[]): readonly HeldPartition[] =>
   traitsOf(state).isSelfGoverned
@@ -110,7 +111,7 @@ export function dropClaim(state: State, slave: SlaveId, partition: Partition): v
 }
 
 /**
- * With `raft`: whether the claim is newer than the election being journaled, in which the slave therefore took no part.
+ * With `raft`: whether the claim is newer than the election being committed, in which the slave therefore took no part.
  */
 const isAhead = (state: State, { partition, configuration }: HeldPartition): boolean =>
   traitsOf(state).isSelfGoverned && configuration.epoch > (state.concluding.get(partition)?.epoch ?? 0);
@@ -132,9 +133,9 @@ export function expelOtherHistories(state: State, partitions: ReadonlySet<Partit
 }
 
 /**
- * Whether a registering slave has a diverged history; undefined if its claims fit the journal. `unproven` means that
- * the journal itself may be outdated: no other member of the partition is connected to confirm it (N4), or a quorum was
- * forced.
+ * Whether a registering slave has a diverged history; undefined if its claims fit the metadata log. `unproven` means
+ * that the metadata log itself may be outdated: no other member of the partition is connected to confirm it (N4), or a
+ * quorum was forced.
  */
 export function verdictOnHistory(
   state: State,

@@ -70,11 +70,11 @@ export function isPossible(state: State, link: LinkId, message: FromSlave): bool
 }
 
 /**
- * Whether to trust a slave that reports a newer epoch than the metadata log (journal) has, which stops this server. The
- * slave is trusted if the journal knows its store, or has assigned no partition yet. Ignoring other slaves is safe: if
- * the journal really is outdated, its partitions are assigned to absent slaves, and stay unavailable.
+ * Whether to trust a slave that reports a newer epoch than the metadata log has, which stops this server. The slave is
+ * trusted if the metadata log knows its store, or has assigned no partition yet. Ignoring other slaves is safe: if the
+ * metadata log really is outdated, its partitions are assigned to absent slaves, and stay unavailable.
  */
-export function canJudgeJournal(state: State, { slave, store }: Registration): boolean {
+export function canJudgeMetadata(state: State, { slave, store }: Registration): boolean {
   const { slaves, configurations } = state.view;
   const member = { slave, store } as Member; // The store id was validated by the codec.
   return (
@@ -87,7 +87,9 @@ export function canJudgeJournal(state: State, { slave, store }: Registration): b
   );
 }
 
-/** Whether this slave could hold a replica of the partition. Any slave could if the journal has never assigned it. */
+/**
+ * Whether this slave could hold a replica of the partition. Any slave could if the metadata log has never assigned it.
+ */
 export function mayHold(state: State, slave: SlaveId, partition: Partition): boolean {
   const intention = state.intentions.get(partition);
   const { epoch, members } = configurationAt(state, partition);

@@ -15,10 +15,10 @@
  *
  * If a slave is not known to be reachable at its address, this server first connects to it as a test (`newcomers.ts`).
  *
- * The *journal* is the coordination servers' metadata log. A *forced quorum* is a minority of them that an operator has
- * told to continue alone (`force-quorum`); its journal may lack the latest changes.
+ * A *forced quorum* is a minority of the voters that an operator has told to continue alone (`force-quorum`); its
+ * metadata log may lack the latest changes.
  */
-import { isLostEpoch, LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
+import { isLostEpoch, LOST_QUORUM } from '../../common/metadata-log/forced-quorum.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import type { FromSlave, Registration } from '../../common/message/control.ts';
 import { forcedAtOf, isFounded, type SlaveRecord, wireOf, isSymmetric } from '../../common/view.ts';
@@ -26,8 +26,8 @@ import { MEMBERS_MAX } from '../../common/wire/configuration-check.ts';
 import { onGrown, orderGrow } from '../reconfiguration/director.ts';
 import { askFence } from '../reconfiguration/fencing.ts';
 import { expectHeartbeats } from '../health/failure-detection.ts';
-import { OTHER_REPLICAS, slaveChange } from '../journal.ts';
-import { canJudgeJournal } from './plausibility.ts';
+import { OTHER_REPLICAS, slaveChange } from '../metadata-log.ts';
+import { canJudgeMetadata } from './plausibility.ts';
 import { onDamaged, orderRebuild, refusalOfSalvaged } from '../health/damaged-slaves.ts';
 import {
   markOtherHistory,
@@ -71,7 +71,7 @@ export function onRegister(state: State, link: LinkId, message: HeardRegistratio
   // Check for a diverged history first, since its higher epochs do not prove that our metadata log is outdated.
   const ofHistory = refusalOfLostEpoch(state, message) ?? refusalOfHistory(state, message, isAhead);
   if (ofHistory !== undefined) return refuse(state, link, message, ofHistory);
-  if (isAhead && !canJudgeJournal(state, message))
+  if (isAhead && !canJudgeMetadata(state, message))
     return refuse(state, link, message, tooFarAhead(state, message));
   if (isAhead && isOfIdleForcedQuorum(state, message)) return refuse(state, link, message, IDLE_FORCED);
   if (isAhead && isOldCopy(state, message)) {
@@ -122,7 +122,7 @@ const isNeeded = (state: State, { adopted, slave }: Registration): boolean =>
 
 /**
  * Refuses a slave that has writes which the cluster lacks (a diverged history). But if the slave knows a newer epoch
- * than the journal, and no connected member confirms the journal, the journal itself may be outdated. That case is left
+ * than the metadata log, and no connected member confirms that log, the log itself may be outdated. That case is left
  * to the caller (N4).
  */
 function refusalOfHistory(
@@ -140,8 +140,8 @@ function refusalOfHistory(
 
 /**
  * Refuses a slave whose epoch was assigned by the servers that a forced quorum has left out. The slave may have data
- * that this journal does not know of (N4). The refusal is final, which makes the slave exit, since it might otherwise
- * keep serving together with its former fellow replicas.
+ * that this metadata log does not know of (N4). The refusal is final, which makes the slave exit, since it might
+ * otherwise keep serving together with its former fellow replicas.
  */
 function refusalOfLostEpoch(
   { lostEpochs = [], view }: State,
@@ -159,10 +159,10 @@ const tooFarAhead = ({ lastNumber }: State, { epoch }: Registration): Registrati
 });
 
 /**
- * Whether a slave's higher epoch proves our journal outdated (N4). Without `raft`, it always does. With `raft`,
- * replicas choose epochs themselves and are often ahead, so the journal is outdated only if it has never assigned any
- * partition, or one that the slave holds. An outdated journal must not just adopt the slave's epoch, or any slave could
- * exhaust the epoch numbers by claiming a huge one.
+ * Whether a slave's higher epoch proves our metadata log outdated (N4). Without `raft`, it always does. With `raft`,
+ * replicas choose epochs themselves and are often ahead, so the metadata log is outdated only if it has never assigned
+ * any partition, or one that the slave holds. An outdated metadata log must not just adopt the slave's epoch, or any
+ * slave could exhaust the epoch numbers by claiming a huge one.
  */
 const isOldCopy = (state: State, { adopted }: Registration): boolean =>
   !traitsOf(state).isSelfGoverned ||
@@ -258,7 +258,7 @@ function noteRegistered(state: State, { slave, host, port, pid }: Registration, 
  * limit. Otherwise the first slave would be given everything, and most of it would then be copied to the others.
  */
 function gather(state: State, slave: SlaveId): void {
-  const { windowMs: failureTimeoutMs } = settingsOf(state);
+  const { failureTimeoutMs } = settingsOf(state);
   const others = [...state.view.slaves.keys()].filter((id) => id !== slave);
   const isFirst = others.every((id) => !state.sessions.has(id));
   if (isFirst) state.gatherBy = after(state.now, GATHERING_TIMEOUTS_MAX * failureTimeoutMs);

@@ -13,7 +13,7 @@
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { copyCountOf } from '../../common/failure-domains.ts';
 import { type Configuration, membersMinOf, type SlaveRecord } from '../../common/view.ts';
-import { slaveChange } from '../journal.ts';
+import { slaveChange } from '../metadata-log.ts';
 import type { Placement } from '../placement/placement.ts';
 import { dropGrow } from '../reconfiguration/director.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';

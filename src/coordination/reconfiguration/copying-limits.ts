@@ -12,7 +12,9 @@ const PER_SLAVE_MAX = { heal: 32, leave: 16, balance: 1 };
 /** Small partitions are copied at the same time, up to this total size. */
 export const TOGETHER_BYTES = 1 << 20;
 
-/** The maximum number of concurrent copies. Even an empty partition takes a journal entry and a message. */
+/**
+ * The maximum number of concurrent copies. Even an empty partition takes a record in the metadata log and a message.
+ */
 const TOGETHER_MAX = 128;
 
 type Urgency = 'heal' | 'balance';

@@ -1,7 +1,7 @@
 /**
  * Carries out the planner's steps. A *fence* starts a partition's new epoch, for a failover or a change of members. A
- * *grow* adds a replica, and *found* assigns a partition's first members. Each step is written to the metadata log
- * (journal) with its epoch, as an *intention* or a result, before any slave is told.
+ * *grow* adds a replica, and *found* assigns a partition's first members. Each step is written to the metadata log with
+ * its epoch, as an *intention* or a result, before any slave is told.
  *
  *     fence    intention ─► durable ─► … (`fencing.ts`) ─► result ─► durable ─► announced
  *     grow     intention ─► durable ─► order to the owner ─► it has adopted ─► result ─► durable ─► announced
@@ -10,8 +10,8 @@
  * In a grow, the owner copies the data to the new replica (the learner), and then *adopts* the configuration that
  * includes it.
  *
- * All partitions of a step share one commit of the journal and one frame for each slave. Nothing here must survive a
- * crash: intentions are in the journal, and the slaves know what has been done.
+ * All partitions of a step share one commit of the metadata log and one frame for each slave. Nothing here must survive
+ * a crash: intentions are in the metadata log, and the slaves know what has been done.
  */
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
@@ -23,7 +23,7 @@ import { complaints } from '../health/heartbeat-tally.ts';
 import { replicate } from './replicate.ts';
 import type { Situation, Step } from './situation.ts';
 import { dropClaim } from '../membership/other-history.ts';
-import { conclude, journal } from './results.ts';
+import { conclude, commitPartitions } from './results.ts';
 import {
   configurationAt,
   isAvailable,
@@ -58,7 +58,7 @@ export function plan(state: State): void {
   if (!state.mustPlan || state.now < state.planFrom || state.now < state.planAgainFrom) return;
   state.mustPlan = false;
   state.planAgainFrom = after(state.now, restMsOf(settingsOf(state).partitions));
-  // Skip partitions whose new configuration is still being journaled. A record written now would contain the old
+  // Skip partitions whose new configuration is still being committed. A record written now would contain the old
   // configuration, and overwrite the new one.
   const steps = replicate(situationOf(state)).filter(({ partition }) => !state.concluding.has(partition));
   noteLost(state, steps);
@@ -106,7 +106,7 @@ function situationOf(state: State): Situation {
 
 /**
  * The partitions whose failed fence is not retried yet. A retry is useless until some time has passed, and a member
- * that the journal names can answer.
+ * that the metadata log names can answer.
  */
 function restingOf(state: State): ReadonlySet<Partition> {
   const resting = new Set<Partition>();
@@ -248,7 +248,7 @@ function startGrows(state: State, steps: readonly (Step & { kind: 'grow' })[]): 
     state,
     started.map(({ learner }) => learner),
   );
-  journal(
+  commitPartitions(
     state,
     started.map(({ partition }) => partition),
     () => {
@@ -298,7 +298,7 @@ export function dropGrow(state: State, partition: Partition, epoch: Epoch): void
   orderGrow(state, partition);
 }
 
-/** Handles the owner's report that the learner has become a member. The result is journaled, then announced (G3). */
+/** Handles the owner's report that the learner has become a member. The result is committed, then announced (G3). */
 export function onGrown(
   state: State,
   slave: SlaveId,
@@ -325,7 +325,7 @@ export function onGrowDropped(state: State, partition: Partition, epoch: Epoch, 
   if (!isTakenBack) sumNotCopied(state, intention.learner.slave, why);
   state.intentions.delete(partition);
   state.grows.delete(partition);
-  journal(state, [partition], () => {
+  commitPartitions(state, [partition], () => {
     state.mustPlan = true;
   });
 }

@@ -1,6 +1,6 @@
 /**
  * Runs fences. A fence makes a partition's members reject all older epochs, and ends in a new configuration (epoch and
- * member list). It is first recorded in the metadata log (journal) as an *intention*.
+ * member list). It is first recorded in the metadata log as an *intention*.
  *
  *     intention ─► durable ─► fence to all members ─► replies, leases run out ─► result            (a slave is gone)
  *     intention ─► durable ─► the owner finishes its writes ─► fence to the others ─► …            (a leadership transfer)
@@ -18,7 +18,7 @@ import { close } from '../reporting/outages.ts';
 import { isHeard } from '../health/heartbeat-tally.ts';
 import { chooseMembers } from './replicate.ts';
 import type { Step } from './situation.ts';
-import { conclude, journal } from './results.ts';
+import { conclude, commitPartitions } from './results.ts';
 import {
   configurationAt,
   type FenceRound,
@@ -75,7 +75,7 @@ export function startFences(state: State, steps: readonly (Step & { kind: 'fence
   const partitions = steps.map(({ partition }) => partition);
   const healing = steps.filter(({ urgency }) => urgency === 'heal').length;
   if (healing > 0) sumFenced(state, healing, number);
-  journal(state, partitions, () => {
+  commitPartitions(state, partitions, () => {
     for (const slave of new Set(steps.flatMap(({ ask }) => ask.map((member) => member.slave))))
       askFence(state, slave, number);
   });
@@ -231,8 +231,8 @@ export const isAwaited = (state: State, { slave, store }: Member): boolean =>
 function leasesEnd(replies: ReadonlyMap<SlaveId, HeardReply>): Instant {
   let end = 0;
   for (const { reply, at } of replies.values()) {
-    end = Math.max(end, at + reply.promisedAllMs * (1 + DRIFT));
-    for (const { slave, ms } of reply.promised) {
+    end = Math.max(end, at + reply.unknownLeasesMs * (1 + DRIFT));
+    for (const { slave, ms } of reply.leases) {
       if (!replies.has(slave)) end = Math.max(end, at + ms * (1 + DRIFT));
     }
   }
@@ -264,10 +264,11 @@ function resultOf(state: State, partition: Partition, round: FenceRound): Config
 }
 
 /**
- * The newest configuration that any member has adopted. The owner may have added a replica that is not journaled yet.
+ * The newest configuration that any member has adopted. The owner may have added a replica that the metadata log does
+ * not list yet.
  */
-function effectiveOf(journaled: Configuration, replies: ReadonlyMap<SlaveId, HeardReply>): Configuration {
-  let effective = journaled;
+function effectiveOf(recorded: Configuration, replies: ReadonlyMap<SlaveId, HeardReply>): Configuration {
+  let effective = recorded;
   for (const { reply } of replies.values())
     if (reply.adopted.epoch > effective.epoch) effective = reply.adopted;
   return effective;

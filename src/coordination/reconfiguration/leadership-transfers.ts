@@ -63,7 +63,7 @@ function isAnyUnderWay({ closed, lost, now }: State): boolean {
  */
 function hasForgotten(state: State, slave: SlaveId): boolean {
   const session = state.sessions.get(slave);
-  return session !== undefined && state.now < after(session.since, settingsOf(state).promiseMs);
+  return session !== undefined && state.now < after(session.since, settingsOf(state).leaseMs);
 }
 
 /** Whether one of these slaves is leaving, or steps down. */

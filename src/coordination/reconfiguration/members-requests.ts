@@ -1,11 +1,11 @@
 /**
  * With `--replication raft`: asks owners to change their partitions' members, and records the results.
  *
- *     request ─► the owner ─► its members agree ─► elected ─► journaled ─► announced
+ *     request ─► the owner ─► its members agree ─► elected ─► committed ─► announced
  *
- * The members decide, and the owner reports the outcome in an `elected` message. The metadata log (journal) records
- * only that outcome, not the request. A request may get lost, so it is repeated until the partition's configuration
- * shows the result.
+ * The members decide, and the owner reports the outcome in an `elected` message. The metadata log records only that
+ * outcome, not the request. A request may get lost, so it is repeated until the partition's configuration shows the
+ * result.
  */
 import { addTo } from '../../common/util/add-to.ts';
 import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';
@@ -112,7 +112,7 @@ export function onElected(state: State, items: readonly HeldPartition[]): void {
     const known = configurationAt(state, partition);
     // An earlier owner's message may arrive after that of a later one.
     if (configuration.epoch < Math.max(known.epoch, state.serving.get(partition) ?? 0)) continue;
-    // A result is on its way to the journal, so a newer one must wait until that is durable.
+    // A result is on its way to the metadata log, so a newer one must wait until that is durable.
     if (state.concluding.has(partition)) later.push(item);
     else if (configuration.epoch > known.epoch) {
       results.set(partition, configuration);

@@ -1,10 +1,10 @@
 /**
  * Records where a partition's log ended whenever an owner (primary) took over, to detect diverged histories (N6). They
  * arise when machines are restored from disk snapshots. Below, replica A is restored together with the cluster's
- * metadata log (journal), while replica B is away and keeps the later writes.
+ * metadata log, while replica B is away and keeps the later writes.
  *
  *     ── epoch 5 ──┬── epoch 6 ──── epoch 8 ──►                             the first history, which only B still has
- *                  └─ A is rolled back ──────── epoch 6 ──── epoch 9 ──►    the second, which the journal knows
+ *                  └─ A is rolled back ──────── epoch 6 ──── epoch 9 ──►    the second, which the log knows
  *
  * An *opening* is the moment at which an owner begins to serve, after a Raft election or a fence (a failover run by the
  * coordination server). Within one history, two rules hold. The owner's log at its opening contains every committed
@@ -45,8 +45,8 @@ interface PastOpening extends Pick<Configuration, 'epoch' | 'ownerNonce'> {
 }
 
 /**
- * How many openings the journal keeps of each kind: elections, openings after a restart, and the first opening that an
- * absent member missed.
+ * How many openings the metadata log keeps of each kind: elections, openings after a restart, and the first opening
+ * that an absent member missed.
  */
 export const KEPT_MAX = 16;
 

@@ -4,11 +4,11 @@
  * and a3 are two starts of slave a.
  *
  *     ── epoch 5, start a1 ──┬── epoch 6, a1 ──── epoch 7, b2 ──►           the first history
- *                            └─ all are rolled back ─ epoch 6, a3 ──►       the second, which the journal knows
+ *                            └─ all are rolled back ─ epoch 6, a3 ──►       the second, which the log knows
  *
  * Both histories use the same epochs, but never the same start, since nonces are random. Every change of owner (a
- * fence) is recorded in the metadata log (journal) before it takes effect, and adding a replica keeps the owner. So in
- * our own history, each configuration's owner is a start that the journal lists as an owner around that epoch.
+ * fence) is recorded in the metadata log before it takes effect, and adding a replica keeps the owner. So in our own
+ * history, each configuration's owner is a start that the metadata log lists as an owner around that epoch.
  */
 import type { Epoch } from '../../common/ids.ts';
 import type { HeldPartition } from '../../common/message/control.ts';
@@ -60,7 +60,8 @@ const beginningWith = ({ epoch, ownerNonce }: Configuration): PastOwners => ({
 });
 
 /**
- * Whether the journal shows that the configuration's owner process was not the owner at that epoch. False if unknown.
+ * Whether the metadata log shows that the configuration's owner process was not the owner at that epoch. False if
+ * unknown.
  */
 export function hasUnknownOwner({ epoch, ownerNonce }: Configuration, past: PastOwners | undefined): boolean {
   if (past === undefined || epoch < past.since) return false;

@@ -1,19 +1,19 @@
 /**
- * Writes planned membership changes (intentions) and their results to the metadata log (journal) before any slave is
- * told of them.
+ * Writes planned membership changes (intentions) and their results to the metadata log before any slave is told of
+ * them.
  *
- *     intention ─► durable ─► orders to the slaves                     (`journal`)
+ *     intention ─► durable ─► orders to the slaves                     (`commitPartitions`)
  *     result ─► durable ─► in the view, and announced                  (`conclude`)
  */
 import type { Partition } from '../../common/ids.ts';
 import type { Configuration } from '../../common/view.ts';
-import { headChange, partitionChange } from '../journal.ts';
+import { headChange, partitionChange } from '../metadata-log.ts';
 import { configurationAt, setConfigurations, type State, traitsOf } from '../state.ts';
 import { sumResults } from '../reporting/summary.ts';
 import { type Removals, removalsAfter } from './removals.ts';
 
-/** Journals these partitions and the last epoch in one commit. `then` runs when the commit is durable. */
-export function journal(state: State, partitions: Iterable<Partition>, then: () => void): void {
+/** Writes these partitions and the last epoch in one commit. `then` runs when the commit is durable. */
+export function commitPartitions(state: State, partitions: Iterable<Partition>, then: () => void): void {
   for (const partition of partitions) {
     const configuration = configurationAt(state, partition);
     const intention = state.intentions.get(partition);
@@ -38,8 +38,8 @@ export const headChangeOf = (state: State): ReturnType<typeof headChange> =>
   });
 
 /**
- * Journals the partitions' new configurations (member lists). When they are durable, they enter the cluster view and
- * are announced. `pasts`: the partitions' updated membership histories, given if the change has fenced the old members.
+ * Commits the partitions' new configurations (member lists). When they are durable, they enter the cluster view and are
+ * announced. `pasts`: the partitions' updated membership histories, given if the change has fenced the old members.
  */
 export function conclude(
   state: State,

@@ -8,13 +8,14 @@ import type { Member, View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
 import { severityIn } from '../health/severity.ts';
 
-/** A planned step, which is journaled before any slave is told of it (N1). */
+/** A planned step, which is committed before any slave is told of it (N1). */
 export type Intention =
   | {
       readonly kind: 'fence';
       readonly epoch: Epoch;
       /**
-       * Every slave that may be a member: the members in the journal, and learners of grows whose outcome is not known.
+       * Every slave that may be a member: the members in the metadata log, and learners of grows whose outcome is not
+       * known.
        */
       readonly ask: readonly Member[];
       readonly want: readonly SlaveId[];

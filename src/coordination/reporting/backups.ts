@@ -1,11 +1,11 @@
 /** Records the time of the last backup, and the progress of continuous archiving. Both are only shown to operators. */
 import type { ArchiveGap, ArchiveReport, ArchiveStatus } from '../../common/message/archive.ts';
 import { durationText } from '../../common/text/amounts.ts';
-import { archiveChange, backupChange } from '../journal.ts';
+import { archiveChange, backupChange } from '../metadata-log.ts';
 import { note, type State } from '../state.ts';
 
-/** Archivers report every few seconds. Only the first report in each period of this length is journaled. */
-const JOURNAL_MS = 60_000;
+/** Archivers report every few seconds. Only the first report in each period of this length is committed. */
+const COMMIT_EVERY_MS = 60_000;
 
 /**
  * A gap is a period that the archive cannot restore. One archiver's gap is ignored if another archiver has got more
@@ -14,7 +14,7 @@ const JOURNAL_MS = 60_000;
 const COVERED_MS = 5_000;
 const FRESH_MS = 20_000;
 
-/** Journals the time of a finished backup. The status shows it once it is durable. */
+/** Commits the time of a finished backup. The status shows it once it is durable. */
 export function noteBackup(state: State): undefined {
   const at = Math.floor(state.wall);
   state.changes.push(backupChange(at));
@@ -35,7 +35,7 @@ export function noteArchive(state: State, report: ArchiveReport | undefined): un
 }
 
 const periodOf = (archive: ArchiveStatus | undefined): number | undefined =>
-  archive && Math.floor(archive.reportedAt / JOURNAL_MS);
+  archive && Math.floor(archive.reportedAt / COMMIT_EVERY_MS);
 
 /** The time up to which this archiver can restore, or the start of its gap if it has lost everything. */
 const reachOf = ({ upTo, gap }: ArchiveReport): number => upTo || (gap?.from ?? 0);

@@ -6,7 +6,7 @@
  */
 import { machineOf } from '../../common/failure-domains.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import type { List } from '../../common/journal/votes.ts';
+import type { List } from '../../common/metadata-log/votes.ts';
 import type { MachineStatus, ServerStatus } from '../../common/message/admin.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';

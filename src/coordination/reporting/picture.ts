@@ -32,7 +32,8 @@ const KEYS_MS_PER_SLAVE = 50;
 
 /** `at`: the time in milliseconds since 1970. */
 export function pictureOf(state: State, at: number): ClusterSnapshot {
-  const { partitions, replicas, replication, heartbeatMs, windowMs, promiseMs, together } = settingsOf(state);
+  const { partitions, replicas, replication, heartbeatMs, failureTimeoutMs, leaseMs, together } =
+    settingsOf(state);
   return {
     at,
     settings: {
@@ -40,8 +41,8 @@ export function pictureOf(state: State, at: number): ClusterSnapshot {
       replicas,
       replication,
       heartbeatMs,
-      windowMs,
-      promiseMs,
+      failureTimeoutMs,
+      leaseMs,
       ...(together && { together }),
     },
     head: headOf(state),

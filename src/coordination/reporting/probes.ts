@@ -14,7 +14,7 @@ import { copyCountOf } from '../../common/failure-domains.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { isBlocking } from '../../common/message/health.ts';
 import { counted } from '../../common/text/amounts.ts';
-import { areMajority } from '../../common/journal/votes.ts';
+import { areMajority } from '../../common/metadata-log/votes.ts';
 import type { Instant } from '../../common/time.ts';
 import { type Configuration, replicasMinOf } from '../../common/view.ts';
 import { complaints, overdueSlaveOf } from '../health/heartbeat-tally.ts';

@@ -2,8 +2,8 @@
  * How the options `--maxmemory` and `--maxmemory-policy` relate to `CONFIG SET`: for each of the two, the later change wins.
  *
  * A mere restart must not undo an operator's `CONFIG SET`. So a starting server applies only the options that were
- * edited since its last run (M8): a standby sends them to the leader, and a server that becomes the leader journals
- * them itself. The journal remembers these edits, so the same edit in every server's config file is applied only once.
+ * edited since its last run (M8): a standby sends them to the leader, and a server that becomes the leader commits them
+ * itself. The metadata log remembers these edits, so the same edit in every server's config file is applied only once.
  */
 import {
   changedMaxmemory,
@@ -14,7 +14,7 @@ import {
   type SettledOptions,
 } from '../../common/maxmemory.ts';
 import { linesOf, openUsers } from '../../redis/acl/users.ts';
-import type { AskedMaxmemory, UsersRecord } from '../journal.ts';
+import type { AskedMaxmemory, UsersRecord } from '../metadata-log.ts';
 import type { Shared } from '../membership/order.ts';
 import type { State } from '../state.ts';
 

@@ -8,7 +8,7 @@
 import { type DumpLoad, loadedOfferOf } from '../../common/dump-load.ts';
 import { REDIS_8, type RedisVersion, redisVersionNamed } from '../../common/redis-version.ts';
 import { linesOf, openUsers } from '../../redis/acl/users.ts';
-import type { UsersRecord } from '../journal.ts';
+import type { UsersRecord } from '../metadata-log.ts';
 
 export interface VersionOptions {
   readonly redisVersion?: string | undefined;

@@ -7,7 +7,7 @@
  */
 import { linesOf } from '../../redis/acl/users.ts';
 import type { SlaveId } from '../../common/ids.ts';
-import { usersChange, usersMessageOf, type UsersRecord } from '../journal.ts';
+import { usersChange, usersMessageOf, type UsersRecord } from '../metadata-log.ts';
 import { sendTo, type State } from '../state.ts';
 import type { Shared } from '../membership/order.ts';
 

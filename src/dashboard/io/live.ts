@@ -89,7 +89,7 @@ export class LiveUpdates {
 
   #check(): void {
     if (document.hidden) return;
-    const failureTimeoutMs = this.sceneHistory.latest?.settings.windowMs ?? 0;
+    const failureTimeoutMs = this.sceneHistory.latest?.settings.failureTimeoutMs ?? 0;
     const silentMs = performance.now() - this.#heardAt;
     if (silentMs < Math.max(SILENT_MS, SILENT_TIMEOUTS * failureTimeoutMs)) return;
     if (this.#loading !== undefined) return;

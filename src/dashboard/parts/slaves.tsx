@@ -47,7 +47,7 @@ export function Slaves(props: SlavesProps) {
   const most = Math.max(1, ...[...held.values()].map(({ own, copies }) => own + copies));
   const windows = isKnown ? sceneHistory.windowsUntil(at, WINDOWS) : [];
   const alive = slaves.filter(({ state }) => state !== 'dead').length;
-  const usual = Math.max(1, Math.floor(settings.windowMs / settings.heartbeatMs));
+  const usual = Math.max(1, Math.floor(settings.failureTimeoutMs / settings.heartbeatMs));
   return (
     <section class={`slaves ${isLong ? 'long' : ''} ${settings.partitions === 1 ? 'single' : ''}`}>
       <h2>

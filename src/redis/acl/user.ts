@@ -3,7 +3,7 @@
  *
  *     user app on #5e88… ~app:* %R~shared:* &app:* -@all +@read +@write
  *
- * Users are immutable. They are written to the journal and sent to slaves as such lines, which never contain a
+ * Users are immutable. They are written to the metadata log and sent to slaves as such lines, which never contain a
  * password, only its SHA-256. Within a selector, tabs replace blanks, so that the selector is one word of the line.
  * Similarly, a database rule and the command rules after it are joined into one word with zero bytes.
  */

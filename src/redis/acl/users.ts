@@ -1,8 +1,8 @@
 /**
  * All ACL users of a cluster, and how they are changed. A change is made as a whole or not at all. Each user is
- * serialized as a line of an ACL file. The lines go into the metadata log (journal), and to all slaves.
+ * serialized as a line of an ACL file. The lines go into the metadata log, and to all slaves.
  *
- *     ACL SETUSER app on ~app:* +@read ──► withUser ──► lines ──► the journal, and all slaves
+ *     ACL SETUSER app on ~app:* +@read ──► withUser ──► lines ──► the metadata log, and all slaves
  *     the users file, line by line     ──► usersIn  ──┘
  */
 import { USERS_BYTES_MAX } from '../../common/message/control-fields.ts';

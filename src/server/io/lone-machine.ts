@@ -18,11 +18,11 @@ const PROBE_MS = 500;
  */
 export async function refuseSecondCluster(
   config: ServerConfig,
-  { entry, journalDir }: { readonly entry: Address | undefined; readonly journalDir: string },
+  { entry, metadataLogDir }: { readonly entry: Address | undefined; readonly metadataLogDir: string },
 ): Promise<void> {
   const [first, ...others] = serversOf(config);
   if (first === undefined || first.host !== entry?.host || first.port !== entry.port) return;
-  if (existsSync(journalDir)) return;
+  if (existsSync(metadataLogDir)) return;
   const areAlone = await Promise.all(others.map(runsAlone));
   const lone = others.find((_, at) => areAlone[at]);
   if (lone === undefined) return;

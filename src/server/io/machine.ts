@@ -69,7 +69,7 @@ export async function startMachine(setup: Setup, { file, log, ending }: MachineD
   const machine = settle(config, entry);
   const parts = partsOf(config, machine);
   heed(findingsOf(config, parts), log);
-  await refuseSecondCluster(config, { entry: machine.entry, journalDir: parts.coordination.dir });
+  await refuseSecondCluster(config, { entry: machine.entry, metadataLogDir: parts.coordination.dir });
 
   const files = redisFilesOf(found, home);
   const inForce = withSavePoints(setup, found.path !== undefined);

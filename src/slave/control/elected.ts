@@ -1,7 +1,7 @@
 /**
  * Announces election results. With `raft`, a partition's members elect its owner, so the winner must announce itself:
  *
- *     elected and open ─► the coordination server, which journals it
+ *     elected and open ─► the coordination server, which commits it
  *                     └─► every other slave, so that clients find the owner while that server is away
  *
  * An owner announces itself once it has opened the partition to clients. By then a majority holds an entry of its

@@ -328,7 +328,7 @@ function countsOf({ host }: State, replicas: readonly Replica[]): Keyspace {
  * may be cut off from this slave. Time alone proves nothing, because our own loop may have stood still.
  */
 export function unheardPeers({ host, view }: State): readonly SlaveId[] {
-  const before = after(host.now, -(view?.settings.windowMs ?? Infinity));
+  const before = after(host.now, -(view?.settings.failureTimeoutMs ?? Infinity));
   return [...host.unanswered]
     .filter(([, { count, since }]) => count >= ASKED_MIN && since < before)
     .map(([slave]) => slave);

@@ -160,9 +160,9 @@ function onRegistered(state: State, { clusterId, view }: Of<'registered'>): void
   state.isRegistered = true;
   state.firstRegisteredAt ??= state.host.now;
   tellDamageAgain(state);
-  state.host.leaseMs = settings.promiseMs;
+  state.host.leaseMs = settings.leaseMs;
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
-  state.host.busy.failureTimeoutMs = settings.windowMs;
+  state.host.busy.failureTimeoutMs = settings.failureTimeoutMs;
   noteMinCopies(state);
   // Report before answering any fence, so that a wrong clock is known before this slave is made an owner (U7).
   reportHealth(state);

@@ -86,7 +86,7 @@ const handlers: Handlers = {
       onPosition(replica, { from: speaker.from, echo }, item, state.host);
     });
   },
-  level(state, speaker, { item }) {
+  'catch-up'(state, speaker, { item }) {
     forShared(state, speaker, [item], (replica) => {
       onCatchUp(replica, speaker.from, item, state.host);
     });

@@ -10,7 +10,7 @@ import type { FromSlave } from '../../common/message/control.ts';
 import type { DurableStore } from '../../storage/io/durable-store.ts';
 import type { State } from '../state.ts';
 import { ClientServer } from './client-server.ts';
-import type { JournalCopy } from './journal-copy.ts';
+import type { MetadataLogReplica } from './metadata-log-replica.ts';
 import type { SlaveOptions } from './running-slave.ts';
 import type { Taken } from './store-identity.ts';
 import { DatasetState } from '../../redis/frontend/session/dataset-state.ts';
@@ -23,7 +23,7 @@ export interface OpenedDirectory {
   readonly state: State;
   readonly secret: ClusterSecret | undefined;
   /** The replica of the metadata log, or undefined if the slave has no disk. */
-  readonly journal: JournalCopy | undefined;
+  readonly metadataLog: MetadataLogReplica | undefined;
 }
 
 /** What the client server needs from the rest of the process. */

@@ -17,8 +17,8 @@ import { type ClusterSecret, HANDSHAKE_MS_MAX } from '../../common/io/cluster-se
 import { dialLink, type Link, type LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Redial } from '../../common/io/redial.ts';
-import type { VoterReply, Question } from '../../common/journal/voter.ts';
-import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/journal/voter-codec.ts';
+import type { VoterReply, Question } from '../../common/metadata-log/voter.ts';
+import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/metadata-log/voter-codec.ts';
 import { decodeToSlave, encodeControl, isOfLaterKind } from '../../common/message/control-codec.ts';
 import { ONE_PROTOCOL } from '../../common/message/control-frame.ts';
 import type { FromSlave, Registration, ToSlave } from '../../common/message/control.ts';

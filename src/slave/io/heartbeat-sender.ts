@@ -123,7 +123,7 @@ export class HeartbeatSender {
     { self, nonce }: Sender,
   ): void {
     this.#registeredAt = now();
-    this.#failureTimeoutMs = view.settings.windowMs;
+    this.#failureTimeoutMs = view.settings.failureTimeoutMs;
     this.#thread?.setPace(paceOf(view.settings));
     this.#thread?.identify({ clusterId, ...self, bootNonce: nonce, key });
     this.#thread?.retarget(server);

@@ -4,21 +4,21 @@ import { registrationClaim } from '../../common/message/claims.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { registrationOf } from '../control/registration.ts';
 import type { State } from '../state.ts';
-import type { JournalCopy } from './journal-copy.ts';
+import type { MetadataLogReplica } from './metadata-log-replica.ts';
 import type { SlaveOptions } from './running-slave.ts';
 import type { Taken } from './store-identity.ts';
 
 interface Registrant {
   readonly taken: Taken;
   readonly ports: Pick<Registration, 'port' | 'peerPort' | 'readPort'>;
-  readonly journal: JournalCopy | undefined;
+  readonly metadataLog: MetadataLogReplica | undefined;
   readonly prove: Prove;
 }
 
 export function signedRegistrationOf(
   state: State,
   { config, version, expectsDump }: SlaveOptions,
-  { taken, ports, journal, prove }: Registrant,
+  { taken, ports, metadataLog, prove }: Registrant,
 ): Registration {
   const { identity, isSameKernelBoot } = taken;
   const unsigned = registrationOf(state, {
@@ -33,6 +33,6 @@ export function signedRegistrationOf(
     version,
     zone: config.zone,
   });
-  const registration = { ...unsigned, expectsDump, keeper: journal?.claimFor(unsigned) };
+  const registration = { ...unsigned, expectsDump, voter: metadataLog?.claimFor(unsigned) };
   return { ...registration, proof: prove(registrationClaim(registration)).toString('base64') };
 }

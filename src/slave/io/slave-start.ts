@@ -7,7 +7,7 @@ import { restoreNames } from '../../common/io/dns-cache-file.ts';
 import { mapBytesMax } from '../../common/io/resources.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { CrashRecorder } from '../quarantine/io/crash-recorder.ts';
-import { JournalCopy } from './journal-copy.ts';
+import { MetadataLogReplica } from './metadata-log-replica.ts';
 import { HeartbeatSender } from './heartbeat-sender.ts';
 import type { RunningSlave, SlaveOptions } from './running-slave.ts';
 import { SlaveProcess } from './slave-process.ts';
@@ -65,11 +65,11 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
   const nonce = randomBytes(NONCE_BYTES).toString('hex');
   const { store, taken, state } = await openOrReplace(options, { nonce, events });
   heartbeatSender.recordIn(new CrashRecorder(state.quarantine, config, log));
-  const journal =
+  const metadataLog =
     config.storage === 'memory'
       ? undefined
-      : await JournalCopy.open(config.dir, { log, onFailure: (error) => started.slave?.fail(error) });
-  const slave = new SlaveProcess(options, { store, taken, state, secret, journal }, heartbeatSender);
+      : await MetadataLogReplica.open(config.dir, { log, onFailure: (error) => started.slave?.fail(error) });
+  const slave = new SlaveProcess(options, { store, taken, state, secret, metadataLog }, heartbeatSender);
   started.slave = slave;
   await slave.start();
   return slave;

@@ -16,7 +16,7 @@
  * it to all members in a `probe`, and tells the coordination server. From then on every write needs the new member.
  *
  * This file does not know why a replica is added. The owner needs no permission to adopt the larger configuration,
- * because the coordination server has already journaled its epoch.
+ * because the coordination server has already committed its epoch.
  */
 import { extended } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';

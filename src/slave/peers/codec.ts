@@ -131,7 +131,7 @@ const renew: Codec<Of<'renew'>> = {
   }),
 };
 
-const level: Codec<Of<'level'>> = {
+const catchUp: Codec<Of<'catch-up'>> = {
   type: 9,
   hasTail: true,
   encode({ item }) {
@@ -153,7 +153,7 @@ const level: Codec<Of<'level'>> = {
     const sentAt = head.f64();
     const end = head.flag() ? readPosition(head) : undefined;
     const entries = entriesFor(about.partition, tail);
-    return entries && { kind: 'level', item: { ...about, round, sentAt, entries, end } };
+    return entries && { kind: 'catch-up', item: { ...about, round, sentAt, entries, end } };
   },
 };
 
@@ -300,7 +300,7 @@ const copyPart: Codec<Of<'copy-part'>> = {
 const codecs: { readonly [K in Kind]: Codec<Of<K>> } = {
   append,
   renew,
-  level,
+  'catch-up': catchUp,
   fetch,
   fetched,
   'copy-begin': copyBegin,

@@ -24,10 +24,10 @@
  * has a second f64: the send time of the renewal that it builds on, or -1.
  *
  * The other frames are about one partition, and begin with u16 partition │ u48 epoch. Frames marked * end with log
- * entries. `level` brings a follower's log up to date. The `copy-` frames build a new replica (learner), by a partial
- * (`onward`) or full (`anew`) sync, and `grow` is the epoch that identifies this attempt.
+ * entries. `catch-up` brings a follower's log up to date. The `copy-` frames build a new replica (learner), by a
+ * partial (`onward`) or full (`anew`) sync, and `grow` is the epoch that identifies this attempt.
  *
- *     level *        u48 round │ f64 sent at │ u8 is last │ if so: u48 end's epoch │ u48 end's seq
+ *     catch-up *     u48 round │ f64 sent at │ u8 is last │ if so: u48 end's epoch │ u48 end's seq
  *     fetch          u48 after
  *     fetched *      u48 after │ u8 is too old
  *     take-over      u48 highest

@@ -12,7 +12,7 @@
  *     renew  ► renewed      leases on all partitions that the two share
  *     ping   ► pong         leases on some of them, at once
  *     probe  ► position     "this is the configuration: where does your log end?"
- *     level                 the reply to a position: "the log ends here" (once for each position)
+ *     catch-up              the reply to a position: "the log ends here" (once for each position)
  *     fetch  ► fetched      a new owner asks the member with the best log for what it lacks
  *     query  ► version      "how far is the log committed?" (asked of the member that commits first)
  *     vote-request ► vote   "may there be writes?" (two-phase)
@@ -108,7 +108,7 @@ export interface ProbeItem {
 }
 
 export interface PositionItem extends EpochItem {
-  /** The serial number of this `position` message. The `level` message that answers it repeats the number. */
+  /** The serial number of this `position` message. The `catch-up` message that answers it repeats the number. */
   readonly round: number;
   readonly end: Position;
   /** The position just before each of the log's latest epoch changes, newest first. */
@@ -184,7 +184,7 @@ export type PeerMessage =
   | ({ readonly kind: 'take-over'; readonly highest: Epoch } & EpochItem)
   | { readonly kind: 'probe'; readonly sentAt: number; readonly items: readonly ProbeItem[] }
   | { readonly kind: 'position'; readonly echo: number; readonly items: readonly PositionItem[] }
-  | { readonly kind: 'level'; readonly item: CatchUpItem }
+  | { readonly kind: 'catch-up'; readonly item: CatchUpItem }
   | ({ readonly kind: 'fetch'; readonly after: number } & EpochItem)
   | { readonly kind: 'fetched'; readonly item: FetchedItem }
   | ({

@@ -6,9 +6,9 @@
  *
  * Invariants
  *   1. A replica accepts entries only from its source in the adopted configuration, and never while it is fenced.
- *   2. To catch up, a follower reports where its log ends in a `position` message. The source answers with `level`
+ *   2. To catch up, a follower reports where its log ends in a `position` message. The source answers with `catch-up`
  *      messages, which carry the missing entries and the correct end. The follower accepts no append in between, so a
- *      late or duplicate `level` truncates nothing that was acknowledged.
+ *      late or duplicate `catch-up` truncates nothing that was acknowledged.
  */
 import type { Epoch, SlaveId } from '../../common/ids.ts';
 import {
@@ -64,8 +64,8 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
   const { role } = replica;
   if (role.kind !== 'follower' || isFenced(replica)) return;
   hearStamp(replica, stamp, host.now);
-  // Number each `position` reply. Otherwise, after a duplicate probe, an old `level` could pass for the reply to a new
-  // `position`.
+  // Number each `position` reply. Otherwise, after a duplicate probe, an old `catch-up` could pass for the reply to a
+  // new `position`.
   role.rounds += 1;
   const round = role.rounds;
   // Only the source may stop this follower from taking appends, since only the source will bring it in sync again.
@@ -95,8 +95,8 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
 }
 
 /**
- * Handles a `level` message, and merges its entries into the log. If the message says where the log must end, the log
- * is truncated there, and the follower is in sync.
+ * Handles a `catch-up` message, and merges its entries into the log. If the message says where the log must end, the
+ * log is truncated there, and the follower is in sync.
  */
 export function onCatchUp(replica: Replica, from: SlaveId, item: CatchUpItem, host: Host): void {
   const { role } = replica;
@@ -116,8 +116,8 @@ export function onCatchUp(replica: Replica, from: SlaveId, item: CatchUpItem, ho
 }
 
 /**
- * Reports a gap if this follower's `position` or the answering `level` was lost, so that the source probes again. The
- * source of an idle partition would otherwise notice only at the next write.
+ * Reports a gap if this follower's `position` or the answering `catch-up` was lost, so that the source probes again.
+ * The source of an idle partition would otherwise notice only at the next write.
  */
 export function remindSource(replica: Replica, host: Host): void {
   const { role, partition, configuration } = replica;

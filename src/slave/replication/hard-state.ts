@@ -217,15 +217,15 @@ export function fence(
     replica.durable = replica.log.end.seq;
     const { partition, log, configuration, given } = replica;
     const end = { epoch: log.end.epoch, seq: log.end.seq };
-    const promised = leasesGiven(replica, host.now);
+    const leases = leasesGiven(replica, host.now);
     for (const [slave, until] of given) if (until <= host.now) given.delete(slave);
-    const promisedAllMs = Math.max(0, after(host.startedAt, host.leaseMs) - host.now);
+    const unknownLeasesMs = Math.max(0, after(host.startedAt, host.leaseMs) - host.now);
     answer({
       partition,
       end,
       adopted: configuration,
-      promised,
-      promisedAllMs,
+      leases,
+      unknownLeasesMs,
       ...(replica.hasCaughtUp && { hasCaughtUp: true }),
     });
   });

@@ -1,5 +1,5 @@
 /** Findings about data availability: missing replicas, and machines whose failure the cluster would not survive. */
-import { LOST_QUORUM } from '../../common/journal/forced-quorum.ts';
+import { LOST_QUORUM } from '../../common/metadata-log/forced-quorum.ts';
 import type { Status } from '../../common/message/admin.ts';
 import { isSlowing } from '../../common/message/health.ts';
 import { counted } from '../../common/text/amounts.ts';

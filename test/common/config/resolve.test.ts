@@ -51,7 +51,7 @@ describe('an option with an alias', () => {
   it('is taken under either name, or both, from every source', () => {
     const spellings = [{ lease: '400' }, { promise: '400' }, { lease: '400', promise: '400' }];
     for (const sources of spellings.flatMap(sourcesOf)) {
-      expect(coordination(sources).promiseMs).to.equal(400);
+      expect(coordination(sources).leaseMs).to.equal(400);
       expect(warnings(sources)).to.deep.equal([]);
     }
   });
@@ -71,10 +71,10 @@ describe('an option with an alias', () => {
   });
 
   it('keeps the order of the sources, whichever name each uses', () => {
-    expect(
-      coordination({ commandLine: { promise: '400' }, env: { PIAZZA_LEASE: '300' } }).promiseMs,
-    ).to.equal(400);
-    expect(coordination({ env: { PIAZZA_LEASE: '300' }, file: file({ promise: 200 }) }).promiseMs).to.equal(
+    expect(coordination({ commandLine: { promise: '400' }, env: { PIAZZA_LEASE: '300' } }).leaseMs).to.equal(
+      400,
+    );
+    expect(coordination({ env: { PIAZZA_LEASE: '300' }, file: file({ promise: 200 }) }).leaseMs).to.equal(
       300,
     );
   });

@@ -19,9 +19,10 @@ describe('schema', () => {
 
   it('names a setting as its first option, with its unit', () => {
     for (const { key, setting } of all) {
-      // An alias is the earlier name, except for the one that is Valkey's.
-      const first =
-        setting.alias === 'availability-zone' ? setting.option : (setting.alias ?? setting.option);
+      // An alias is the earlier name, except for Valkey's, and for words that the code avoids (`vocabulary.test.ts`).
+      const isAvoided = ['availability-zone', 'window', 'promise'].includes(setting.alias ?? '');
+      const named = isAvoided ? setting.option : (setting.alias ?? setting.option);
+      const first = setting.option === 'journal-voters' ? 'voters' : named;
       const camel = first.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
       const unit = setting.kind === 'integer' ? setting.unit : undefined;
       const suffix = unit === undefined ? '' : unit.charAt(0).toUpperCase() + unit.slice(1);

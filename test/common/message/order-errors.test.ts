@@ -25,7 +25,7 @@ const REFUSED = [
 ];
 
 describe('the error for an order', () => {
-  it('is uncertain if the order is journaled, or may be', () => {
+  it('is uncertain if the order is committed, or may be', () => {
     const kinds = ['users', 'functions', 'maxmemory', 'move', 'dump'] as const;
     const unheard = kinds.flatMap((kind) => [
       unconfirmedText(kind, 'slaves', ['b']),

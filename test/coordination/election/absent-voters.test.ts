@@ -107,19 +107,19 @@ describe('a coordination server that is away', () => {
 });
 
 describe('a new coordination server that is the first in the list', () => {
-  it('founds no cluster when a server with a journal has been there', () => {
+  it('founds no cluster when a server with a metadata log has been there', () => {
     const group = new ServerGroup({ list: 'PQR', votes: 'Rde' });
     expect(group.start('PR').kill('R').start('Q').reigns).to.deep.equal([]);
   });
 
-  it('leads if the server with the journal cannot', () => {
+  it('leads if the server with the metadata log cannot', () => {
     const group = new ServerGroup({ list: 'PQR', votes: 'Rde' });
     expect(group.start('PQRde').reigns).to.deep.equal(['P: others']);
   });
 });
 
 describe('the only coordination server', () => {
-  it('shares the journal with the slave in its process', () => {
+  it('shares the metadata log with the slave in its process', () => {
     expect(new ServerGroup({ list: 'P', votes: 'P', isBeside: true }).start('Pa').votes).to.equal('PPa');
   });
 
@@ -128,9 +128,9 @@ describe('the only coordination server', () => {
   });
 });
 
-describe('a server that has lost its vote and deleted its journal', () => {
-  it('is sent the journal when it gets a vote again', () => {
+describe('a server that has lost its vote and deleted its metadata log', () => {
+  it('is sent the metadata log when it gets a vote again', () => {
     const group = new ServerGroup({ list: 'PQR', votes: 'PPQ', released: 'R' }).start('PQ').start('R');
-    expect([group.votes, group.hasJournal('R')]).to.deep.equal(['PQR', true]);
+    expect([group.votes, group.hasMetadataLog('R')]).to.deep.equal(['PQR', true]);
   });
 });

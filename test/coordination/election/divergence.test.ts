@@ -19,7 +19,7 @@ describe('a forced quorum', () => {
   });
 
   it('does not see the voter of a slave that knows a skipped epoch', () => {
-    const voterAt = (epoch: number) => withoutDivergedVoter({ epoch, keeper: 'voter' }, FORCED).keeper;
+    const voterAt = (epoch: number) => withoutDivergedVoter({ epoch, voter: 'voter' }, FORCED).voter;
     expect([10, 11, 1_000].map(voterAt)).to.deep.equal(['voter', undefined, 'voter']);
   });
 

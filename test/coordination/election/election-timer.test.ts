@@ -1,9 +1,12 @@
-/** Several coordination servers that keep the journal among themselves: who leads, who stands by, and who steps aside. */
+/**
+ * Several coordination servers that keep the metadata log among themselves: who leads, who stands by, and who steps
+ * aside.
+ */
 import { expect } from 'chai';
 
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type VoterReply, Voter, type Question } from '../../../src/common/journal/voter.ts';
-import { BEGINNING } from '../../../src/common/journal/votes.ts';
+import { type VoterReply, Voter, type Question } from '../../../src/common/metadata-log/voter.ts';
+import { BEGINNING } from '../../../src/common/metadata-log/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import type { ServerHello } from '../../../src/common/message/servers.ts';
 import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
@@ -29,7 +32,7 @@ interface Event {
 const REPLY_MS = 4_000;
 
 interface ServerPosition {
-  readonly windowMs?: number;
+  readonly failureTimeoutMs?: number;
   /** Their directories are empty. Otherwise each has a vote, and they have had a leader before. */
   readonly areNew?: boolean;
   readonly chances?: Readonly<Record<string, number>>;
@@ -54,11 +57,12 @@ class Bench {
   readonly #clusterId: string | undefined;
   #now = 0;
 
-  constructor(names: string, { windowMs = 600, areNew = false, chances = {} }: ServerPosition = {}) {
+  constructor(names: string, { failureTimeoutMs = 600, areNew = false, chances = {} }: ServerPosition = {}) {
     this.#names = [...names];
     this.#clusterId = areNew ? undefined : CLUSTER;
-    for (const name of this.#names) this.#servers.set(name, this.#server(name, windowMs, chances[name]));
-    for (const name of this.#names) for (const other of this.#others(name)) this.#attend(name, other);
+    for (const name of this.#names)
+      this.#servers.set(name, this.#server(name, failureTimeoutMs, chances[name]));
+    for (const name of this.#names) for (const other of this.#others(name)) this.#sayHello(name, other);
     for (const name of this.#names) this.#look(name);
   }
 
@@ -81,7 +85,7 @@ class Bench {
     return server;
   }
 
-  #server(name: string, windowMs: number, chance = 0): Leadership {
+  #server(name: string, failureTimeoutMs: number, chance = 0): Leadership {
     const lists = [this.#names.map(store)];
     const disk = timed(createMemoryStore(), (then) => this.#later(then, this.flushMs));
     const clusterId = this.#clusterId;
@@ -111,20 +115,20 @@ class Bench {
         },
       },
     });
-    const view = { clusterId, slaves: new Map(), settings: { windowMs } };
+    const view = { clusterId, slaves: new Map(), settings: { failureTimeoutMs } };
     // The rest of a view is for others.
     if (clusterId !== undefined) leadership.follow(view as unknown as View);
     return leadership;
   }
 
-  #attend(name: string, other: string): void {
+  #sayHello(name: string, other: string): void {
     const voter = this.#voters.get(name);
     if (voter === undefined) return;
     const serverHello = {
-      kind: 'attend',
+      kind: 'server-hello',
       clusterId: this.#clusterId,
       isLed: false,
-      keeper: { store: voter.store, mark: voter.durable, proof: '' },
+      voter: { store: voter.store, mark: voter.durable, proof: '' },
     } as unknown as ServerHello; // The rest of it is for others.
     this.#at(other).onServer(this.#linkOf(name), { serverHello, machine: name, name }, this.#instant);
   }
@@ -148,7 +152,7 @@ class Bench {
   /** Only `witness` sees its link end. */
   resign(name: string, witness: string): void {
     const sick = { sick: 'network' };
-    const view = { clusterId: CLUSTER, slaves: new Map([[name, sick]]), settings: { windowMs: 600 } };
+    const view = { clusterId: CLUSTER, slaves: new Map([[name, sick]]), settings: { failureTimeoutMs: 600 } };
     this.#at(name).follow(view as unknown as View);
     this.#at(name).tick(this.#instant);
     this.#at(witness).onServerLost(name, this.#instant);
@@ -165,7 +169,7 @@ class Bench {
       kind: 'register',
       slave: name,
       clusterId,
-      keeper: voter,
+      voter,
     } as unknown as Registration;
     this.#at(server).onRegistration(link, { registration, machine: name }, this.#instant);
   }
@@ -202,10 +206,10 @@ class Bench {
 
 describe('several coordination servers', () => {
   it('keep their leader, however short a window is', () => {
-    for (const windowMs of [30, 200, 600]) {
-      const bench = new Bench('PQR', { windowMs });
+    for (const failureTimeoutMs of [30, 200, 600]) {
+      const bench = new Bench('PQR', { failureTimeoutMs });
       bench.run(20_000);
-      expect(bench.story, `${windowMs} ms`).to.deep.equal(['P leads']);
+      expect(bench.story, `${failureTimeoutMs} ms`).to.deep.equal(['P leads']);
     }
   });
 
@@ -282,7 +286,7 @@ it('a coordination server does not wait for the turn of the first one if that ha
   expect([standsWithout('R', 0), standsWithout('R', 1)]).to.deep.equal([30, 180]);
 });
 
-describe('several coordination servers without a journal', () => {
+describe('several coordination servers without a metadata log', () => {
   it('begin a cluster when a new slave comes', () => {
     const bench = new Bench('PQR', { areNew: true });
     bench.register('P', 'x');

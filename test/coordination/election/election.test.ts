@@ -1,10 +1,12 @@
-/** A server that looks for its journal, and changes its voters, while others are slow, gone, or not what they say. */
+/**
+ * A server that looks for its metadata log, and changes its voters, while others are slow, gone, or not what they say.
+ */
 import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type JournalPart, Voter, type Question } from '../../../src/common/journal/voter.ts';
-import { decodeVoterReply, encodeVoterMessage } from '../../../src/common/journal/voter-codec.ts';
-import { BEGINNING } from '../../../src/common/journal/votes.ts';
+import { type MetadataLogPart, Voter, type Question } from '../../../src/common/metadata-log/voter.ts';
+import { decodeVoterReply, encodeVoterMessage } from '../../../src/common/metadata-log/voter-codec.ts';
+import { BEGINNING } from '../../../src/common/metadata-log/votes.ts';
 import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
 import { Leadership } from '../../../src/coordination/election/leadership.ts';
@@ -16,8 +18,8 @@ const put = (key: string, value: string) =>
   ({ kind: 'put', key: Buffer.from(key), value: Buffer.from(value) }) as const;
 
 /** Change 5 of term 1, whole, kept by these. */
-const journalOf = (names: string, term = 1): JournalPart => ({
-  kind: 'journal',
+const snapshotOf = (names: string, term = 1): MetadataLogPart => ({
+  kind: 'metadata',
   term,
   leader: 'O',
   after: BEGINNING,
@@ -45,7 +47,7 @@ class Bench {
   readonly election: Election;
   net: (() => void)[] = [];
 
-  constructor(part?: JournalPart) {
+  constructor(part?: MetadataLogPart) {
     this.own = this.voter('P', part);
     this.election = new Election(this.own, 'P.1', {
       leads: (source) => {
@@ -56,7 +58,7 @@ class Bench {
     });
   }
 
-  voter(name: string, part?: JournalPart): Voter {
+  voter(name: string, part?: MetadataLogPart): Voter {
     const disk = createMemoryStore();
     this.disks.set(name, disk);
     const voter = new Voter(store(name), disk);
@@ -92,20 +94,20 @@ class Bench {
   }
 }
 
-describe('a server that looks for its journal', () => {
+describe('a server that looks for its metadata log', () => {
   it('stays the leader of a forced quorum when a voter returns that has seen many elections', () => {
-    const bench = new Bench(journalOf('Pab'));
+    const bench = new Bench(snapshotOf('Pab'));
     bench.election.rescue(bench.now);
     bench.arrive('P');
-    bench.open(bench.voter('a', { ...journalOf('Pab', 5_000), at: { term: 5_000, number: 9 } }));
+    bench.open(bench.voter('a', { ...snapshotOf('Pab', 5_000), at: { term: 5_000, number: 9 } }));
     bench.election.commit([put('m', 'new')], () => undefined);
     bench.arrive('Pa');
     expect([bench.election.isLeading, bench.election.term > 5_000]).to.deep.equal([true, true]);
   });
 
   it('counts what a voter has, although its reply was lost with the link', () => {
-    const bench = new Bench(journalOf('Pab'));
-    const a = bench.voter('a', journalOf('Pab'));
+    const bench = new Bench(snapshotOf('Pab'));
+    const a = bench.voter('a', snapshotOf('Pab'));
     bench.election.opened(a.store, a.mark, (question) =>
       a.hear(question, (reply) => {
         if (reply.kind !== 'kept') bench.net.push(() => bench.election.answered(a.store, reply, bench.now));
@@ -124,21 +126,21 @@ describe('a server that looks for its journal', () => {
 
   it('knows that others had it, also if its disk was slow to take it', () => {
     const bench = new Bench();
-    for (const name of 'ab') bench.open(bench.voter(name, journalOf('Oab')));
+    for (const name of 'ab') bench.open(bench.voter(name, snapshotOf('Oab')));
     bench.election.tick(instant(0));
     bench.flush('P');
     bench.arrive('ab');
-    // The journal has come, and our disk is busy with it until we try again.
+    // The metadata log has come, and our disk is busy with it until we try again.
     expect(bench.disks.get('P')?.pending).to.equal(1);
     bench.election.tick(instant(2_000));
     bench.arrive('Pab');
     expect(bench.sources).to.deep.equal(['others']);
   });
 
-  it('counts a voter whose slave has lost its data, but not its copy of the journal', () => {
+  it('counts a voter whose slave has lost its data, but not its copy of the metadata log', () => {
     const disk = createMemoryStore();
     const own = new Voter(store('P'), disk);
-    own.hear(journalOf('Pab'), () => undefined);
+    own.hear(snapshotOf('Pab'), () => undefined);
     const asked: string[] = [];
     const leadership = new Leadership({
       own,
@@ -156,9 +158,9 @@ describe('a server that looks for its journal', () => {
         hears: () => undefined,
       },
     });
-    const { term, at, lists } = journalOf('Pab');
+    const { term, at, lists } = snapshotOf('Pab');
     const voter = { store: store('a'), proof: '', mark: { term, at, lists, isWhole: true } };
-    const registration = { slave: 'a', store: store('new'), clusterId: undefined, keeper: voter };
+    const registration = { slave: 'a', store: store('new'), clusterId: undefined, voter };
     leadership.tick(instant(0));
     leadership.onRegistration(1, { registration: registration as never, machine: '' }, instant(0));
     while (disk.pending > 0) disk.completeNext();
@@ -168,7 +170,7 @@ describe('a server that looks for its journal', () => {
   it('does not give it to somebody who only has the name of a slave', () => {
     const disk = createMemoryStore();
     const own = new Voter(store('P'), disk);
-    own.hear(journalOf('P'), () => undefined);
+    own.hear(snapshotOf('P'), () => undefined);
     const asked: string[] = [];
     const leadership: Leadership = new Leadership({
       own,
@@ -190,7 +192,7 @@ describe('a server that looks for its journal', () => {
     leadership.follow({ clusterId: 'ours', slaves, settings: { failureTimeoutMs: 500 } } as never);
     const mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
     const voter = { store: store('y'), proof: '', mark };
-    const registration = { slave: 'a', store: store('x'), clusterId: 'ours', keeper: voter };
+    const registration = { slave: 'a', store: store('x'), clusterId: 'ours', voter };
     leadership.onRegistration(1, { registration: registration as never, machine: '' }, instant(0));
     for (let now = 0; now < 2_000; now += 200) {
       leadership.tick(instant(now));
@@ -201,17 +203,17 @@ describe('a server that looks for its journal', () => {
 
   it('takes it only from the voter that it has asked', () => {
     const bench = new Bench();
-    for (const name of 'ab') bench.open(bench.voter(name, journalOf('Oab')), ({ kind }) => kind !== 'fetch');
+    for (const name of 'ab') bench.open(bench.voter(name, snapshotOf('Oab')), ({ kind }) => kind !== 'fetch');
     bench.election.tick(instant(0));
     bench.arrive('Pab');
-    bench.election.answered(store('x'), journalOf('x', 2), instant(0));
+    bench.election.answered(store('x'), snapshotOf('x', 2), instant(0));
     bench.arrive('Pab');
     expect(bench.disks.get('P')?.get(Buffer.from('m'))?.toString()).to.equal(undefined);
   });
 
   it('replaces a dead voter before one that is leaving', () => {
-    const bench = new Bench(journalOf('Pab'));
-    bench.open(bench.voter('a', journalOf('Pab')));
+    const bench = new Bench(snapshotOf('Pab'));
+    bench.open(bench.voter('a', snapshotOf('Pab')));
     bench.open(bench.voter('c'));
     const candidates = [candidate('P'), candidate('a', { isLeaving: true }), candidate('c')];
     for (let ms = 0; ms < 10_000; ms += 100) {
@@ -224,8 +226,8 @@ describe('a server that looks for its journal', () => {
   });
 
   for (const key of ['', 'x'.repeat(10_000), 'd', 'k'])
-    it(`takes no part of the journal with a key that is none of its own: '${key.slice(0, 3)}'`, () => {
-      const frame = Buffer.concat(encodeVoterMessage({ ...journalOf('Pab'), changes: [put(key, '')] }));
+    it(`takes no part of the metadata log with a key that is none of its own: '${key.slice(0, 3)}'`, () => {
+      const frame = Buffer.concat(encodeVoterMessage({ ...snapshotOf('Pab'), changes: [put(key, '')] }));
       expect(decodeVoterReply(frame)).to.equal(undefined);
     });
 });

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type VoterReply, Voter, type Question } from '../../../src/common/journal/voter.ts';
-import { BEGINNING, type VoterState } from '../../../src/common/journal/votes.ts';
+import { type VoterReply, Voter, type Question } from '../../../src/common/metadata-log/voter.ts';
+import { BEGINNING, type VoterState } from '../../../src/common/metadata-log/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
@@ -18,7 +18,7 @@ const OURS = 'our cluster';
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
 const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
 
-/** Of a directory that keeps the journal for these, each with a vote. */
+/** Of a directory that keeps the metadata log for these, each with a vote. */
 const markOf = (term: number, names: string): VoterState => ({
   term,
   at: { term, number: 1 },
@@ -96,7 +96,7 @@ class Bench {
       slave,
       store: store(name),
       clusterId,
-      keeper: voter,
+      voter,
     } as Registration;
     this.#now = instant(now);
     this.leadership.onRegistration(link, { registration, machine: '' }, this.#now);
@@ -117,7 +117,7 @@ class Bench {
     const record = { stage: 'alive' } as SlaveRecord;
     for (const name of names) this.#slaves.set(name, { ...record, id: slaveId(name), store: store(name) });
     const [clusterId, slaves] = [OURS, this.#slaves];
-    this.leadership.follow({ clusterId, slaves, settings: { windowMs: 500 } } as unknown as View);
+    this.leadership.follow({ clusterId, slaves, settings: { failureTimeoutMs: 500 } } as unknown as View);
   }
 
   /** Looks every 200 ms until then. */
@@ -139,12 +139,12 @@ class Bench {
     }
   }
 
-  get keepers(): string {
+  get voters(): string {
     return this.leadership.election.lists.map((list) => list.map(nameOf).join('')).join(' ');
   }
 }
 
-describe('a coordination server without a journal', () => {
+describe('a coordination server without a metadata log', () => {
   it('founds a new cluster after a second', () => {
     const bench = new Bench();
     bench.register('a', {});
@@ -154,8 +154,8 @@ describe('a coordination server without a journal', () => {
     expect(bench.sources).to.deep.equal(['nobody']);
   });
 
-  it('founds none if a damaged journal was set aside in its directory', () => {
-    const bench = new Bench(undefined, { hasLostJournal: true });
+  it('founds none if a damaged metadata log was set aside in its directory', () => {
+    const bench = new Bench(undefined, { hasLostMetadataLog: true });
     bench.register('a', {});
     bench.look(0, 120_000);
     expect(bench.sources).to.deep.equal([]);
@@ -202,7 +202,7 @@ describe('a coordination server without a journal', () => {
     expect(bench.leadership.trouble).to.include('a majority of the 3 is up');
   });
 
-  it('goes on with the journal of its slaves when a majority of the voters is here', () => {
+  it('goes on with the metadata log of its slaves when a majority of the voters is here', () => {
     const bench = new Bench();
     const slave = { clusterId: OURS, mark: markOf(3, 'Oab') };
     bench.register('a', slave);
@@ -213,7 +213,7 @@ describe('a coordination server without a journal', () => {
   });
 });
 
-describe('a coordination server with a journal', () => {
+describe('a coordination server with a metadata log', () => {
   it('leads at once when it has a majority of the votes', () => {
     const bench = new Bench(markOf(3, 'P'));
     bench.look(0, 0);
@@ -260,7 +260,7 @@ describe('a coordination server with a journal', () => {
     // Not even if the cluster takes it for one of its slaves.
     bench.follow('x');
     bench.look(400, 5_000);
-    expect([bench.keepers, bench.asked.includes('deposed')]).to.deep.equal(['P', false]);
+    expect([bench.voters, bench.asked.includes('deposed')]).to.deep.equal(['P', false]);
   });
 });
 
@@ -279,13 +279,13 @@ it('supports no other server while it hears a leader (J9)', () => {
   expect(replies.at(-1)).to.include({ kind: 'supported', isGiven: true });
 });
 
-it('gives its journal more voters', () => {
+it('gives its metadata log more voters', () => {
   const bench = new Bench(markOf(0, 'P'));
   bench.register('a', { clusterId: OURS });
   bench.look(0, 0);
   bench.follow('a');
   bench.look(200, 1_000);
-  expect(bench.keepers).to.equal('PPa');
+  expect(bench.voters).to.equal('PPa');
 });
 
 it('does not campaign while there is an obstacle, and names it as its trouble', () => {

@@ -1,20 +1,20 @@
 import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
-import { Voter, type Question } from '../../../src/common/journal/voter.ts';
+import { Voter, type Question } from '../../../src/common/metadata-log/voter.ts';
 import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { type Instant, instant } from '../../../src/common/time.ts';
 import { VoterChange } from '../../../src/coordination/election/voter-change.ts';
-import { JournalWriter } from '../../../src/coordination/election/journal-writer.ts';
+import { MetadataLogWriter } from '../../../src/coordination/election/metadata-log-writer.ts';
 
-const WINDOW_MS = 500;
+const FAILURE_TIMEOUT_MS = 500;
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
 const nameOf = (voter: StoreId): string => Buffer.from(voter, 'hex').toString().replaceAll('\0', '');
 
-/** A leader whose journal P, a and b keep. c could, too. */
+/** A leader whose metadata log P, a and b keep. c could, too. */
 class Bench {
-  readonly writer: JournalWriter;
+  readonly writer: MetadataLogWriter;
   readonly #voterChange = new VoterChange(store('P'));
   readonly #disks = [...'Pabc'].map(() => createMemoryStore());
   readonly #voters = [...'Pabc'].map((name, place) => {
@@ -27,7 +27,7 @@ class Bench {
   constructor() {
     const [own] = this.#voters;
     if (own === undefined) throw new Error('P is there');
-    this.writer = new JournalWriter({ term: 2, leader: 'P.1', own, deposed: () => undefined });
+    this.writer = new MetadataLogWriter({ term: 2, leader: 'P.1', own, deposed: () => undefined });
     for (const voter of this.#voters.slice(1))
       this.writer.opened(voter.store, voter.mark, (question) => this.#ask(voter, question));
     this.writer.commit([], () => undefined);
@@ -62,7 +62,7 @@ class Bench {
       isLeaving: false,
     }));
     for (let now: Instant = instant(0); now < 10_000; now = instant(now + 100)) {
-      this.#voterChange.nominate({ candidates, votersMax: 3, failureTimeoutMs: WINDOW_MS });
+      this.#voterChange.nominate({ candidates, votersMax: 3, failureTimeoutMs: FAILURE_TIMEOUT_MS });
       this.#voterChange.advance(this.writer, now);
       this.#arrive(answering);
     }

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
-import type { List } from '../../../src/common/journal/votes.ts';
+import type { List } from '../../../src/common/metadata-log/votes.ts';
 import { nextList, type Candidate, wantedVoters } from '../../../src/coordination/election/voter-choice.ts';
 import { ServerGroup } from '../../support/fakes/server-group.ts';
 

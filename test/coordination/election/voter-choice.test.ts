@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { storeId, type StoreId } from '../../../src/common/ids.ts';
-import type { List } from '../../../src/common/journal/votes.ts';
+import type { List } from '../../../src/common/metadata-log/votes.ts';
 import { nextList, type Candidate, wantedVoters } from '../../../src/coordination/election/voter-choice.ts';
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
@@ -88,7 +88,7 @@ describe('the lists of votes on the way to the wanted voters', () => {
     expect(way('PPabc', 'cbaP')).to.deep.equal(['PPabc']);
   });
 
-  it('give no second vote to a newcomer before it has the journal', () => {
+  it('give no second vote to a newcomer before it has the metadata log', () => {
     // P has lost its directory, and has an empty one.
     expect(way('abc', 'abcP')).to.deep.equal(['abc', 'aabcP', 'PPabc']);
     expect(way('aabcd', 'abcdP')).to.deep.equal(['aabcd', 'abcdP', 'PPPabcd']);

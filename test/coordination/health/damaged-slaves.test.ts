@@ -38,7 +38,7 @@ describe('a damaged slave', () => {
     damage(bench, 'b');
     expect([bench.stageOf('b'), rebuilt(bench), bench.sent('b', 'buried')]).to.deep.equal(['dead', '', []]);
     bench.persist();
-    expect([rebuilt(bench), bench.journal.failedStores.length]).to.deep.equal(['b', 1]);
+    expect([rebuilt(bench), bench.metadata.failedStores.length]).to.deep.equal(['b', 1]);
   });
 
   describe('with raft', () => {
@@ -161,7 +161,7 @@ describe('a salvaged store', () => {
     obey(bench);
     expect([bench.members, rebuilt(bench), bench.sent('a', 'refused')]).to.deep.equal(['a', '', []]);
     expect(bench.lastSent('a', 'irreplaceable').partitions).to.deep.equal([P]);
-    expect(bench.journal.failedStores).to.have.length(1);
+    expect(bench.metadata.failedStores).to.have.length(1);
   });
 
   it('waits while another member lives, and is refused when that has taken over', () => {

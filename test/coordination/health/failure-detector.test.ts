@@ -9,7 +9,7 @@ import {
   suspicionAt,
 } from '../../../src/coordination/health/failure-detector.ts';
 
-const timing = { heartbeatMs: 200, windowMs: 600 };
+const timing = { heartbeatMs: 200, failureTimeoutMs: 600 };
 const heard: Heard = { sequence: 5, loopCounterBefore: 50 };
 const beat: Beat = { sequence: 6, loopCounter: 51, commitHung: false };
 
@@ -39,7 +39,7 @@ describe('the failure detector', () => {
 
   it('suspects after half a window, when two beats are missing', () => {
     expect(suspicionAt(instant(1_000), timing)).to.equal(1_500);
-    expect(suspicionAt(instant(1_000), { heartbeatMs: 200, windowMs: 3_000 })).to.equal(2_500);
+    expect(suspicionAt(instant(1_000), { heartbeatMs: 200, failureTimeoutMs: 3_000 })).to.equal(2_500);
   });
 
   it('calls it sleep when a look comes more than one heartbeat late', () => {

@@ -332,7 +332,7 @@ describe('the heartbeat tally', () => {
   });
 
   it('refuses a window into which no two heartbeats fit', () => {
-    expect(() => init({ heartbeatMs: 200, windowMs: 399 }, instant(0))).to.throw('two heartbeats');
+    expect(() => init({ heartbeatMs: 200, failureTimeoutMs: 399 }, instant(0))).to.throw('two heartbeats');
   });
 
   it('agrees with a count of the beats in each window, over random beats and punctual ticks', () => {

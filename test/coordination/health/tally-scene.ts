@@ -15,7 +15,7 @@ export const s2 = slaveId('s2');
 export const s3 = slaveId('s3');
 export const store = storeId('0'.repeat(32));
 export const otherStore = storeId('f'.repeat(32));
-const CONFIG = { heartbeatMs: 200, windowMs: 600 };
+const CONFIG = { heartbeatMs: 200, failureTimeoutMs: 600 };
 
 /** A tally, the story it has told, and the numbers that a healthy slave would send next. */
 export class Scene {

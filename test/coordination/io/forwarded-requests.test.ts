@@ -14,7 +14,7 @@ describe('a PIAZZA command that a standby has forwarded', () => {
       expect(heard(line, GONE), line).to.include('UNCERTAIN unconfirmed');
   });
 
-  it('is uncertain if a leader of an earlier version says ERR for a step that it has journaled', () => {
+  it('is uncertain if a leader of an earlier version says ERR for a step that it has committed', () => {
     const unheard = new Failure('ERR some slaves have not confirmed the stage of the move: c');
     expect(heard('PIAZZA MOVE END m', unheard)).to.match(/UNCERTAIN unconfirmed .*: c$/);
   });

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { Roster } from '../../../src/coordination/io/roster.ts';
 import { Callers } from '../../../src/coordination/election/callers.ts';
 
-const serverHello = { keeper: { store: 'other' }, peerPort: 16_379, version: '1' };
+const serverHello = { voter: { store: 'other' }, peerPort: 16_379, version: '1' };
 const state = { view: { slaves: new Map() }, sessions: new Map() };
 
 describe('the roster', () => {
@@ -23,7 +23,7 @@ describe('the roster', () => {
         usage: () => undefined,
       } as never);
       for (const link of [1, 2]) {
-        callers.set(link as never, { voter: serverHello.keeper, machine: '10.0.0.2' } as never);
+        callers.set(link as never, { voter: serverHello.voter, machine: '10.0.0.2' } as never);
         roster.onServer(link as never, serverHello as never);
       }
       const states = links.map((link) => {

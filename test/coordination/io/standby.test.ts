@@ -58,7 +58,7 @@ describe('a coordination server that stands by', () => {
     const bench = new Bench().hear('new', leads(5, 20));
     expect(bench.standby.leader?.info).to.equal(undefined);
     const info = [{ title: 'Memory', lines: [{ name: 'used_memory', value: '7' }] }];
-    bench.hear('new', { kind: 'attended', store: 'theirs' as StoreId, others: [], info });
+    bench.hear('new', { kind: 'server-welcome', store: 'theirs' as StoreId, others: [], info });
     expect(bench.standby.leader?.info).to.deep.equal([['Memory', [['used_memory', '7']]]]);
   });
 

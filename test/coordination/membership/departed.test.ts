@@ -6,7 +6,7 @@ import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory
 import { decodeToSlave, encodeControl } from '../../../src/common/message/control-codec.ts';
 import type { SlaveRecord } from '../../../src/common/view.ts';
 import { MEMBERS_MAX } from '../../../src/common/wire/configuration-check.ts';
-import { headChange, newJournal, slaveChange } from '../../../src/coordination/journal.ts';
+import { headChange, newMetadata, slaveChange } from '../../../src/coordination/metadata-log.ts';
 import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 import { cast } from '../../support/fakes/coordinator-scenes.ts';
 import { SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
@@ -42,10 +42,10 @@ const recordOf = (id: SlaveId): SlaveRecord => ({
 const records = (count: number): readonly SlaveRecord[] =>
   Array.from({ length: count }, (_, index) => recordOf(slaveId(`pod-${index}`)));
 
-/** The journal of a cluster that has seen so many, and has never been given to anybody. */
+/** The metadata log of a cluster that has seen so many, and has never been given to anybody. */
 function diskWith(count: number): MemoryStore {
   const disk = createMemoryStore();
-  const head = headChange(newJournal(CLUSTER_ID, ONE));
+  const head = headChange(newMetadata(CLUSTER_ID, ONE));
   disk.commit([head, ...records(count).map(slaveChange)], () => undefined);
   disk.completeNext();
   return disk;
@@ -73,7 +73,7 @@ describe('a dead slave', () => {
     expect([bench.stageOf('x'), forgotten(bench)]).to.deep.equal(['dead', []]);
     later(bench, MINUTE_MS);
     expect(forgotten(bench)).to.deep.equal(['forgot 3 dead slaves whose data is not needed: x, y, z']);
-    expect(bench.journal.slaves.map(({ id }) => id)).to.deep.equal(['a', 'b']);
+    expect(bench.metadata.slaves.map(({ id }) => id)).to.deep.equal(['a', 'b']);
   });
 
   it('that held something is forgotten after a day, when others hold it', () => {
@@ -102,7 +102,7 @@ describe('a cluster to which slaves come under ever new names', () => {
     const bench = new CoordinatorBench({ disk: diskWith(MANY) });
     bench.register('a');
     bench.beating.add('a');
-    bench.wait(3 * SETTINGS.windowMs);
+    bench.wait(3 * SETTINGS.failureTimeoutMs);
     for (let index = MANY; index < IDS; index += 1) {
       bench.mute.add(`pod-${index}`);
       bench.register(`pod-${index}`);
@@ -116,10 +116,10 @@ describe('a cluster to which slaves come under ever new names', () => {
     expect(isWelcome(bench.restart(), 'another')).to.equal(true);
   });
 
-  it('takes slaves again though its journal is from before there was a bound', () => {
+  it('takes slaves again though its metadata log is from before there was a bound', () => {
     const bench = new CoordinatorBench({ disk: diskWith(IDS) });
     expect(isWelcome(bench, 'a')).to.equal(true);
-    expect(bench.journal.slaves.map(({ id }) => id)).to.deep.equal(['a']);
+    expect(bench.metadata.slaves.map(({ id }) => id)).to.deep.equal(['a']);
   });
 
   it('refuses one more than it can tell of, and says what to do', () => {

@@ -175,9 +175,9 @@ describe('in a ring', () => {
   it('the owner stays where it is until the grace of who has returned is over, and then moves back', () => {
     const { bench, owner, copy } = returned();
     expect(bench.members).to.equal(`${copy}${owner}`);
-    obey(bench, HAND_BACK_MS - 3 * SETTINGS.windowMs);
+    obey(bench, HAND_BACK_MS - 3 * SETTINGS.failureTimeoutMs);
     expect(bench.members).to.equal(`${copy}${owner}`);
-    obey(bench, 3 * SETTINGS.windowMs);
+    obey(bench, 3 * SETTINGS.failureTimeoutMs);
     expect(bench.members).to.equal(`${owner}${copy}`);
   });
 
@@ -187,7 +187,7 @@ describe('in a ring', () => {
     obey(bench, HAND_BACK_MS);
     expect(bench.members).to.equal(`${owner}${copy}`);
     comeAndGo(actors);
-    obey(bench, HAND_BACK_MS + 3 * SETTINGS.windowMs);
+    obey(bench, HAND_BACK_MS + 3 * SETTINGS.failureTimeoutMs);
     expect(bench.members, 'twice as long').to.equal(`${copy}${owner}`);
     obey(bench, HAND_BACK_MS);
     expect(bench.members).to.equal(`${owner}${copy}`);
@@ -199,7 +199,7 @@ describe('in a ring', () => {
       bench.register(name);
       bench.beating.add(name);
     }
-    obey(bench, 3 * SETTINGS.windowMs);
+    obey(bench, 3 * SETTINGS.failureTimeoutMs);
     const [owner = '', copy = ''] = bench.members.split('');
     bench.kill(copy);
     obey(bench, REJOIN_MS - 200);

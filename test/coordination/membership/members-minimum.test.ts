@@ -5,7 +5,7 @@ import { withMembersMin } from '../../../src/coordination/membership/members-min
 import { obey, start } from '../../support/fakes/coordinator-bench.ts';
 import { SickScene, THREE } from '../../support/fakes/sick-scene.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
-import { headChange } from '../../../src/coordination/journal.ts';
+import { headChange } from '../../../src/coordination/metadata-log.ts';
 import { slaveId } from '../../../src/common/ids.ts';
 import { P, storeOf } from '../../support/fakes/slave-bench.ts';
 import { report } from '../../support/fakes/slave-reports.ts';
@@ -60,16 +60,16 @@ describe('the minimum of members', () => {
     ]);
   });
 
-  it('stays out of force after force-quorum, while the other members are only in the journal', () => {
+  it('stays out of force after force-quorum, while the other members are only in the metadata log', () => {
     const { bench: before, roles } = new SickScene();
-    const { journal } = before;
-    const settings = withMembersMin(journal.settings, { wanted: 2, isMet: false });
-    before.disk.commit([headChange({ ...journal, settings })], () => undefined);
+    const { metadata } = before;
+    const settings = withMembersMin(metadata.settings, { wanted: 2, isMet: false });
+    before.disk.commit([headChange({ ...metadata, settings })], () => undefined);
     before.persist();
     const bench = before.restart();
     start(bench, roles[1]);
     obey(bench, 3_000);
-    expect([bench.members, bench.journal.settings.membersMin]).to.deep.equal([roles[1], undefined]);
+    expect([bench.members, bench.metadata.settings.membersMin]).to.deep.equal([roles[1], undefined]);
   });
 
   it('keeps a member that was cut off for a moment, if nobody can learn', () => {
@@ -86,11 +86,11 @@ describe('the minimum of members', () => {
 
   it('comes into force again when every partition has as many', () => {
     const scene = new SickScene('a', withMembersMin(THREE, { wanted: 2, isMet: false }));
-    expect(scene.bench.journal.settings.membersMin).to.equal(undefined);
+    expect(scene.bench.metadata.settings.membersMin).to.equal(undefined);
     start(scene.bench, 'b');
     scene.pass(1_000);
     expect([
-      scene.bench.journal.settings.membersMin,
+      scene.bench.metadata.settings.membersMin,
       scene.bench.lastSent('a', 'view').membersMin,
     ]).to.deep.equal([2, 2]);
   });
@@ -192,7 +192,7 @@ describe('after a power failure', () => {
     const [before, roles] = alone({});
     for (const name of roles.slice(0, 2)) before.order({ kind: 'forget', slave: slaveId(name) });
     before.persist();
-    expect(before.journal.configurations[0].members).to.have.length(3);
+    expect(before.metadata.configurations[0].members).to.have.length(3);
     return [before.restart(), roles];
   }
 
@@ -208,7 +208,7 @@ describe('after a power failure', () => {
     const [bench, [first]] = forgottenBeforeNewLeader();
     start(bench, first);
     bench.persist();
-    expect(bench.journal.slaves.find(({ id }) => id === first)).not.to.have.property('isGivenUp');
+    expect(bench.metadata.slaves.find(({ id }) => id === first)).not.to.have.property('isGivenUp');
   });
 
   it('it goes on alone if none comes', () => {

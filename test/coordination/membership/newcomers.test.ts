@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { type CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
-const WINDOW_MS = SETTINGS.windowMs;
+const FAILURE_TIMEOUT_MS = SETTINGS.failureTimeoutMs;
 
 /** A cluster of `a` and `b`, with more partitions than one, to which others may come. */
 const cluster = (): CoordinatorBench => founded('ab', { ...SETTINGS, partitions: 16 }).bench;
@@ -52,7 +52,7 @@ describe('a slave that was reached before', () => {
     const bench = cluster();
     bench.register('a');
     bench.beating.delete('b');
-    bench.wait(3 * WINDOW_MS);
+    bench.wait(3 * FAILURE_TIMEOUT_MS);
     expect(bench.stageOf('b')).to.equal('dead');
     bench.register('b');
     expect(dials(bench)).to.equal(0);
@@ -94,7 +94,7 @@ describe('a newcomer of which no heartbeat comes', () => {
   it('dies, is told why, and stays away until one has come', () => {
     const bench = muted();
     for (let tries = 0; tries < 14; tries += 1) {
-      bench.wait(WINDOW_MS);
+      bench.wait(FAILURE_TIMEOUT_MS);
       if (bench.stageOf('c') === 'dead') bench.register('c');
     }
     const deaths = bench.state.chronicle.events.filter(({ kind }) => kind === 'declared-dead');
@@ -111,7 +111,7 @@ describe('a newcomer of which no heartbeat comes', () => {
 
   it('may try again after a while: its welcome may have been lost, and who was not welcomed does not beat', () => {
     const bench = muted();
-    bench.wait(2 * WINDOW_MS);
+    bench.wait(2 * FAILURE_TIMEOUT_MS);
     expect(bench.stageOf('c')).to.equal('dead');
     bench.register('c');
     bench.wait(10_000);

@@ -17,8 +17,8 @@ const forget = (bench: CoordinatorBench, name: string): string =>
 const forfeit = (bench: CoordinatorBench, ...partitions: readonly number[]): string =>
   bench.order({ kind: 'forfeit', partitions: partitions.map(partition) });
 
-const isKnown = ({ journal }: CoordinatorBench, name: string): boolean =>
-  journal.slaves.some(({ id }) => id === name);
+const isKnown = ({ metadata }: CoordinatorBench, name: string): boolean =>
+  metadata.slaves.some(({ id }) => id === name);
 
 /** It is back, with an empty directory. */
 function registerEmpty(bench: CoordinatorBench, name: string): void {
@@ -38,12 +38,12 @@ function lost(): Cast {
 }
 
 describe('an order to drain', () => {
-  it('is taken, journaled, and told to the slave', () => {
+  it('is taken, committed, and told to the slave', () => {
     const { bench, owner } = cast();
     expect(drain(bench, owner)).to.equal('taken');
     bench.persist();
     expect(bench.sent(owner, 'drain')).to.have.length(1);
-    expect(bench.journal.slaves.find(({ id }) => id === owner)?.stage).to.equal('draining');
+    expect(bench.metadata.slaves.find(({ id }) => id === owner)?.stage).to.equal('draining');
   });
 
   it('that comes again is taken again, and begins nothing anew', () => {
@@ -143,7 +143,7 @@ describe('a draining slave', () => {
     drain(bench, other);
     bench.persist();
     expect(bench.lastSent(owner, 'view').gone).to.deep.equal([other]);
-    bench.wait(2 * SETTINGS.windowMs);
+    bench.wait(2 * SETTINGS.failureTimeoutMs);
     expect(bench.stageOf(other), 'its heartbeats bring it back').to.equal(undefined);
     expect(bench.of('event').filter(({ text }) => text.includes('declared dead'))).to.deep.equal([]);
   });
@@ -186,7 +186,7 @@ describe('a draining slave', () => {
     expect(bench.stageOf(other)).to.equal(undefined);
   });
 
-  it('is turned away for now while its leave is on its way to the journal', () => {
+  it('is turned away for now while its leave is on its way to the metadata log', () => {
     const { bench, other } = cast();
     drain(bench, other);
     bench.register(other);
@@ -285,7 +285,7 @@ describe('an order to forfeit', () => {
     bench.persist();
     expect(bench.members).to.equal(other);
     expect(bench.configuration.since).to.equal(bench.configuration.epoch);
-    expect(bench.journal.configurations[P]).to.deep.equal(bench.configuration);
+    expect(bench.metadata.configurations[P]).to.deep.equal(bench.configuration);
     expect(bench.lastSent(other, 'view').configurations).to.deep.equal([
       { partition: P, configuration: bench.configuration },
     ]);
@@ -353,7 +353,7 @@ describe('an order to forfeit', () => {
 });
 
 describe('a slave that is leaving', () => {
-  it('stays while a configuration that names it is on its way to the journal', () => {
+  it('stays while a configuration that names it is on its way to the metadata log', () => {
     const bench = new CoordinatorBench();
     for (const name of ['a', 'b', 'c']) bench.register(name);
     bench.persist();
@@ -369,7 +369,7 @@ describe('a slave that is leaving', () => {
     expect(bench.state.parting.size).to.equal(0);
   });
 
-  it('gets no forfeited partition while its removal is on its way to the journal', () => {
+  it('gets no forfeited partition while its removal is on its way to the metadata log', () => {
     const { bench, owner, copy, other } = cast('abcd');
     for (const name of [owner, copy]) bench.kill(name);
     bench.wait(100);

@@ -15,7 +15,7 @@ import {
 } from '../../support/fakes/coordinator-bench.ts';
 import { configuration, P } from '../../support/fakes/slave-bench.ts';
 
-describe('a slave with data that the journal does not know of', () => {
+describe('a slave with data that the metadata log does not know of', () => {
   const claimOf = (name: string) => ({
     epoch: epoch(3),
     adopted: [{ partition: P, configuration: configuration(3, name), committed: 9 }],
@@ -42,7 +42,7 @@ describe('a slave with data that the journal does not know of', () => {
     }
   });
 
-  it('stops a coordination server that no member confirms, whose journal may be an old copy', () => {
+  it('stops a coordination server that no member confirms, whose metadata log may be an old copy', () => {
     const { bench: before, roles } = founded('abc');
     const bench = before.restart();
     start(bench, roles[2], claimOf(roles[2]));
@@ -68,7 +68,7 @@ describe('a slave with data that the journal does not know of', () => {
 describe('a cluster whose machines have all started again', () => {
   /** The owner changes, and every member that stays has a log of this length. */
   function fenceAt(bench: CoordinatorBench, names: readonly string[], seq: number): void {
-    bench.wait(bench.settings.windowMs);
+    bench.wait(bench.settings.failureTimeoutMs);
     for (const name of names) bench.answers(name, { end: { epoch: bench.configuration.epoch, seq } });
     bench.persist();
   }
@@ -144,7 +144,7 @@ describe('a cluster whose machines have all started again', () => {
     const { bench } = restarted({ isNamed: true });
     const [owner, follower] = bench.members;
     start(bench, owner);
-    bench.wait(bench.settings.windowMs);
+    bench.wait(bench.settings.failureTimeoutMs);
     bench.answers(owner, { end: { epoch: epoch(1), seq: 11 } });
     bench.answers(follower, { end: { epoch: epoch(1), seq: 6 } });
     bench.persist();
@@ -162,7 +162,7 @@ describe('a cluster whose machines have all started again', () => {
     const { bench } = restarted({ isNamed: true });
     const [owner, follower] = bench.members;
     start(bench, owner);
-    bench.wait(bench.settings.windowMs);
+    bench.wait(bench.settings.failureTimeoutMs);
     const lost = { ...bench.configuration, epoch: bench.state.lastNumber, ownerNonce: bench.nonceOf(owner) };
     expect(lost.epoch).to.be.above(bench.configuration.epoch);
     const forced = bench.restart();
@@ -174,7 +174,7 @@ describe('a cluster whose machines have all started again', () => {
       forced.persist();
       expect(forced.sent(name, 'refused')).to.deep.equal([]);
     }
-    forced.wait(forced.settings.windowMs);
+    forced.wait(forced.settings.failureTimeoutMs);
     for (const name of [owner, follower]) forced.answers(name, { adopted: lost, end: last });
     forced.persist();
     expect(forced.configuration.epoch).to.be.above(lost.epoch);

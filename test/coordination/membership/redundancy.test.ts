@@ -16,7 +16,7 @@ const NEW_RING: ClusterSettings = { ...SETTINGS, partitions: 16, replicas: 2, fo
 const OLD_RING: ClusterSettings = { ...NEW_RING, followsMachines: undefined };
 
 function heal(bench: CoordinatorBench): void {
-  obey(bench, 8 * bench.settings.windowMs);
+  obey(bench, 8 * bench.settings.failureTimeoutMs);
   bench.effects = [];
 }
 
@@ -37,7 +37,7 @@ function ring(names: string, settings = NEW_RING, policy = POLICY): CoordinatorB
 }
 
 /** The durable number of replicas, and of machines for a write. */
-const redundancyOf = ({ journal: { settings } }: CoordinatorBench) => [
+const redundancyOf = ({ metadata: { settings } }: CoordinatorBench) => [
   settings.replicas,
   settings.machinesMin,
 ];
@@ -74,7 +74,7 @@ describe('the redundancy of a ring', () => {
     expect([redundancyOf(bench), spreadsOf(bench)]).to.deep.equal([[2, undefined], [2]]);
     const before = bench.state.view;
     start(bench, 'c1', { host: 'c' });
-    obey(bench, 8 * bench.settings.windowMs);
+    obey(bench, 8 * bench.settings.failureTimeoutMs);
     expect([redundancyOf(bench), spreadsOf(bench)]).to.deep.equal([[3, 2], [3]]);
     const { settings } = bench.sent('a1', 'view').reduce(changeView, before);
     expect([settings.replicas, settings.machinesMin, isSymmetric(settings)]).to.deep.equal([3, 2, false]);

@@ -25,13 +25,13 @@ const CLONE = { host: 'other', boot: { count: 4, nonce: 'clone' } };
 const STRANGER = { store: storeOf('z'), clusterId: undefined, boot: { count: 1, nonce: 'z.1' } };
 
 describe('a slave that registers', () => {
-  it('is welcome when its record is journaled, and not before', () => {
+  it('is welcome when its record is committed, and not before', () => {
     const bench = new CoordinatorBench();
     bench.register('a');
     expect(bench.sent('a', 'registered')).to.deep.equal([]);
     bench.persist();
     expect(bench.lastSent('a', 'registered')).to.include({ clusterId: CLUSTER_ID });
-    expect(bench.journal.slaves.map(({ id, store, boot }) => ({ id, store, boot }))).to.deep.equal([
+    expect(bench.metadata.slaves.map(({ id, store, boot }) => ({ id, store, boot }))).to.deep.equal([
       { id: 'a', store: storeOf('a'), boot: { count: 1, nonce: 'a.1' } },
     ]);
   });
@@ -55,7 +55,7 @@ describe('a slave that registers', () => {
     expect(bench.lastSent('a', 'view').slaves.map(({ id }) => id)).to.deep.equal(['b']);
   });
 
-  it('tells its port for reads, which is journaled and announced', () => {
+  it('tells its port for reads, which is committed and announced', () => {
     const bench = known();
     bench.register('b', { readPort: 8_001 });
     expect(bench.lastSent('a', 'view').slaves.map(({ readPort }) => readPort)).to.deep.equal([8_001]);
@@ -67,7 +67,7 @@ describe('a slave that registers', () => {
     ]);
   });
 
-  it('tells its zone, which is journaled, announced, shown and kept in mind', () => {
+  it('tells its zone, which is committed, announced, shown and kept in mind', () => {
     const bench = known();
     bench.register('b', { zone: 'rack-1' });
     expect(bench.lastSent('a', 'view').slaves.map(({ zone }) => zone)).to.deep.equal(['rack-1']);
@@ -121,7 +121,7 @@ describe('a store', () => {
     again.reboot('a');
     again.register('a');
     expect(refused(again, 'a')).to.include({ isFinal: true });
-    again.wait(2 * SETTINGS.windowMs);
+    again.wait(2 * SETTINGS.failureTimeoutMs);
     again.register('a', STRANGER);
     again.persist();
     expect(refused(again, 'a'), 'with an empty directory it is welcome').to.equal(undefined);
@@ -141,7 +141,7 @@ describe('a start of a slave (I2)', () => {
     bench.reboot('a');
     bench.register('a');
     bench.persist();
-    expect(bench.journal.slaves[0]?.boot).to.deep.equal({ count: 4, nonce: 'a.4' });
+    expect(bench.metadata.slaves[0]?.boot).to.deep.equal({ count: 4, nonce: 'a.4' });
   });
 
   it('that is later, at another address while the earlier one is connected, is told what to do', () => {
@@ -165,10 +165,10 @@ describe('a start of a slave (I2)', () => {
   it('that is later, at another address, is admitted once the earlier one has been silent for the failure timeout', () => {
     const bench = known().restart();
     bench.register('a', CLONE);
-    bench.wait(3 * SETTINGS.windowMs);
+    bench.wait(3 * SETTINGS.failureTimeoutMs);
     bench.register('a', CLONE);
     bench.persist();
-    expect(bench.journal.slaves[0]?.host).to.equal('other');
+    expect(bench.metadata.slaves[0]?.host).to.equal('other');
   });
 
   it('that is later, at another address, is refused for good while the earlier one is heard, also beside a second clone', () => {
@@ -179,7 +179,7 @@ describe('a start of a slave (I2)', () => {
         return bench.lastSent('a', 'refused').isFinal;
       });
     expect(areFinal()).to.deep.equal([false, false]);
-    for (let ms = 0; ms <= SETTINGS.windowMs; ms += SETTINGS.heartbeatMs) {
+    for (let ms = 0; ms <= SETTINGS.failureTimeoutMs; ms += SETTINGS.heartbeatMs) {
       bench.wait(SETTINGS.heartbeatMs);
       bench.beat('a');
     }
@@ -191,10 +191,10 @@ describe('a start of a slave (I2)', () => {
     const bench = new CoordinatorBench({ disk: known().disk, policy });
     bench.register('a', CLONE);
     bench.persist();
-    expect(bench.journal.slaves[0]?.host).to.equal('other');
+    expect(bench.metadata.slaves[0]?.host).to.equal('other');
   });
 
-  it('that the journal has passed is an old copy that was put back', () => {
+  it('that the metadata log has passed is an old copy that was put back', () => {
     const bench = known();
     bench.register('a', { boot: { count: 2, nonce: 'a.2' } });
     expect(refused(bench, 'a')).to.include({ isFinal: true });
@@ -206,7 +206,7 @@ describe('a start of a slave (I2)', () => {
     expect(refused(bench, 'a')).to.include({ isFinal: true });
   });
 
-  it('is remembered by the journal', () => {
+  it('is remembered by the metadata log', () => {
     const again = known().restart();
     again.register('a', { boot: { count: 2, nonce: 'a.2' } });
     expect(refused(again, 'a')).to.include({ isFinal: true });
@@ -265,10 +265,10 @@ describe('a slave that may forget what it has written', () => {
   });
 });
 
-describe('a slave that has persisted more than the journal knows (N4)', () => {
+describe('a slave that has persisted more than the metadata log knows (N4)', () => {
   const stops = (bench: CoordinatorBench): number => bench.of('stop').length;
 
-  it('stops the coordination server: its journal is an old one', () => {
+  it('stops the coordination server: its metadata log is an old one', () => {
     const bench = new CoordinatorBench();
     bench.register('a', { epoch: epoch(1) });
     expect(stops(bench)).to.equal(1);
@@ -306,7 +306,7 @@ describe('a slave that has persisted more than the journal knows (N4)', () => {
 
   const NOWHERE = { partition: partition(300), epoch: epoch(1) };
   const none = { epoch: epoch(1), members: [], ownerNonce: '' };
-  const reply = { end: { epoch: epoch(0), seq: 0 }, adopted: none, promised: [], promisedAllMs: 0 };
+  const reply = { end: { epoch: epoch(0), seq: 0 }, adopted: none, leases: [], unknownLeasesMs: 0 };
   const odd: readonly FromSlave[] = [
     { kind: 'unfit', ...NOWHERE, slave: slaveId('a') },
     { kind: 'grown', ...NOWHERE, configuration: none },
@@ -381,7 +381,7 @@ describe('a slave that comes back under another kernel, and had only the page ca
     bench.serves(owner);
     bench.effects = [];
     bench.register(copy, LOST);
-    bench.wait(SETTINGS.windowMs);
+    bench.wait(SETTINGS.failureTimeoutMs);
     expect(bench.sent(owner, 'fence')).to.deep.equal([]);
     expect(bench.members).to.include(copy);
   });

@@ -97,7 +97,7 @@ describe('a slave that steps down', () => {
     obey(bench);
     expect([bench.members, isReleased(bench, owner)]).to.deep.equal([`${next}${owner}`, false]);
     start(bench, last);
-    obey(bench, 3 * settings.windowMs);
+    obey(bench, 3 * settings.failureTimeoutMs);
     expect([bench.members, isReleased(bench, owner)]).to.deep.equal([`${next}${last}`, true]);
   });
 

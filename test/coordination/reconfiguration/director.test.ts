@@ -1,4 +1,4 @@
-/** The director: a number is journaled before anybody hears of it, a result before it is announced. */
+/** The director: a number is committed before anybody hears of it, a result before it is announced. */
 import { expect } from 'chai';
 
 import { epoch, type Partition } from '../../../src/common/ids.ts';
@@ -7,7 +7,7 @@ import { fenced, growing, larger } from '../../support/fakes/coordinator-scenes.
 import { configuration, member, P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 describe('a grow', () => {
-  it('is journaled, with its number and its learner, before the owner hears of it (N1)', () => {
+  it('is committed, with its number and its learner, before the owner hears of it (N1)', () => {
     const { bench, owner, other } = fenced();
     bench.answers(owner);
     bench.persist();
@@ -15,7 +15,7 @@ describe('a grow', () => {
     expect(bench.sent(owner, 'grow')).to.deep.equal([]);
     bench.persist();
     expect(bench.lastSent(owner, 'grow')).to.deep.include({ epoch: 3, base: 2, ownerNonce: `${owner}.1` });
-    expect(bench.journal.intentions[0]?.[1]).to.deep.include({
+    expect(bench.metadata.intentions[0]?.[1]).to.deep.include({
       kind: 'grow',
       epoch: 3,
       learner: member(other),
@@ -23,14 +23,14 @@ describe('a grow', () => {
     });
   });
 
-  it('is in force when the owner says so, and announced when that is journaled (G3)', () => {
+  it('is in force when the owner says so, and announced when that is committed (G3)', () => {
     const actors = growing();
     const { bench, owner, other } = actors;
     bench.says(owner, { kind: 'grown', partition: P, configuration: larger(actors) });
     expect(bench.members).to.equal(owner);
     bench.persist();
     expect(bench.members).to.include(other);
-    expect(bench.journal.configurations[0]?.epoch).to.equal(3);
+    expect(bench.metadata.configurations[0]?.epoch).to.equal(3);
   });
 
   it('is believed of nobody but the owner, and under no other number', () => {
@@ -78,7 +78,7 @@ describe('a grow', () => {
     }
   });
 
-  it('is not ordered before it is journaled of an owner that is welcomed just then (N1)', () => {
+  it('is not ordered before it is committed of an owner that is welcomed just then (N1)', () => {
     const { bench, owner } = fenced();
     bench.answers(owner);
     bench.persist();
@@ -90,18 +90,18 @@ describe('a grow', () => {
     expect(bench.sent(owner, 'grow').map(({ epoch: number }) => number)).to.deep.equal([3]);
   });
 
-  it('whose result is on its way to the journal is not overtaken there by a fence', () => {
+  it('whose result is on its way to the metadata log is not overtaken there by a fence', () => {
     const actors = growing();
     const { bench, owner } = actors;
     bench.says(owner, { kind: 'grown', partition: P, configuration: larger(actors) });
     bench.reboot(owner);
     bench.register(owner);
-    const journaled: (number | undefined)[] = [];
+    const recorded: (number | undefined)[] = [];
     while (bench.disk.pending > 0) {
       bench.disk.completeNext();
-      journaled.push(bench.journal.configurations[0]?.epoch);
+      recorded.push(bench.metadata.configurations[0]?.epoch);
     }
-    expect(new Set(journaled), 'it never goes back').to.deep.equal(new Set([3]));
+    expect(new Set(recorded), 'it never goes back').to.deep.equal(new Set([3]));
     expect(bench.lastSent(owner, 'fence').epoch).to.equal(4);
   });
 
@@ -127,7 +127,7 @@ describe('a leadership transfer to a newcomer', () => {
     expect(bench.sent(owner, 'grow'), 'the second was adopted as well').to.have.length(3);
     expect(bench.sent(owner, 'calm')).to.deep.equal([]);
     bench.beating.add('b');
-    bench.wait(SETTINGS.promiseMs + 50);
+    bench.wait(SETTINGS.leaseMs + 50);
     expect(bench.sent(owner, 'calm').flatMap(({ partitions }) => partitions)).to.have.length(1);
   });
 });
@@ -147,11 +147,11 @@ function joined(replicas: number) {
 }
 
 describe('a first configuration', () => {
-  it('is journaled before anybody hears of it', () => {
+  it('is committed before anybody hears of it', () => {
     const bench = new CoordinatorBench();
     bench.register('a');
     bench.persist();
-    bench.now += 2 * SETTINGS.windowMs;
+    bench.now += 2 * SETTINGS.failureTimeoutMs;
     bench.beat('a');
     bench.tick();
     expect(bench.configuration.epoch).to.equal(0);
@@ -165,7 +165,7 @@ describe('a first configuration', () => {
       const name = 'abc'.charAt(count);
       bench.register(name);
       bench.beating.add(name);
-      bench.wait(SETTINGS.windowMs - 100);
+      bench.wait(SETTINGS.failureTimeoutMs - 100);
       expect(bench.configuration.epoch).to.equal(0);
     }
     bench.wait(200);

@@ -15,21 +15,21 @@ import {
 import { configuration, member, P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 describe('a fence', () => {
-  it('is journaled, with its number, before anybody hears of it (N1)', () => {
+  it('is committed, with its number, before anybody hears of it (N1)', () => {
     const { bench, owner, copy } = cast();
     bench.kill(copy);
     expect(bench.sent(owner, 'fence')).to.deep.equal([]);
     bench.persist();
     expect(bench.lastSent(owner, 'fence')).to.deep.equal({ kind: 'fence', epoch: 2, partitions: [P] });
-    expect(bench.journal.lastNumber).to.equal(2);
-    expect(bench.journal.intentions[0]?.[1]).to.deep.include({
+    expect(bench.metadata.lastNumber).to.equal(2);
+    expect(bench.metadata.intentions[0]?.[1]).to.deep.include({
       kind: 'fence',
       epoch: 2,
       ask: bench.configuration.members,
     });
   });
 
-  it('is not heard of by who registers while its number is on its way to the journal (N1)', () => {
+  it('is not heard of by who registers while its number is on its way to the metadata log (N1)', () => {
     const { bench, owner, copy } = cast();
     bench.register(owner);
     bench.kill(copy);
@@ -59,15 +59,15 @@ describe('a fence', () => {
     expect([owner, copy].map((name) => bench.sent(name, 'fence').length)).to.deep.equal([1, 1]);
   });
 
-  it('ends with those who answered; the result is journaled before it is announced (F3)', () => {
+  it('ends with those who answered; the result is committed before it is announced (F3)', () => {
     const { bench, owner } = fenced();
     bench.answers(owner);
     expect(bench.configuration.epoch).to.equal(1);
     expect(bench.sent(owner, 'view').flatMap(({ configurations }) => configurations)).to.deep.equal([]);
     bench.persist();
     expect(bench.configuration).to.deep.equal({ ...configuration(2, owner), ownerNonce: `${owner}.1` });
-    expect(bench.journal.configurations[0]).to.deep.equal(bench.configuration);
-    expect(bench.journal.intentions).to.deep.equal([]);
+    expect(bench.metadata.configurations[0]).to.deep.equal(bench.configuration);
+    expect(bench.metadata.intentions).to.deep.equal([]);
     expect(bench.lastSent(owner, 'view').configurations).to.deep.equal([
       { partition: P, configuration: bench.configuration },
     ]);
@@ -75,7 +75,7 @@ describe('a fence', () => {
 
   it('waits for a promise to a slave that did not answer, with drift (F3)', () => {
     const { bench, owner, copy } = fenced();
-    bench.answers(owner, { promised: [{ slave: slaveId(copy), ms: 400 }] });
+    bench.answers(owner, { leases: [{ slave: slaveId(copy), ms: 400 }] });
     bench.wait(400);
     expect(bench.configuration.epoch).to.equal(1);
     bench.wait(400 * DRIFT + 1);
@@ -84,7 +84,7 @@ describe('a fence', () => {
 
   it('waits for a promise that was given to somebody who is no member any more', () => {
     const { bench, owner } = fenced();
-    bench.answers(owner, { promised: [{ slave: slaveId('z'), ms: 300 }] });
+    bench.answers(owner, { leases: [{ slave: slaveId('z'), ms: 300 }] });
     bench.wait(300);
     expect(bench.configuration.epoch).to.equal(1);
     bench.wait(50);
@@ -94,7 +94,7 @@ describe('a fence', () => {
   it('waits for everybody where a slave has forgotten whom it promised, whoever answers (F1)', () => {
     const { bench, owner, copy } = restarted();
     bench.answers(copy);
-    bench.answers(owner, { promisedAllMs: 200 });
+    bench.answers(owner, { unknownLeasesMs: 200 });
     bench.wait(200);
     expect(bench.configuration.epoch).to.equal(1);
     bench.wait(50);
@@ -103,10 +103,10 @@ describe('a fence', () => {
 
   it('does not wait for a promise to who has answered: it relies on none any more (F2)', () => {
     const { bench, owner, copy } = restarted();
-    bench.answers(copy, { promised: [{ slave: slaveId(owner), ms: 400 }] });
+    bench.answers(copy, { leases: [{ slave: slaveId(owner), ms: 400 }] });
     bench.persist();
     expect(bench.configuration.epoch).to.equal(1);
-    bench.answers(owner, { promised: [{ slave: slaveId(copy), ms: 400 }] });
+    bench.answers(owner, { leases: [{ slave: slaveId(copy), ms: 400 }] });
     bench.persist();
     expect(bench.configuration.epoch).to.equal(2);
     expect(bench.configuration.ownerNonce).to.equal(bench.nonceOf(owner));
@@ -115,7 +115,7 @@ describe('a fence', () => {
   it('leaves out a live member only when it was given much longer than a window: it may be slow', () => {
     const { bench, owner, copy } = restarted();
     bench.answers(owner);
-    bench.wait(SETTINGS.windowMs + 1_450);
+    bench.wait(SETTINGS.failureTimeoutMs + 1_450);
     expect(bench.configuration.epoch).to.equal(1);
     bench.wait(100);
     expect(bench.members).to.equal(owner);
@@ -125,10 +125,10 @@ describe('a fence', () => {
   it('takes no reply of another number, and each slave’s only once', () => {
     const { bench, owner, copy } = restarted();
     const end = { epoch: epoch(0), seq: 0 };
-    const reply = { partition: P, end, adopted: bench.configuration, promised: [], promisedAllMs: 0 };
+    const reply = { partition: P, end, adopted: bench.configuration, leases: [], unknownLeasesMs: 0 };
     bench.says(copy, { kind: 'fenced', epoch: epoch(1), answers: [reply] });
     bench.answers(owner);
-    bench.answers(owner, { promisedAllMs: 10_000 });
+    bench.answers(owner, { unknownLeasesMs: 10_000 });
     bench.persist();
     expect(bench.configuration.epoch, 'the copy has not answered').to.equal(1);
     bench.answers(copy);
@@ -136,7 +136,7 @@ describe('a fence', () => {
     expect(bench.configuration.epoch).to.equal(2);
   });
 
-  it('finds a larger list that was adopted and never journaled (F1)', () => {
+  it('finds a larger list that was adopted and never committed (F1)', () => {
     const actors = growing();
     const { bench, owner, other } = actors;
     const adopted = larger(actors);
@@ -168,7 +168,7 @@ describe('a fence', () => {
     bench.kill(owner);
     bench.persist();
     bench.answers(other, { adopted: configuration(0, '') });
-    bench.wait(SETTINGS.windowMs + 100);
+    bench.wait(SETTINGS.failureTimeoutMs + 100);
     expect([...bench.state.lost.keys()]).to.deep.equal([P]);
     const number = bench.state.lastNumber;
     bench.wait(1_000);
@@ -232,7 +232,7 @@ describe('a fence of a leadership transfer', () => {
     expect(bench.sent(copy, 'calm')).to.deep.equal([]);
   });
 
-  it('asks nobody before its number is journaled (N1), however long that takes', () => {
+  it('asks nobody before its number is committed (N1), however long that takes', () => {
     const { bench, owner, copy } = cast('ab');
     bench.order({ kind: 'drain', slave: slaveId(owner) });
     bench.now += QUIESCE_FIRST_MS + 50;
@@ -277,7 +277,7 @@ describe('a fence of a leadership transfer', () => {
     const { bench, owner, copy } = handingOver();
     bench.wait(QUIESCE_FIRST_MS);
     bench.answers(owner);
-    bench.wait(SETTINGS.windowMs - 50);
+    bench.wait(SETTINGS.failureTimeoutMs - 50);
     expect(bench.configuration.epoch, 'the copy may still answer').to.equal(1);
     bench.answers(copy);
     bench.persist();

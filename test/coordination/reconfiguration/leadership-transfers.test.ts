@@ -44,8 +44,8 @@ function answer(bench: CoordinatorBench, name: string, { epoch: number, partitio
   const replies = partitions.map((partition) => ({
     partition,
     end: { epoch: epoch(0), seq: 0 },
-    promised: [],
-    promisedAllMs: 0,
+    leases: [],
+    unknownLeasesMs: 0,
     adopted: configurationsOf(bench)[partition] ?? expect.fail(),
   }));
   bench.says(name, { kind: 'fenced', epoch: number, answers: replies });

@@ -31,7 +31,7 @@ function open(names = 'abcd'): { readonly bench: CoordinatorBench; readonly memb
     bench.register(name);
     bench.beating.add(name);
   }
-  bench.wait(2 * RAFT.windowMs);
+  bench.wait(2 * RAFT.failureTimeoutMs);
   elect(bench, bench.members, bench.configuration.epoch);
   bench.wait(100);
   bench.effects = [];
@@ -39,11 +39,11 @@ function open(names = 'abcd'): { readonly bench: CoordinatorBench; readonly memb
 }
 
 describe('wishes', () => {
-  it('follow the members: what they have elected is journaled, and then announced', () => {
+  it('follow the members: what they have elected is committed, and then announced', () => {
     const { bench, members } = open();
     const [a = '', b = '', c = ''] = members;
     const elected = elect(bench, b + a + c);
-    expect(bench.journal.configurations[P]).to.deep.equal(elected);
+    expect(bench.metadata.configurations[P]).to.deep.equal(elected);
     expect(bench.sent(a, 'view').at(-1)?.configurations).to.deep.equal([
       { partition: P, configuration: elected },
     ]);
@@ -57,7 +57,7 @@ describe('wishes', () => {
     expect(bench.configuration).to.deep.equal(newest);
   });
 
-  it('count a partition as open although an earlier owner is heard last, while the journal is written', () => {
+  it('count a partition as open although an earlier owner is heard last, while the metadata log is written', () => {
     const { bench, members } = open();
     const [a = '', b = '', c = ''] = members;
     for (const [names, number] of [[b + a + c, 21] as const, [c + a + b, 20] as const]) {
@@ -73,7 +73,7 @@ describe('wishes', () => {
     expect(bench.state.serving.get(P)).to.equal(21);
   });
 
-  it('keep the newest, if another one is elected while the journal is written', () => {
+  it('keep the newest, if another one is elected while the metadata log is written', () => {
     const { bench, members } = open();
     const [a = '', b = '', c = ''] = members;
     for (const [place, names] of [b + a + c, c + a + b].entries()) {
@@ -86,7 +86,7 @@ describe('wishes', () => {
     }
     bench.persist();
     expect(bench.configuration.epoch).to.equal(21);
-    expect(bench.journal.configurations[P]?.epoch).to.equal(21);
+    expect(bench.metadata.configurations[P]?.epoch).to.equal(21);
   });
 
   it('ask the owner for a replica when a member has died, and never fence', () => {
@@ -135,7 +135,7 @@ describe('wishes', () => {
     expect(sent.map(({ comes }) => comes?.start)).to.deep.equal([bench.nonceOf(other)]);
   });
 
-  it('take a slave for what it says, though its epochs are ahead of the journal', () => {
+  it('take a slave for what it says, though its epochs are ahead of the metadata log', () => {
     const { bench, members } = open();
     const [a = ''] = members;
     bench.register(a, {
@@ -146,7 +146,7 @@ describe('wishes', () => {
     expect(bench.of('stop')).to.deep.equal([]);
   });
 
-  it('stop a journal that does not know that the partition was founded (N4)', () => {
+  it('stop a metadata log that does not know that the partition was founded (N4)', () => {
     const bench = new CoordinatorBench({ settings: RAFT });
     const configuration = { epoch: epoch(7), members: [member('a')], ownerNonce: 'a.1' };
     bench.register('a', { epoch: epoch(7), adopted: [{ partition: partition(0), configuration }] });

@@ -74,7 +74,7 @@ describe('a member whose last committed entry is known', () => {
     expect(contradictsOpenings(claimOf(12, [11, 6_000, 99_000]), second)).to.equal(false);
   });
 
-  it('is of this history under an epoch of which the journal has not heard', () => {
+  it('is of this history under an epoch of which the metadata log has not heard', () => {
     const later = withOpening(first, elected(12, [9, 6_000, 99_000]), withoutB);
     expect(contradictsOpenings(claimOf(8, [8, 1_000, 70_000]), later)).to.equal(false);
   });

@@ -92,7 +92,7 @@ class Model {
     slave.store = this.#newStore(slave.id);
   }
 
-  /** What the data knows to be the newest configuration, whether the journal has heard of it or not. */
+  /** What the data knows to be the newest configuration, whether the metadata log has heard of it or not. */
   get #inForce(): Configuration {
     let newest = this.configuration;
     for (const { store } of this.slaves)
@@ -178,7 +178,7 @@ class Model {
     return `${member.slave}.${this.#slaveOf(member)?.boot ?? 0}`;
   }
 
-  /** The coordination server forgets everything but its journal. */
+  /** The coordination server forgets everything but its metadata log. */
   forget(): void {
     this.#isUnderWay = false;
   }

@@ -1,8 +1,8 @@
-/** The time of the last backup is in the journal. */
+/** The time of the last backup is in the metadata log. */
 import { expect } from 'chai';
 
-import { isOfJournal } from '../../../src/common/journal/voter.ts';
-import { backupChange } from '../../../src/coordination/journal.ts';
+import { isOfMetadataLog } from '../../../src/common/metadata-log/voter.ts';
+import { backupChange } from '../../../src/coordination/metadata-log.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { CLUSTER_ID, founded, WALL_AT_ZERO } from '../../support/fakes/coordinator-bench.ts';
 
@@ -17,12 +17,12 @@ describe('the time of the last backup', () => {
   });
 
   it('is among the records that every voter copies', () => {
-    expect(isOfJournal(backupChange(1))).to.equal(true);
+    expect(isOfMetadataLog(backupChange(1))).to.equal(true);
   });
 });
 
 describe('the reports of archivers', () => {
-  it('are shown at once, journaled seldom, and forgotten on an order', () => {
+  it('are shown at once, committed seldom, and forgotten on an order', () => {
     const { bench } = founded('ab');
     const upTo = WALL_AT_ZERO + bench.now - 2_000;
     for (const report of [{ upTo }, { upTo: upTo + 1_000 }, { upTo: 0 }])

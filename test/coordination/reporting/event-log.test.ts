@@ -30,8 +30,8 @@ function answerAll(bench: CoordinatorBench, name: string): void {
     const replies = partitions.map((partition) => ({
       partition,
       end: { epoch: number, seq: 0 },
-      promised: [],
-      promisedAllMs: 0,
+      leases: [],
+      unknownLeasesMs: 0,
       adopted: bench.state.view.configurations[partition] ?? bench.configuration,
     }));
     bench.says(name, { kind: 'fenced', epoch: number, answers: replies });
@@ -133,10 +133,10 @@ describe('the chronicle', () => {
   it('costs no commit of its own before the next tick', () => {
     const { bench } = founded('ab');
     happen(bench, 'something');
-    expect(bench.feed({ kind: 'heartbeats-read' }).filter(({ kind }) => kind === 'journal')).to.deep.equal(
+    expect(bench.feed({ kind: 'heartbeats-read' }).filter(({ kind }) => kind === 'metadata')).to.deep.equal(
       [],
     );
-    expect(bench.feed({ kind: 'tick' }).filter(({ kind }) => kind === 'journal')).to.have.length(1);
+    expect(bench.feed({ kind: 'tick' }).filter(({ kind }) => kind === 'metadata')).to.have.length(1);
   });
 
   it('rides with the commit that a step makes anyway', () => {
@@ -144,7 +144,7 @@ describe('the chronicle', () => {
     happen(bench, 'something');
     bench.effects = [];
     bench.register('c');
-    expect(bench.of('journal')).to.have.length(1);
+    expect(bench.of('metadata')).to.have.length(1);
     bench.persist();
     expect(told(bench).map(({ text }) => text)).to.include('something');
   });
@@ -168,7 +168,7 @@ describe('the chronicle', () => {
     expect(told(again, before.length)[0]).to.deep.include({ number: before.length + 1, kind: 'started' });
   });
 
-  it('keeps the newest, in memory and in the journal', () => {
+  it('keeps the newest, in memory and in the metadata log', () => {
     const { bench } = founded('ab');
     for (let round = 0; round < 30; round += 1) {
       for (let count = 0; count < 70; count += 1) happen(bench, `${round}.${count}`);
@@ -177,7 +177,7 @@ describe('the chronicle', () => {
     const last = lastOf(bench);
     expect(told(bench)).to.have.length(EVENTS_MAX);
     expect(told(bench).at(-1)).to.include({ text: '29.69', number: last });
-    expect(bench.journal.events).to.deep.equal(told(bench));
+    expect(bench.metadata.events).to.deep.equal(told(bench));
     expect(new Bench({ disk: bench.disk.crash() }).state.chronicle.last).to.equal(last + 1);
   });
 

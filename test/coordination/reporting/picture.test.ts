@@ -50,11 +50,11 @@ describe('changes of the picture', () => {
     const { bench, copy } = cast();
     const changes = new PictureChanges();
     changes.look(bench.state, 0);
-    bench.wait(bench.settings.windowMs);
+    bench.wait(bench.settings.failureTimeoutMs);
     const heard = changes.look(bench.state, 1_000)?.heard ?? {};
     expect(Object.values(heard).every((count) => count > 0)).to.equal(true);
     bench.beating.delete(copy);
-    bench.wait(2 * bench.settings.windowMs);
+    bench.wait(2 * bench.settings.failureTimeoutMs);
     expect(changes.look(bench.state, 2_000)?.heard?.[copy], 'a window without any').to.equal(0);
   });
 });

@@ -47,7 +47,7 @@ describe('the health of a cluster', () => {
     const bench = new CoordinatorBench();
     bench.register('a');
     bench.beating.add('a');
-    bench.wait(2 * SETTINGS.windowMs);
+    bench.wait(2 * SETTINGS.failureTimeoutMs);
     expect(healthOf(bench.state)).to.equal('healing');
   });
 
@@ -107,11 +107,11 @@ describe('the partitions that answer nobody', () => {
     const bench = new CoordinatorBench();
     bench.register('a');
     bench.beating.add('a');
-    bench.wait(2 * SETTINGS.windowMs);
+    bench.wait(2 * SETTINGS.failureTimeoutMs);
     expect(waitingOf(bench.state)).to.deep.equal({
       partitions: 1,
       readOnly: 0,
-      sinceMs: 2 * SETTINGS.windowMs,
+      sinceMs: 2 * SETTINGS.failureTimeoutMs,
     });
     bench.serves('a');
     expect(waitingOf(bench.state)).to.deep.equal(NONE);
@@ -143,7 +143,7 @@ describe('the partitions that answer nobody', () => {
     const { bench, roles } = founded('abc');
     bench.beating.delete(roles[0] ?? '');
     while (bench.stageOf(roles[0] ?? '') !== 'dead') bench.wait(50);
-    expect(waitingOf(bench.state).sinceMs).to.be.at.least(SETTINGS.windowMs);
+    expect(waitingOf(bench.state).sinceMs).to.be.at.least(SETTINGS.failureTimeoutMs);
   });
 
   it('are none that a coordination server that has just started has heard nothing of', () => {

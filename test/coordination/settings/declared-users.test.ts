@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { decodeFromServer, encodeControl } from '../../../src/common/message/control-codec.ts';
 import type { DeclaredLines, DeclaredUsers } from '../../../src/common/message/servers.ts';
 import { loaded, usersStatusOf } from '../../../src/coordination/settings/declared-users.ts';
-import { migratedUsers } from '../../../src/coordination/journal-migration.ts';
+import { migratedUsers } from '../../../src/coordination/metadata-log-migration.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import { withoutAbsent } from '../../../src/coordination/settings/machine-files.ts';
 import { changedUsers } from '../../../src/redis/acl/change.ts';

@@ -15,7 +15,7 @@ describe('maxmemory at a start', () => {
     maxmemory: { bytes: 500, policy: 'volatile-ttl' },
   } as const;
 
-  it('is that of the options in a new cluster, and nothing is journaled without them', () => {
+  it('is that of the options in a new cluster, and nothing is committed without them', () => {
     expect(founded?.maxmemory).to.deep.equal(options);
     expect(withMaxmemoryOptions(undefined, NO_MAXMEMORY)).to.equal(undefined);
   });
@@ -45,12 +45,12 @@ describe('the edit that a standby hands to the leader', () => {
     const bench = new CoordinatorBench();
     bench.order(edit);
     bench.persist();
-    expect(bench.journal.users?.maxmemory?.bytes).to.equal(500);
+    expect(bench.metadata.users?.maxmemory?.bytes).to.equal(500);
     bench.order({ kind: 'maxmemory', change: { bytes: 4_000 } });
     bench.persist();
     const next = bench.restart();
     expect(next.order(edit)).to.equal('taken');
     next.persist();
-    expect(next.journal.users?.maxmemory?.bytes).to.equal(4_000);
+    expect(next.metadata.users?.maxmemory?.bytes).to.equal(4_000);
   });
 });

@@ -1,20 +1,20 @@
 import { expect } from 'chai';
 
 import { resolve } from '../../../src/common/config/resolve.ts';
-import { journalOfStart } from '../../../src/coordination/io/journal-store.ts';
-import type { Journal } from '../../../src/coordination/journal.ts';
+import { initialMetadataOf } from '../../../src/coordination/io/metadata-log-store.ts';
+import type { ClusterMetadata } from '../../../src/coordination/metadata-log.ts';
 
 const DEFAULT = { patterns: ['bull:*:'], databases: [] };
 
-function start(known: Journal | undefined, commandLine = {}) {
+function start(known: ClusterMetadata | undefined, commandLine = {}) {
   const { config } = resolve('coordination-server', {
     commandLine: { partitions: '2', ...commandLine },
     env: {},
   });
   const warnings: string[] = [];
   const deps = { areOptionsNew: true, isForced: false, warn: (text: string) => warnings.push(text) };
-  const journal = journalOfStart(known, config, deps);
-  return { journal, rules: journal.settings.together, warnings };
+  const metadata = initialMetadataOf(known, config, deps);
+  return { metadata, rules: metadata.settings.together, warnings };
 }
 
 describe('the slot rules of a cluster', () => {
@@ -26,9 +26,9 @@ describe('the slot rules of a cluster', () => {
   });
 
   it('outlast other options', () => {
-    const { journal } = start(undefined);
-    expect(start(journal)).to.deep.include({ rules: DEFAULT, warnings: [] });
-    const changed = start(journal, { together: 'none' });
+    const { metadata } = start(undefined);
+    expect(start(metadata)).to.deep.include({ rules: DEFAULT, warnings: [] });
+    const changed = start(metadata, { together: 'none' });
     expect(changed.rules).to.deep.equal(DEFAULT);
     expect(changed.warnings.join()).to.include(
       "'bull:*:', which cannot be changed: --together none is ignored",
@@ -36,8 +36,8 @@ describe('the slot rules of a cluster', () => {
   });
 
   it('stay absent in a ring that was created without them', () => {
-    const { journal } = start(undefined, { together: 'none' });
-    expect(start(journal)).to.deep.include({ rules: undefined, warnings: [] });
-    expect(start(journal, { together: 'bull:*:' }).warnings).to.have.length(1);
+    const { metadata } = start(undefined, { together: 'none' });
+    expect(start(metadata)).to.deep.include({ rules: undefined, warnings: [] });
+    expect(start(metadata, { together: 'bull:*:' }).warnings).to.have.length(1);
   });
 });

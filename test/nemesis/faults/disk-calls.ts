@@ -57,7 +57,7 @@ const failing: Fault = {
     const server = victimOf(world, strike);
     server.mayEnd();
     const tracer = await attached(server, 'error=EIO');
-    await changeJournal(world);
+    await changeMetadata(world);
     await stopsItself(world, server);
     await detach(tracer);
     return () => (isSlaveFailed(server) ? returnsEmpty(world, server) : startAgain([server]));
@@ -98,9 +98,9 @@ async function detach(tracer: ChildProcess): Promise<void> {
 }
 
 /** A coordination server may have nothing else to write for minutes. */
-async function changeJournal({ gateways }: World): Promise<void> {
+async function changeMetadata({ gateways }: World): Promise<void> {
   const client = new RespClient(gateways);
-  // Users are part of the journal. The reply may need the server whose disk fails.
+  // Users are part of the metadata log. The reply may need the server whose disk fails.
   await client.ask(['ACL', 'SETUSER', 'somebody'], ORDER_MS);
   client.end();
 }

@@ -111,8 +111,7 @@ const bugs: readonly Bug[] = [
   {
     name: 'chain-tail-speaks-before-it-knows',
     rule: 'chain',
-    leavesOut:
-      'A tail that was just brought level answers before its disk has what it was brought level with.',
+    leavesOut: 'A tail that has just caught up answers before its disk has what it has caught up with.',
     test: 'test/slave/replication/reads.test.ts',
     edits: [{ file: READS, find: ' && committed >= role.caughtUpTo', replace: '' }],
   },

@@ -119,9 +119,9 @@ export const fences: readonly Bug[] = [
     name: 'waits-for-nobody-unlisted',
     rule: 'F3',
     leavesOut:
-      'Promises to those whom the journal does not list are not waited for: a grow may be in force all the same.',
+      'Promises to those whom the metadata log does not list are not waited for: a grow may be in force all the same.',
     guardedBy:
-      'P4: only the owner reads as the authority, and no grow changes it, so the journal lists it; for an older one the fence that ended it has waited.',
+      'P4: only the owner reads as the authority, and no grow changes it, so the metadata log lists it; for an older one the fence that ended it has waited.',
     test: 'test/coordination/reconfiguration/fencing.test.ts',
     edits: [
       {
@@ -171,8 +171,8 @@ export const fences: readonly Bug[] = [
     edits: [
       {
         file: HARD_STATE,
-        find: '    const promisedAllMs = Math.max(0, after(host.startedAt, host.leaseMs) - host.now);\n',
-        replace: '    const promisedAllMs = 0;\n',
+        find: '    const unknownLeasesMs = Math.max(0, after(host.startedAt, host.leaseMs) - host.now);\n',
+        replace: '    const unknownLeasesMs = 0;\n',
       },
     ],
   },
@@ -181,7 +181,7 @@ export const fences: readonly Bug[] = [
     rule: 'F4',
     leavesOut: 'The best log is the longest: a long tail of an old epoch covers what was acknowledged since.',
     guardedBy:
-      'F3: only members of the newest configuration are asked, and each was level with it before anything was written.',
+      'F3: only members of the newest configuration are asked, and each was caught up with it before anything was written.',
     test: 'test/slave/log/position.test.ts',
     edits: [
       {
@@ -264,10 +264,10 @@ export const fences: readonly Bug[] = [
     ],
   },
   {
-    name: 'announced-before-journaled',
+    name: 'announced-before-committed',
     rule: 'N1',
     leavesOut:
-      'A configuration is announced before the journal holds it: a crash gives its number to another.',
+      'A configuration is announced before the metadata log holds it: a crash gives its number to another.',
     worlds: KEEPING,
     edits: [
       {
@@ -283,10 +283,10 @@ export const fences: readonly Bug[] = [
     ],
   },
   {
-    name: 'intention-not-journaled',
+    name: 'intention-not-committed',
     rule: 'N1',
     leavesOut:
-      'A number is journaled with its result only: a restarted coordination server gives it out again.',
+      'A number is committed with its result only: a restarted coordination server gives it out again.',
     worlds: KEEPING,
     edits: [
       {

@@ -9,7 +9,7 @@ const HARD_STATE = 'src/slave/replication/hard-state.ts';
 
 export const grow: readonly Bug[] = [
   {
-    name: 'learner-adopted-nearly-level',
+    name: 'learner-adopted-nearly-caught-up',
     rule: 'G1',
     leavesOut: 'A learner becomes a member when it lacks only a little.',
     edits: [
@@ -24,7 +24,7 @@ export const grow: readonly Bug[] = [
   {
     name: 'learner-counted-without-its-snapshot',
     rule: 'G1',
-    leavesOut: 'A learner counts as level by its log alone, though its snapshot is not whole.',
+    leavesOut: 'A learner counts as caught up by its log alone, though its snapshot is not whole.',
     worlds: COPYING,
     edits: [
       {
@@ -112,7 +112,7 @@ export const grow: readonly Bug[] = [
     leavesOut:
       'The owner tells of the larger list before it is durable: a crash brings the smaller one back.',
     guardedBy:
-      'F5: after that crash it serves nobody before a fence, and the journal, or whoever has adopted the larger list, tells of it there (F1).',
+      'F5: after that crash it serves nobody before a fence, and the metadata log, or whoever has adopted the larger list, tells of it there (F1).',
     test: 'test/slave/migration/sender.test.ts',
     edits: [
       {

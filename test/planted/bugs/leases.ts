@@ -94,7 +94,7 @@ export const leases: readonly Bug[] = [
     name: 'reads-before-it-was-ever-open',
     rule: 'P7',
     leavesOut:
-      'A new owner reads while it levels: the one before may have answered more than it knows to be committed.',
+      'A new owner reads while its members catch up: the one before may have answered more than it knows to be committed.',
     worlds: CRASHES,
     edits: [
       {
@@ -149,8 +149,8 @@ export const leases: readonly Bug[] = [
       },
       {
         file: FENCING,
-        find: 'at + reply.promisedAllMs * (1 + DRIFT)',
-        replace: 'at + reply.promisedAllMs',
+        find: 'at + reply.unknownLeasesMs * (1 + DRIFT)',
+        replace: 'at + reply.unknownLeasesMs',
       },
       { file: FENCING, find: 'at + ms * (1 + DRIFT)', replace: 'at + ms' },
     ],

@@ -3,7 +3,7 @@ import type { Bug } from '../bug.ts';
 
 const SETTINGS = 'src/redis/mesh/shared-settings.ts';
 const LOG = 'src/common/numbered-log.ts';
-const STARTS = 'test/coordination/io/start-journals.test.ts';
+const STARTS = 'test/coordination/io/metadata-loader.test.ts';
 const MAXMEMORY = 'src/coordination/settings/maxmemory.ts';
 const MESH = 'test/redis/mesh/mesh.test.ts';
 const LOGS = 'test/redis/frontend/info/shared-logs.test.ts';
@@ -43,7 +43,7 @@ export const sharing: readonly Bug[] = [
     test: STARTS,
     edits: [
       {
-        file: 'src/coordination/io/start-journals.ts',
+        file: 'src/coordination/io/metadata-loader.ts',
         find: 'if (await order(edit))',
         replace: 'if (false)',
       },

@@ -47,7 +47,7 @@ export const stores: readonly Bug[] = [
     name: 'old-copy-of-a-store-trusted',
     rule: 'I2',
     leavesOut:
-      'A store whose count of starts the journal has passed is let in: it lacks what it acknowledged since.',
+      'A store whose count of starts the metadata log has passed is let in: it lacks what it acknowledged since.',
     worlds: { ...CRASHES, kinds: ['old-copy', 'old-copy-alone'], everyMs: 4_000 },
     edits: [
       {

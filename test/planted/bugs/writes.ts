@@ -92,9 +92,10 @@ export const writes: readonly Bug[] = [
     ],
   },
   {
-    name: 'level-answered-twice',
+    name: 'catch-up-answered-twice',
     rule: 'W3',
-    leavesOut: 'A level that comes late or twice is heeded again: it cuts off what was acknowledged since.',
+    leavesOut:
+      'A catch-up that comes late or twice is heeded again: it cuts off what was acknowledged since.',
     edits: [
       {
         file: COPY,

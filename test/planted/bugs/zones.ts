@@ -120,8 +120,8 @@ export const zones: readonly Bug[] = [
     name: 'takeover-lowers-redundancy',
     rule: 'J14',
     leavesOut: "A standby's unedited `--min-replicas 1` allows writes on one machine when it takes over.",
-    test: 'test/coordination/io/journal-store.test.ts',
-    edits: [{ file: 'src/coordination/io/journal-store.ts', find: '!isApplied || ', replace: '' }],
+    test: 'test/coordination/io/metadata-log-store.test.ts',
+    edits: [{ file: 'src/coordination/io/metadata-log-store.ts', find: '!isApplied || ', replace: '' }],
   },
   {
     name: 'redundancy-falls-with-a-death',

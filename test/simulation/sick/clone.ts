@@ -32,7 +32,7 @@ export class Clone {
   #start(): void {
     if (this.#isRemoved) return;
     this.#slave.start();
-    this.#cluster.invariants.journal.watch(this.#slave.voter, this.#slave.directory.journal);
+    this.#cluster.invariants.metadataLog.watch(this.#slave.voter, this.#slave.directory.metadataLog);
     this.#cluster.control.connect(this.#slave);
   }
 

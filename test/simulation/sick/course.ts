@@ -178,7 +178,7 @@ export class SickCourse {
   #noteUnlucky({ isLossyLeader, since, sick }: Watched): void {
     const { coordination, world } = this.#cluster;
     const { slaves, settings } = coordination.state.view;
-    if (!isLossyLeader || world.now - since > 2 * settings.windowMs) return;
+    if (!isLossyLeader || world.now - since > 2 * settings.failureTimeoutMs) return;
     this.#unlucky ??= [...slaves.values()].find(
       ({ id, stage }) => stage === 'dead' && id !== sick.slave.id,
     )?.id;

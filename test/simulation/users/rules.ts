@@ -2,7 +2,7 @@
 import { storeId } from '../../../src/common/ids.ts';
 import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
 import type { UsersNotes, UsersStep } from '../../../src/common/users-notes.ts';
-import type { UsersRecord } from '../../../src/coordination/journal.ts';
+import type { UsersRecord } from '../../../src/coordination/metadata-log.ts';
 import { afterCommand, settled } from '../../../src/coordination/settings/declared-users.ts';
 import { digestOf } from '../../../src/coordination/settings/io/declarations.ts';
 import type { Declaration } from '../../../src/coordination/settings/machine-files.ts';

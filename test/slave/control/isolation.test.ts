@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { instant } from '../../../src/common/time.ts';
 import { type Connectivity, look } from '../../../src/slave/control/isolation.ts';
 
-const WINDOW_MS = 600;
-const LOOK_MS = WINDOW_MS / 3;
+const FAILURE_TIMEOUT_MS = 600;
+const LOOK_MS = FAILURE_TIMEOUT_MS / 3;
 
 /** What each look finds, from 10,000 on; until then all was well. */
 class Watch {
@@ -17,7 +17,7 @@ class Watch {
   look(afterMs = LOOK_MS): string {
     this.now += afterMs;
     const [now, answeredAt, heardAt] = [instant(this.now), instant(this.answeredAt), instant(this.heardAt)];
-    return look(this.#connectivity, { now, answeredAt, heardAt, failureTimeoutMs: WINDOW_MS });
+    return look(this.#connectivity, { now, answeredAt, heardAt, failureTimeoutMs: FAILURE_TIMEOUT_MS });
   }
 }
 

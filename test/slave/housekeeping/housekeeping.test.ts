@@ -229,7 +229,7 @@ describe('a peer that is not heard', () => {
   it('is named when it has answered nothing for a window, and no more when it does', () => {
     const [a] = pair();
     a.wait(200);
-    for (let waited = 0; waited <= SETTINGS.windowMs; waited += 200) {
+    for (let waited = 0; waited <= SETTINGS.failureTimeoutMs; waited += 200) {
       a.tick();
       expect(unheardPeers(a.state)).to.deep.equal([]);
       a.wait(200);
@@ -242,7 +242,7 @@ describe('a peer that is not heard', () => {
 
   it('is not named by a slave that stood still itself, and has asked only once since', () => {
     const [a] = pair();
-    a.wait(10 * SETTINGS.windowMs);
+    a.wait(10 * SETTINGS.failureTimeoutMs);
     a.tick();
     expect(unheardPeers(a.state)).to.deep.equal([]);
   });
@@ -251,7 +251,7 @@ describe('a peer that is not heard', () => {
     const [a] = pair();
     a.fence(7);
     a.persist();
-    a.wait(10 * SETTINGS.windowMs);
+    a.wait(10 * SETTINGS.failureTimeoutMs);
     a.tick();
     expect(unheardPeers(a.state)).to.deep.equal([]);
   });

@@ -22,7 +22,7 @@ const NEVER = { epoch: epoch(0), members: [], ownerNonce: '' };
 describe('a slave that is welcomed', () => {
   it('takes the settings of its cluster', () => {
     const bench = new SlaveBench('a', {
-      settings: { ...SETTINGS, promiseMs: 321, requestTimeoutMs: 7, minCopies: 2 },
+      settings: { ...SETTINGS, leaseMs: 321, requestTimeoutMs: 7, minCopies: 2 },
     });
     bench.register(NEVER);
     expect(bench.state.host).to.include({ leaseMs: 321, requestTimeoutMs: 7, minCopies: 2 });

@@ -28,7 +28,7 @@ const MESSAGES: readonly PeerMessage[] = [
     echo: 10_000,
     items: [{ ...E3, round: 9, end: { epoch: epoch(3), seq: 0 }, turns: [], committed: 0 }],
   },
-  { kind: 'level', item: { ...E3, round: 1, sentAt: 1, entries: [], end: { epoch: epoch(0), seq: 0 } } },
+  { kind: 'catch-up', item: { ...E3, round: 1, sentAt: 1, entries: [], end: { epoch: epoch(0), seq: 0 } } },
   { kind: 'fetch', ...E3, after: 0 },
   { kind: 'fetched', item: { ...E3, after: 0, entries: [], isTooOld: false } },
   { kind: 'copy-state', isOnward: false, base: START, ...E3, grow: epoch(4), next: 0 },

@@ -72,7 +72,7 @@ describe('an owner that copies many partitions out', () => {
     const [a] = benches;
     const first = partsOf(benches, 'copy-part');
     expect(first).to.have.length(PARTS_OUT_MAX);
-    a.wait(SETTINGS.promiseMs + 100);
+    a.wait(SETTINGS.leaseMs + 100);
     a.tick();
     const partitions = (parts: readonly Part[]): readonly number[] => parts.map(({ part }) => part.partition);
     expect(partitions(partsOf(benches, 'copy-part'))).to.deep.equal(partitions(first));

@@ -331,8 +331,8 @@ describe('a part of a snapshot that is sent twice', () => {
   }
 });
 
-describe('new writes, while a learner becomes level', () => {
-  /** Nearly level: it lacks one write, whose acknowledgement does not come. */
+describe('new writes, while a learner catches up', () => {
+  /** Nearly caught up: it lacks one write, whose acknowledgement does not come. */
   function nearly(): readonly [SlaveBench, SlaveBench] {
     const [a, c] = pair();
     grow(a);
@@ -346,7 +346,7 @@ describe('new writes, while a learner becomes level', () => {
     return [a, c];
   }
 
-  it('wait a moment, so that a steady stream cannot keep it from being level (G1)', () => {
+  it('wait a moment, so that a steady stream cannot keep it from being caught up (G1)', () => {
     const [a] = nearly();
     expect(isHeldBack(a.replica)).to.equal(true);
     const [ticket = 0] = a.ask(`SET ${K3} three`);

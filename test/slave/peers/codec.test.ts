@@ -169,8 +169,8 @@ describe('the peer codec', () => {
       expect(() => encodePeer({ ...message, items: [wrong] })).to.throw('partition of its entry');
     });
 
-    it('refuses entries of another partition in a level', () => {
-      const level = {
+    it('refuses entries of another partition in a catch-up', () => {
+      const catchUp = {
         partition: partition(1),
         epoch: E,
         round: 1,
@@ -178,14 +178,14 @@ describe('the peer codec', () => {
         entries: [first],
         end: undefined,
       };
-      expect(decodePeer(frameOf({ kind: 'level', item: level }))).to.equal(undefined);
+      expect(decodePeer(frameOf({ kind: 'catch-up', item: catchUp }))).to.equal(undefined);
     });
 
     it('refuses marks of a log, which are for the disk only', () => {
       const mark = encodeMark('cut', proposal);
-      const level = { partition: P, epoch: E, round: 1, sentAt: 2, entries: [], end: undefined };
-      const frame = frameOf({ kind: 'level', item: level });
-      expect(decodePeer(frame)?.kind).to.equal('level');
+      const catchUp = { partition: P, epoch: E, round: 1, sentAt: 2, entries: [], end: undefined };
+      const frame = frameOf({ kind: 'catch-up', item: catchUp });
+      expect(decodePeer(frame)?.kind).to.equal('catch-up');
       expect(decodePeer(Buffer.concat([frame, mark]))).to.equal(undefined);
     });
 

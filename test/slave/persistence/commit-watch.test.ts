@@ -9,10 +9,10 @@ import {
   costOf,
 } from '../../../src/slave/persistence/commit-watch.ts';
 
-const WINDOW_MS = 600;
+const FAILURE_TIMEOUT_MS = 600;
 const MIB = 1 << 20;
 
-const isHungAt = (watch: CommitWatch, ms: number): boolean => watch.isHung(instant(ms), WINDOW_MS);
+const isHungAt = (watch: CommitWatch, ms: number): boolean => watch.isHung(instant(ms), FAILURE_TIMEOUT_MS);
 
 describe('the watch over commits', () => {
   it('waits for a checkpoint that deletes a million keys, but not for ever', () => {
@@ -31,10 +31,10 @@ describe('the watch over commits', () => {
     watch.begun('tables', 256 * MIB, instant(0));
     watch.begun('log', 0, instant(0));
     watch.done('tables', 256 * MIB, instant(10_000));
-    expect([isHungAt(watch, 10_000 + WINDOW_MS), isHungAt(watch, 10_001 + WINDOW_MS)]).to.deep.equal([
-      false,
-      true,
-    ]);
+    expect([
+      isHungAt(watch, 10_000 + FAILURE_TIMEOUT_MS),
+      isHungAt(watch, 10_001 + FAILURE_TIMEOUT_MS),
+    ]).to.deep.equal([false, true]);
   });
 
   it('does not hold against the disk how long a very large fill took to make', () => {
@@ -58,16 +58,19 @@ describe('the watch over commits', () => {
     expect(isHungAt(watch, 10_000)).to.equal(false);
     watch.begun('log', 0, instant(0));
     watch.begun('log', 0, instant(500));
-    expect([isHungAt(watch, WINDOW_MS), isHungAt(watch, WINDOW_MS + 1)]).to.deep.equal([false, true]);
+    expect([isHungAt(watch, FAILURE_TIMEOUT_MS), isHungAt(watch, FAILURE_TIMEOUT_MS + 1)]).to.deep.equal([
+      false,
+      true,
+    ]);
     watch.done('log', 0, instant(0));
-    expect(isHungAt(watch, WINDOW_MS + 1)).to.equal(false);
+    expect(isHungAt(watch, FAILURE_TIMEOUT_MS + 1)).to.equal(false);
   });
 
   it('gives it time for all that it has to write, to the tables too', () => {
     const watch = new CommitWatch();
     watch.begun('tables', 16 * MIB, instant(0));
     watch.begun('log', 16 * MIB, instant(0));
-    const end = WINDOW_MS + (32 * MIB) / BYTES_PER_MS_MIN;
+    const end = FAILURE_TIMEOUT_MS + (32 * MIB) / BYTES_PER_MS_MIN;
     expect([isHungAt(watch, end), isHungAt(watch, end + 1)]).to.deep.equal([false, true]);
     watch.done('tables', 16 * MIB, instant(0));
     expect(isHungAt(watch, end)).to.equal(true);

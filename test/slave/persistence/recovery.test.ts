@@ -223,7 +223,11 @@ describe('a slave that comes back', () => {
       (disk) => disk.put(logKey(1), Buffer.alloc(60)),
       /record 1 of the write-ahead log/,
     ],
-    ['its oath is damaged', (disk) => disk.put(hardStateKey(P), Buffer.alloc(60)), /hard state of a replica/],
+    [
+      'its hard state is damaged',
+      (disk) => disk.put(hardStateKey(P), Buffer.alloc(60)),
+      /hard state of a replica/,
+    ],
   ];
   for (const [what, damage, message] of broken) {
     it(`stops when ${what} (I5)`, () => {

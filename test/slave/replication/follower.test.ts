@@ -23,12 +23,12 @@ class Copy {
     this.bench.from('a', { kind: 'probe', sentAt, items: [item] });
   }
 
-  level(found: readonly Entry[], more: Partial<CatchUpItem> = {}): void {
+  catchUp(found: readonly Entry[], more: Partial<CatchUpItem> = {}): void {
     const end = found.at(-1) ?? this.bench.replica.log.end;
     const round = this.bench.picture.rounds;
     const head = { partition: P, epoch: epoch(3), round, sentAt: this.bench.now };
     this.bench.from('a', {
-      kind: 'level',
+      kind: 'catch-up',
       item: { ...head, entries: found, end: { epoch: end.epoch, seq: end.seq }, ...more },
     });
   }
@@ -50,12 +50,12 @@ class Copy {
   }
 }
 
-/** One that was probed and brought level to these entries, durably. */
+/** One that was probed, and has caught up with these entries, durably. */
 function caughtUp(found: readonly Entry[] = []): Copy {
   const copy = new Copy();
   copy.probe();
   copy.bench.persist();
-  copy.level(found);
+  copy.catchUp(found);
   copy.bench.persist();
   copy.bench.sent = [];
   return copy;
@@ -117,7 +117,7 @@ describe('a follower that catches up', () => {
     const copy = caughtUp(entries('1 1 1'));
     copy.probe(2);
     copy.bench.persist();
-    copy.level([entry(2, 2, 1)]);
+    copy.catchUp([entry(2, 2, 1)]);
     expect(copy.end).to.equal('2.2');
     expect(copy.acks).to.deep.equal([]);
     copy.bench.persist();
@@ -129,7 +129,7 @@ describe('a follower that catches up', () => {
     const copy = caughtUp(entries('1 1 1'));
     copy.probe(2);
     copy.bench.persist();
-    copy.level([], { end: { epoch: epoch(1), seq: 1 } });
+    copy.catchUp([], { end: { epoch: epoch(1), seq: 1 } });
     copy.bench.persist();
     expect(copy.end).to.equal('1.1');
     expect(copy.acks).to.deep.equal(['1']);
@@ -140,14 +140,14 @@ describe('a follower that catches up', () => {
     const copy = caughtUp();
     copy.probe(2);
     copy.bench.persist();
-    copy.level(entries('3 3'), { end: undefined });
+    copy.catchUp(entries('3 3'), { end: undefined });
     expect(copy.bench.picture.isInSync).to.equal(false);
-    copy.level([entry(3, 3, 3)]);
+    copy.catchUp([entry(3, 3, 3)]);
     expect(copy.bench.picture.isInSync).to.equal(true);
     expect(copy.end).to.equal('3.3');
   });
 
-  it('reports a gap while no level answers its position, though nothing is written', () => {
+  it('reports a gap while no catch-up answers its position, though nothing is written', () => {
     const copy = caughtUp(entries('3'));
     const waitMs = 4 * copy.bench.state.host.leaseMs;
     copy.probe(2);
@@ -158,47 +158,47 @@ describe('a follower that catches up', () => {
     copy.bench.wait(1);
     copy.bench.tick();
     expect(copy.acks).to.deep.equal(['gap 1']);
-    copy.level([]);
+    copy.catchUp([]);
     copy.bench.persist();
     copy.bench.wait(waitMs + 1);
     copy.bench.tick();
     expect(copy.acks).to.deep.equal(['gap 1', '1']);
   });
 
-  it('cuts nothing for a level that comes twice', () => {
+  it('cuts nothing for a catch-up that comes twice', () => {
     const copy = caughtUp(entries('3'));
     copy.append(entry(2, 3, 3));
-    copy.level([], { end: { epoch: epoch(3), seq: 1 } });
+    copy.catchUp([], { end: { epoch: epoch(3), seq: 1 } });
     expect(copy.end).to.equal('3.2');
   });
 
-  it('cuts nothing for an old level that comes behind a probe that came twice', () => {
+  it('cuts nothing for an old catch-up that comes behind a probe that came twice', () => {
     const copy = caughtUp(entries('3'));
     const { rounds } = copy.bench.picture;
     copy.append(entry(2, 3, 3));
     copy.bench.persist();
     copy.probe();
     copy.bench.persist();
-    copy.level([], { round: rounds, end: { epoch: epoch(3), seq: 1 } });
+    copy.catchUp([], { round: rounds, end: { epoch: epoch(3), seq: 1 } });
     expect(copy.end).to.equal('3.2');
     expect(copy.bench.picture.isInSync).to.equal(false);
   });
 
-  it('takes no level under another epoch, from another slave, or that nobody asked for', () => {
+  it('takes no catch-up under another epoch, from another slave, or that nobody asked for', () => {
     const copy = new Copy();
-    copy.level(entries('3'), { round: 0 });
+    copy.catchUp(entries('3'), { round: 0 });
     copy.probe();
     copy.bench.persist();
-    copy.level(entries('3'), { epoch: epoch(2) });
+    copy.catchUp(entries('3'), { epoch: epoch(2) });
     expect(copy.bench.picture.isInSync).to.equal(false);
     expect(copy.end).to.equal('0.0');
   });
 
-  it('takes no level whose entries do not reach its log', () => {
+  it('takes no catch-up whose entries do not reach its log', () => {
     const copy = caughtUp(entries('3'));
     copy.probe(2);
     copy.bench.persist();
-    copy.level([entry(5, 3, 3)]);
+    copy.catchUp([entry(5, 3, 3)]);
     expect(copy.bench.picture.isInSync).to.equal(false);
     expect(copy.end).to.equal('3.1');
   });

@@ -101,13 +101,13 @@ describe('a fence', () => {
     a.wait(100);
     a.fence(7);
     a.persist();
-    expect(lastReply(a)?.promised).to.deep.equal([{ slave: 'b', ms: 400 }]);
+    expect(lastReply(a)?.leases).to.deep.equal([{ slave: 'b', ms: 400 }]);
     a.announce(configuration(7, 'a'));
     a.persist();
     a.wait(100);
     a.fence(8);
     a.persist();
-    expect(lastReply(a)?.promised, 'b is no member any more').to.deep.equal([{ slave: 'b', ms: 300 }]);
+    expect(lastReply(a)?.leases, 'b is no member any more').to.deep.equal([{ slave: 'b', ms: 300 }]);
     expect(b.picture.role).to.equal('follower');
   });
 
@@ -119,11 +119,11 @@ describe('a fence', () => {
     again.wait(200);
     again.fence(7);
     again.persist();
-    expect(lastReply(again)?.promisedAllMs).to.equal(300);
+    expect(lastReply(again)?.unknownLeasesMs).to.equal(300);
     again.wait(400);
     again.fence(8);
     again.persist();
-    expect(lastReply(again)?.promisedAllMs).to.equal(0);
+    expect(lastReply(again)?.unknownLeasesMs).to.equal(0);
   });
 
   it('leaves those who wait waiting: their writes may yet become history', () => {

@@ -45,7 +45,7 @@ describe('a promise', () => {
   it('is on record for its whole time before anybody hears of it', () => {
     const [, b] = pair();
     b.from('a', ping(77));
-    expect(given(b)).to.deep.equal([{ slave: 'a', ms: SETTINGS.promiseMs }]);
+    expect(given(b)).to.deep.equal([{ slave: 'a', ms: SETTINGS.leaseMs }]);
     expect(b.lastSent('pong', 'a')).to.deep.equal(pong(77));
   });
 

@@ -1,4 +1,6 @@
-/** The owner: it levels everybody to the best log before it serves, and a write is history only when all hold it. */
+/**
+ * The owner: it catches everybody up with the best log before it serves, and a write is history only when all hold it.
+ */
 import { expect } from 'chai';
 
 import { epoch, slaveId } from '../../../src/common/ids.ts';
@@ -81,9 +83,9 @@ describe('a new owner', () => {
   it('opens when every member durably holds the best log, and not before', () => {
     const [owner, peers] = catchingUp('abc', '2 2');
     peers.position('b', at(2, 2));
-    expect(owner.sentOf('level')).to.deep.equal([]);
+    expect(owner.sentOf('catch-up')).to.deep.equal([]);
     peers.position('c', at(2, 2));
-    expect(owner.sentOf('level').map(({ item }) => item.end)).to.deep.equal([at(2, 2), at(2, 2)]);
+    expect(owner.sentOf('catch-up').map(({ item }) => item.end)).to.deep.equal([at(2, 2), at(2, 2)]);
     peers.ack('b', 2);
     expect(phase(owner)).to.equal('catching-up');
     expect(owner.run(`GET ${K1}`), 'though it holds all promises').to.equal('TRYAGAIN');
@@ -96,8 +98,8 @@ describe('a new owner', () => {
     const [owner, peers] = catchingUp('abc', '1 2 2');
     peers.position('b', at(2, 2));
     peers.position('c', at(0, 0));
-    expect(owner.lastSent('level', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([3]);
-    expect(owner.lastSent('level', 'c').item.entries.map(({ seq }) => seq)).to.deep.equal([1, 2, 3]);
+    expect(owner.lastSent('catch-up', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([3]);
+    expect(owner.lastSent('catch-up', 'c').item.entries.map(({ seq }) => seq)).to.deep.equal([1, 2, 3]);
   });
 
   it('waits for who is asked again while it fetches the best log', () => {
@@ -107,16 +109,16 @@ describe('a new owner', () => {
     owner.open('c');
     peers.fetched('b', entries('2 2 2'));
     owner.persist();
-    expect(owner.sentOf('level')).to.deep.equal([]);
+    expect(owner.sentOf('catch-up')).to.deep.equal([]);
     peers.position('c', at(2, 2));
-    expect(owner.sentOf('level').map(({ item }) => item.end)).to.deep.equal([at(2, 3), at(2, 3)]);
+    expect(owner.sentOf('catch-up').map(({ item }) => item.end)).to.deep.equal([at(2, 3), at(2, 3)]);
   });
 
   it('sends one with a foreign tail everything since its committed point', () => {
     const [owner, peers] = catchingUp('ab', '1 2 2');
     peers.position('b', at(1, 9), { committed: 1 });
-    expect(owner.lastSent('level', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([2, 3]);
-    expect(owner.lastSent('level', 'b').item.end).to.deep.equal(at(2, 3));
+    expect(owner.lastSent('catch-up', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([2, 3]);
+    expect(owner.lastSent('catch-up', 'b').item.end).to.deep.equal(at(2, 3));
   });
 
   it('takes the log of the latest epoch for the best, not the longest (F4)', () => {
@@ -136,7 +138,7 @@ describe('a new owner', () => {
     const [owner, peers] = catchingUp('ab', '1 2');
     peers.position('b', at(1, 9), { committed: 0 });
     expect(owner.sentOf('fetch')).to.deep.equal([]);
-    expect(owner.lastSent('level', 'b').item.end).to.deep.equal(at(2, 2));
+    expect(owner.lastSent('catch-up', 'b').item.end).to.deep.equal(at(2, 2));
   });
 
   it('waits, between equal epochs, for the longer log', () => {
@@ -147,9 +149,9 @@ describe('a new owner', () => {
     peers.fetched('b', entries('2 2 2').slice(0, 2));
     expect(owner.lastSent('fetch', 'b').after, 'there is more').to.equal(2);
     peers.fetched('b', entries('2 2 2').slice(2));
-    expect(owner.sentOf('level'), 'it is not durable here yet').to.deep.equal([]);
+    expect(owner.sentOf('catch-up'), 'it is not durable here yet').to.deep.equal([]);
     owner.persist();
-    expect(owner.sentOf('level')).to.have.length(2);
+    expect(owner.sentOf('catch-up')).to.have.length(2);
   });
 
   it('tells that it is unfit itself when the best log does not reach back to its own (F6)', () => {
@@ -167,12 +169,12 @@ describe('a new owner', () => {
     expect(owner.toldOf('unfit')[0]?.slave).to.equal('b');
   });
 
-  it('brings a member level whose last entry was replaced, though no earlier epoch is left in its log (F6)', () => {
+  it('catches a member up whose last entry was replaced, though no earlier epoch is left in its log (F6)', () => {
     const [owner, peers] = catchingUp('ab', '1 1 2');
     owner.replica.log.dropUpTo(1);
     peers.position('b', at(1, 3));
     expect(owner.toldOf('unfit')).to.deep.equal([]);
-    expect(owner.lastSent('level', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([3]);
+    expect(owner.lastSent('catch-up', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([3]);
   });
 
   it('tells that a member is unfit whose store lacks what it had acknowledged (I2)', () => {
@@ -186,16 +188,16 @@ describe('a new owner', () => {
     owner.open('b');
     peers.position('b', at(2, 1), { echo: before });
     expect(owner.toldOf('unfit'), 'it said so before it acknowledged the rest').to.deep.equal([]);
-    expect(owner.sentOf('level')).to.have.length(2);
+    expect(owner.sentOf('catch-up')).to.have.length(2);
     peers.position('b', at(2, 1));
     expect(owner.toldOf('unfit')).to.deep.equal([{ kind: 'unfit', partition: P, epoch: 3, slave: 'b' }]);
-    expect(owner.sentOf('level'), 'it is not brought level').to.have.length(2);
+    expect(owner.sentOf('catch-up'), 'it is sent no catch-up').to.have.length(2);
   });
 
   it('believes nothing that was said under another epoch', () => {
     const [owner, peers] = catchingUp('ab', '2');
     peers.position('b', at(2, 1), { number: 2 });
-    expect(owner.sentOf('level')).to.deep.equal([]);
+    expect(owner.sentOf('catch-up')).to.deep.equal([]);
     peers.position('b', at(2, 1));
     peers.ack('b', 1, { epoch: epoch(2) });
     expect(phase(owner)).to.equal('catching-up');
@@ -204,7 +206,7 @@ describe('a new owner', () => {
   it('answers a position once, also when it comes twice', () => {
     const [owner, peers] = catchingUp('ab', '2');
     peers.position('b', at(2, 1));
-    const [sent] = owner.sentOf('level');
+    const [sent] = owner.sentOf('catch-up');
     const item: PositionItem = {
       partition: P,
       epoch: epoch(3),
@@ -214,7 +216,7 @@ describe('a new owner', () => {
       committed: 0,
     };
     owner.from('b', { kind: 'position', echo: owner.now, items: [item] });
-    expect(owner.sentOf('level')).to.have.length(1);
+    expect(owner.sentOf('catch-up')).to.have.length(1);
   });
 
   it('asks again where no reply comes', () => {
@@ -306,8 +308,8 @@ describe('an open owner', () => {
     owner.ask(`SET ${K2} y`);
     expect(owner.sentOf('append', 'b')).to.deep.equal([]);
     peers.position('b', at(0, 0));
-    expect(owner.lastSent('level', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([1, 2]);
-    expect(owner.sentOf('level', 'c'), 'the others are level').to.deep.equal([]);
+    expect(owner.lastSent('catch-up', 'b').item.entries.map(({ seq }) => seq)).to.deep.equal([1, 2]);
+    expect(owner.sentOf('catch-up', 'c'), 'the others are caught up').to.deep.equal([]);
   });
 
   it('takes no gap for an acknowledgement or a promise', () => {

@@ -104,7 +104,7 @@ describe('a read in a chain', () => {
     expect(readAt(b, K1)()).to.equal('x');
   });
 
-  it('at a tail that was just brought level waits until it holds that durably: others may have told of it', () => {
+  it('at a tail that has just caught up waits until it holds that durably: others may have told of it', () => {
     const [a, b, c] = chainOfThree();
     a.ask(`SET ${K1} x`);
     exchange([a, b, c]);

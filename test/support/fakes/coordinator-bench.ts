@@ -1,6 +1,6 @@
 /**
- * The coordination server's machine on a bench: its journal is durable when it is told to be, slaves are
- * names whose messages are written by hand, and time moves only when it is moved.
+ * The coordination server's machine on a bench: its metadata log is durable when it is told to be, slaves are names
+ * whose messages are written by hand, and time moves only when it is moved.
  */
 import { epoch, type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
@@ -19,7 +19,12 @@ import {
 } from '../../../src/coordination/coordinator.ts';
 import type { AdminCommand } from '../../../src/coordination/membership/order.ts';
 import type { Policy } from '../../../src/coordination/membership/grace.ts';
-import { headChange, type Journal, newJournal, readJournal } from '../../../src/coordination/journal.ts';
+import {
+  headChange,
+  type ClusterMetadata,
+  newMetadata,
+  readMetadata,
+} from '../../../src/coordination/metadata-log.ts';
 import { configurationAt } from '../../../src/coordination/state.ts';
 import { configuration, type Kind, P, SETTINGS, storeOf } from './slave-bench.ts';
 
@@ -41,7 +46,7 @@ interface Options {
 
 function newDisk(settings: ClusterSettings): MemoryStore {
   const disk = createMemoryStore();
-  disk.commit([headChange(newJournal(CLUSTER_ID, settings))], () => undefined);
+  disk.commit([headChange(newMetadata(CLUSTER_ID, settings))], () => undefined);
   disk.completeNext();
   return disk;
 }
@@ -68,14 +73,14 @@ export class CoordinatorBench {
     this.settings = settings;
     this.disk = disk;
     this.now = now;
-    this.state = init(this.journal, this.#times(), policy);
+    this.state = init(this.metadata, this.#times(), policy);
   }
 
   /** What a coordination server that starts now would read. */
-  get journal(): Journal {
-    const journal = readJournal(this.disk);
-    invariant(journal, 'the journal is there');
-    return journal;
+  get metadata(): ClusterMetadata {
+    const metadata = readMetadata(this.disk);
+    invariant(metadata, 'the metadata log is there');
+    return metadata;
   }
 
   get configuration(): Configuration {
@@ -91,7 +96,7 @@ export class CoordinatorBench {
     checkInvariants(this.state);
     for (const effect of effects) {
       this.effects.push(effect);
-      if (effect.kind === 'journal') this.disk.commit(effect.changes, () => this.feed({ kind: 'durable' }));
+      if (effect.kind === 'metadata') this.disk.commit(effect.changes, () => this.feed({ kind: 'durable' }));
       if (effect.kind === 'dial') {
         const trouble = this.unreachable.has(effect.newcomer.slave) ? 'nobody is there' : undefined;
         this.feed({ kind: 'dialled', link: effect.link, trouble });
@@ -120,7 +125,7 @@ export class CoordinatorBench {
     if (effects.some(({ kind }) => kind === 'read-heartbeats')) this.feed({ kind: 'heartbeats-read' });
   }
 
-  /** Time passes in ticks, and those who beat do. The journal is durable at once. */
+  /** Time passes in ticks, and those who beat do. The metadata log is durable at once. */
   wait(ms: number): void {
     for (const end = this.now + ms; this.now < end;) {
       this.now = Math.min(end, this.now + 50);
@@ -157,7 +162,7 @@ export class CoordinatorBench {
     this.#boots.set(name, (this.#boots.get(name) ?? 1) + 1);
   }
 
-  /** Over a new link. It is welcome when the journal is durable. */
+  /** Over a new link. It is welcome when the metadata log is durable. */
   register(name: string, more: Partial<Registration> = {}, source?: string): number {
     const link = this.#nextLink;
     this.#nextLink += 1;
@@ -213,8 +218,8 @@ export class CoordinatorBench {
       partition: P,
       end,
       adopted: this.configuration,
-      promised: [],
-      promisedAllMs: 0,
+      leases: [],
+      unknownLeasesMs: 0,
       ...more,
     };
     this.says(name, { kind: 'fenced', epoch: number, answers: [reply] });
@@ -267,12 +272,12 @@ export class CoordinatorBench {
 }
 
 /**
- * Every slave but the `deaf` does what it was told, and for so long what it is told, at once; the journal is durable at once.
- * `from`: the first effect that counts. Returns the first that was not obeyed.
+ * Every slave but the `deaf` does what it was told, and for so long what it is told, at once; the metadata log is
+ * durable at once. `from`: the first effect that counts. Returns the first that was not obeyed.
  */
 export function obey(
   bench: CoordinatorBench,
-  ms = 2 * bench.settings.windowMs,
+  ms = 2 * bench.settings.failureTimeoutMs,
   { from = 0, deaf = new Set<string>() } = {},
 ): number {
   const deafLinks = new Set([...deaf].map((name) => bench.links.get(name)));
@@ -297,8 +302,8 @@ function obeyOne(bench: CoordinatorBench, { link, message }: Kind<Effect, 'send'
       partition,
       end: { epoch: epoch(0), seq: 0 },
       adopted: configurationAt(bench.state, partition),
-      promised: [],
-      promisedAllMs: 0,
+      leases: [],
+      unknownLeasesMs: 0,
     }));
     bench.says(name, { kind: 'fenced', epoch: message.epoch, answers: replies });
   } else if (message.kind === 'grow') {
@@ -324,7 +329,7 @@ function obeyOne(bench: CoordinatorBench, { link, message }: Kind<Effect, 'send'
 export function running(names: string, options: Options = {}): CoordinatorBench {
   const bench = new CoordinatorBench(options);
   for (const name of names) start(bench, name);
-  obey(bench, 3 * bench.settings.windowMs);
+  obey(bench, 3 * bench.settings.failureTimeoutMs);
   bench.effects = [];
   return bench;
 }
@@ -346,7 +351,7 @@ export function founded(
     bench.register(name);
     bench.beating.add(name);
   }
-  bench.wait(2 * settings.windowMs);
+  bench.wait(2 * settings.failureTimeoutMs);
   const { members } = bench;
   bench.serves(members.charAt(0));
   bench.wait(100);

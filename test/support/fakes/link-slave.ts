@@ -17,7 +17,7 @@ import {
 } from '../../../src/common/ids.ts';
 import { dialLink, type Link, type LinkListener, listenLinks } from '../../../src/common/io/link.ts';
 import { signed } from '../../../src/common/io/signed-datagram.ts';
-import { isVoterMessage } from '../../../src/common/journal/voter-codec.ts';
+import { isVoterMessage } from '../../../src/common/metadata-log/voter-codec.ts';
 import { decodeToSlave, encodeControl } from '../../../src/common/message/control-codec.ts';
 import type { FenceReply, FromSlave, Registration, ToSlave } from '../../../src/common/message/control.ts';
 import { changeView, type Configuration, type View, viewOf } from '../../../src/common/view.ts';
@@ -79,7 +79,7 @@ export class LinkSlave {
       port: peerPort,
       timeoutMs: 1_000,
       handler: () => ({
-        // It keeps no journal, so it need not answer what voters are asked.
+        // It keeps no metadata log, so it need not answer what voters are asked.
         frames: (_link, frames) => {
           for (const frame of frames) if (!isVoterMessage(frame)) this.#hear(decodeToSlave(frame));
         },
@@ -200,7 +200,7 @@ export class LinkSlave {
 
   #answer(partition: Partition): FenceReply {
     const adopted = this.view?.configurations[partition] ?? UNFOUNDED;
-    return { partition, end: { epoch: adopted.epoch, seq: 0 }, adopted, promised: [], promisedAllMs: 0 };
+    return { partition, end: { epoch: adopted.epoch, seq: 0 }, adopted, leases: [], unknownLeasesMs: 0 };
   }
 
   #beat(port: number): void {

@@ -10,7 +10,7 @@ import { epoch, slaveId } from '../../../src/common/ids.ts';
 import { instant } from '../../../src/common/time.ts';
 
 /** How long a lease lasts. */
-export const LEASE_MS = SETTINGS.promiseMs;
+export const LEASE_MS = SETTINGS.leaseMs;
 
 const STEP_MS = 20;
 

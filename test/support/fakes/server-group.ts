@@ -1,6 +1,6 @@
 /** Coordination servers and the voters of their slaves, with links made of timers: machines come and go, and votes follow. */
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
-import { type VoterReply, Voter, type Question } from '../../../src/common/journal/voter.ts';
+import { type VoterReply, Voter, type Question } from '../../../src/common/metadata-log/voter.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import type { ServerHello } from '../../../src/common/message/servers.ts';
 import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
@@ -25,9 +25,9 @@ const SLAVES = 'abcdefg';
 interface Options {
   /** The servers in `--coordination`. */
   readonly list: string;
-  /** The votes in the journal that these directories have. */
+  /** The votes in the metadata log that these directories have. */
   readonly votes: string;
-  /** Former voters, which have deleted their journal, and so name no cluster (J7). */
+  /** Former voters, which have deleted their metadata log, and so name no cluster (J7). */
   readonly released?: string;
   readonly isOneHost?: boolean;
   /** Each server runs in one process with its slave. */
@@ -47,7 +47,7 @@ export class ServerGroup {
   list: string;
   /** Directories that stand at the address of another. */
   readonly addresses = new Map<string, string>();
-  /** Who has begun to lead, and who had the journal. */
+  /** Who has begun to lead, and who had the metadata log. */
   readonly reigns: string[] = [];
   readonly #options: Options;
   readonly #world = new World(1);
@@ -63,7 +63,7 @@ export class ServerGroup {
     this.list = options.list;
   }
 
-  /** The server that leads, and can change the journal. */
+  /** The server that leads, and can change the metadata log. */
   get leader(): string | undefined {
     return [...this.#servers].find(([, { election }]) => election.isSettled)?.[0];
   }
@@ -74,7 +74,7 @@ export class ServerGroup {
     return lists?.map((list) => list.map(nameOf).sort().join('')).join(' ');
   }
 
-  hasJournal(name: string): boolean {
+  hasMetadataLog(name: string): boolean {
     return this.#voterOf(name).durable.isWhole;
   }
 
@@ -204,7 +204,7 @@ export class ServerGroup {
     const voter = { store: own.store, mark: own.durable, proof: '' };
     const claim = {
       clusterId: this.#isReleased(from) ? undefined : clusterOf(own),
-      keeper: voter,
+      voter,
       zone: this.#zoneOf(from),
       isLed: this.#isLed.get(from) === true,
     };
@@ -249,6 +249,6 @@ const clusterOf = ({ mark }: Voter): string | undefined => (mark.lists.length > 
 const VIEW = {
   clusterId: CLUSTER,
   level: 1,
-  settings: { windowMs: 600 },
+  settings: { failureTimeoutMs: 600 },
   slaves: new Map([...SLAVES].map((id) => [id, { id, store: store(id), stage: 'alive' }])),
 } as unknown as View;

@@ -256,7 +256,7 @@ describe('the Sentinels of three machines', () => {
     await play(master, [`AUTH ${PASSWORD}`, ['GET copied', /yes/]]);
   });
 
-  it('name no master from an old journal', async () => {
+  it('name no master from an old metadata log', async () => {
     await Promise.all(servers.map((server) => server.kill()));
     await master.start();
     const sentinel = talkTo(sentinelOf(master));

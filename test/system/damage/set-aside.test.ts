@@ -71,7 +71,7 @@ describe('setting data aside', function () {
     const again = scene.start('s1');
     await scene.ready(again);
     const second = scene.coordination.registration('s1');
-    expect([second.store === first.store, second.keeper?.store === first.keeper?.store]).to.deep.equal([
+    expect([second.store === first.store, second.voter?.store === first.voter?.store]).to.deep.equal([
       false,
       true,
     ]);
@@ -81,7 +81,7 @@ describe('setting data aside', function () {
     rmSync(join(scene.folder, 's1', 'journal', 'log.1'));
     await scene.ready(scene.start('s1'));
     const third = scene.coordination.registration('s1');
-    expect([third.store === second.store, third.keeper?.store === first.keeper?.store]).to.deep.equal([
+    expect([third.store === second.store, third.voter?.store === first.voter?.store]).to.deep.equal([
       true,
       false,
     ]);

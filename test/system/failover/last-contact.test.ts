@@ -45,7 +45,7 @@ describe('the last contact with a leader', () => {
     expect([last.at, started().at]).to.deep.equal([WALL_MS + 500, WALL_MS + 500]);
   });
 
-  it('is unknown at a server without a journal, whose contacts do not count later either', () => {
+  it('is unknown at a server without a metadata log, whose contacts do not count later either', () => {
     isVoter = false;
     const last = started(0, 2_000, 4_000);
     expect(last.at).to.equal(undefined);

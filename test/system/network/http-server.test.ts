@@ -71,10 +71,10 @@ describe('the HTTP server', () => {
     expect(await (await ask('/healthz')).text()).to.equal('ok\n');
     expect((await ask('/readyz')).status).to.equal(200);
     expect((await ask('/safez')).status).to.equal(503);
-    notReady = 'the journal is being read';
+    notReady = 'the metadata log is being read';
     const reply = await ask('/readyz');
     expect(reply.status).to.equal(503);
-    expect(await reply.text()).to.equal('the journal is being read\n');
+    expect(await reply.text()).to.equal('the metadata log is being read\n');
     expect((await ask('/healthz')).status).to.equal(200);
   });
 

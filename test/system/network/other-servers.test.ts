@@ -11,15 +11,15 @@ describe('the links to other coordination servers, once they are closed,', () =>
   let server: Server;
   let others: OtherServers;
   let port: number;
-  let attendances: number;
+  let hellos: number;
 
   beforeEach(async () => {
     server = createServer((socket) => socket.resume()).listen(0, host);
     await once(server, 'listening');
     ({ port } = server.address() as AddressInfo);
-    attendances = 0;
+    hellos = 0;
     const serverHello = () => {
-      attendances += 1;
+      hellos += 1;
       return { kind: 'hears', isLed: false, users: 0, slackMs: 0 };
     };
     const events = { serverHello, lost: () => undefined };
@@ -28,12 +28,12 @@ describe('the links to other coordination servers, once they are closed,', () =>
 
   afterEach(() => server.close());
 
-  it('ask for no attendance when a dial succeeds late: the store that has it may be closed', async () => {
+  it('ask for no hello when a dial succeeds late: the store that has it may be closed', async () => {
     others.begin();
     others.close();
     const [socket] = (await once(server, 'connection')) as [Socket];
     await once(socket, 'end');
-    expect(attendances).to.equal(0);
+    expect(hellos).to.equal(0);
   });
 
   it('take on no further server', () => {

@@ -163,8 +163,8 @@ describe('a name that leads to another server', function () {
 
   it('does not make a coordination server take one of the others for two', async () => {
     const [b, c] = [newStoreKey().store, newStoreKey().store];
-    const { port, links } = await answering(RIGHT, 0, { kind: 'attended', store: b, others: [] });
-    await answering(WRONG, port, { kind: 'attended', store: c, others: [] });
+    const { port, links } = await answering(RIGHT, 0, { kind: 'server-welcome', store: b, others: [] });
+    await answering(WRONG, port, { kind: 'server-welcome', store: c, others: [] });
     const told: string[] = [];
     const events = {
       greeting: () => [{ kind: 'hears', isLed: false, users: 0, slackMs: 0 }],
@@ -188,7 +188,7 @@ describe('a name that leads to another server', function () {
 
   it('is dialled again until its own server has started, although the wrong one has answered first', async () => {
     const [b, c] = [newStoreKey().store, newStoreKey().store];
-    const message = { kind: 'attended', store: c, others: [], entry: '' };
+    const message = { kind: 'server-welcome', store: c, others: [], entry: '' };
     const { port, links } = await answering(WRONG, 0, message);
     message.entry = `${WRONG}:${port}`;
     const greeting = () => [{ kind: 'hears', isLed: false, users: 0, slackMs: 0 }];
@@ -202,7 +202,7 @@ describe('a name that leads to another server', function () {
     );
     others.begin();
     await until('the wrong server has answered again and again', () => links.size > 3);
-    await answering(RIGHT, port, { kind: 'attended', store: b, others: [], entry: `${host}:${port}` });
+    await answering(RIGHT, port, { kind: 'server-welcome', store: b, others: [], entry: `${host}:${port}` });
     await until('both are reached', () => others.stores.join() === `${b},${c}`);
     expectRight();
   });

@@ -169,7 +169,7 @@ describe('the coordination server', function () {
     expect(reply).to.deep.include({ kind: 'refused', isFinal: true });
   });
 
-  it('stops when a slave knows of more than its journal does', async () => {
+  it('stops when a slave knows of more than its metadata log does', async () => {
     const { peerPort, server } = await started();
     const s1 = slave('s1');
     await s1.join(peerPort);
@@ -288,7 +288,7 @@ describe('the coordination server', function () {
       );
     });
 
-    it('when its journal is damaged', async () => {
+    it('when its metadata log is damaged', async () => {
       await put(join(dir, 'coordination'), 'm', 'not what was sealed');
       await expectRefusal(
         spawned(),
@@ -296,7 +296,7 @@ describe('the coordination server', function () {
       );
     });
 
-    it('when its journal is from a later version, which it leaves as it is', async () => {
+    it('when its metadata log is from a later version, which it leaves as it is', async () => {
       const later = seal({ format: 99, clusterId: 'c' });
       await put(join(dir, 'coordination'), 'm', later);
       for (let attempt = 1; attempt <= 2; attempt += 1)

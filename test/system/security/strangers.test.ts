@@ -22,7 +22,7 @@ import { LinkSlave } from '../../support/fakes/link-slave.ts';
 import { pause, until } from '../../support/processes/program.ts';
 import { isWhole } from '../../support/wholeness.ts';
 
-const WINDOW_MS = 600;
+const FAILURE_TIMEOUT_MS = 600;
 
 const LATER_COPY: PeerMessage = {
   kind: 'copy-begin',
@@ -100,7 +100,7 @@ describe('a stranger at the ports of a cluster', function () {
       const beat = encodeHeartbeat({ clusterId, slave, store, bootNonce: boot.nonce, ...counts });
       socket.send(signed(beat, Buffer.alloc(32)), cluster.ports.peerPort, HOST);
     }
-    await pause(3 * WINDOW_MS);
+    await pause(3 * FAILURE_TIMEOUT_MS);
     socket.close();
     await once(socket, 'close');
   });

@@ -24,7 +24,7 @@ describe('on a disk that others have filled', function () {
   let load: Load | undefined;
   let redis: Redis | undefined;
 
-  // The journal of a cluster in `dir` lies on it, and all of a cluster in `disk.dir`.
+  // The metadata log of a cluster in `dir` lies on it, and all of a cluster in `disk.dir`.
   beforeEach(function () {
     dir = mkdtempSync(join(tmpdir(), 'piazza-disk-'));
     const mounted = SmallDisk.mount(join(dir, 'coordination'), DISK_MIB);

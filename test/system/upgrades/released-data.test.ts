@@ -3,7 +3,7 @@
  * that was killed in the middle of its work. Whoever changes a format adds one, and never changes those that are there.
  *
  *     format-1    commit 52036a0
- *     format-2    commit 0c6375d: the slaves keep the journal, too
+ *     format-2    commit 0c6375d: the slaves keep the metadata log, too
  *     format-3    commit d2eea18: the log is in files of its own
  *     format-4    commit d78da3d: other databases, collections in one record each, and functions
  *     format-5    commit 1528019: collections on pages, also on too many, and answers that are kept

@@ -127,7 +127,7 @@ export const serverTable: Table<Sources> = {
   },
   journal_commits_total: {
     kind: 'counter',
-    help: 'Commits of the journal by this server as the leader',
+    help: 'Commits of the metadata log by this server as the leader',
     read: ({ eventCounters }) => eventCounters.commits,
   },
   heartbeats_total: {

@@ -1,4 +1,4 @@
-/** `CONFIG SET maxmemory` and `maxmemory-policy`: the leader journals the change, and brings it to every server. */
+/** `CONFIG SET maxmemory` and `maxmemory-policy`: the leader commits the change, and brings it to every server. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { orderErrorOf } from '../../../common/message/order-errors.ts';

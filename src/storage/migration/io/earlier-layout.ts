@@ -27,7 +27,7 @@ const MARK_KEY = Buffer.from('mark');
 const MARK_BYTES = 13 + GENERATION_BYTES;
 const JOURNALS = ['journal.0', 'journal.1'];
 
-/** The keys of a slave's identity record, and of the head record of a coordination server's journal. */
+/** The keys of a slave's identity record, and of the head record of a metadata log. */
 const SIGNPOSTS = ['i', 'm'].map((name) => Buffer.from(name));
 
 /** Bounds that enclose all keys. */

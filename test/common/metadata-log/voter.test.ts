@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { storeId } from '../../../src/common/ids.ts';
-import { type VoterReply, type JournalPart, Voter } from '../../../src/common/journal/voter.ts';
-import { BEGINNING, type Position } from '../../../src/common/journal/votes.ts';
+import { type VoterReply, type MetadataLogPart, Voter } from '../../../src/common/metadata-log/voter.ts';
+import { BEGINNING, type Position } from '../../../src/common/metadata-log/votes.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
 
@@ -18,8 +18,8 @@ const put = (key: string, value: string): Change => ({
 });
 
 /** A change of leader P, which is under this term. */
-const change = (after: Position, next: Position, ...changes: readonly Change[]): JournalPart => ({
-  kind: 'journal',
+const change = (after: Position, next: Position, ...changes: readonly Change[]): MetadataLogPart => ({
+  kind: 'metadata',
   term: next.term,
   leader: 'P',
   after,
@@ -29,7 +29,7 @@ const change = (after: Position, next: Position, ...changes: readonly Change[]):
   changes,
 });
 
-const whole = (next: Position, ...changes: readonly Change[]): JournalPart => ({
+const whole = (next: Position, ...changes: readonly Change[]): MetadataLogPart => ({
   ...change(BEGINNING, next, ...changes),
   isWhole: true,
 });
@@ -68,7 +68,7 @@ class Bench {
   }
 
   /** Where it stands after this change. */
-  take(part: JournalPart): Position | undefined {
+  take(part: MetadataLogPart): Position | undefined {
     const reply = this.hear(part);
     return reply?.kind === 'kept' ? reply.mark.at : undefined;
   }
@@ -82,7 +82,7 @@ class Bench {
   }
 }
 
-describe('a voter of the journal', () => {
+describe('a voter of the metadata log', () => {
   it('supports one leader for each term, also after a restart', () => {
     const bench = new Bench();
     expect(bench.supports(2, 'P')).to.equal(true);
@@ -153,21 +153,21 @@ describe('a voter of the journal', () => {
     expect([voter.mark.at, disk.get(Buffer.from('m'))?.toString()]).to.deep.equal([at(1, 1), 'one']);
   });
 
-  it('is sent the whole journal, which replaces whatever it had', () => {
+  it('is sent the whole metadata log, which replaces whatever it had', () => {
     const bench = new Bench();
     bench.take(whole(at(1, 1), put('m', 'one'), put('sa', 'a slave')));
     expect(bench.take(whole(at(2, 7), put('m', 'two'), put('p0', 'a partition')))).to.deep.equal(at(2, 7));
     expect(['m', 'p0', 'sa'].map((key) => bench.read(key))).to.deep.equal(['two', 'a partition', undefined]);
   });
 
-  it('hands out its journal to the server that it supports', () => {
+  it('hands out its metadata log to the server that it supports', () => {
     const [from, to] = [new Bench(), new Bench()];
     from.take(whole(at(1, 3), put('m', 'one'), put('zz', 'the last')));
     from.supports(2, 'Q');
     expect(from.hear({ kind: 'fetch', term: 1 })).to.equal(undefined);
     const part = from.hear({ kind: 'fetch', term: 2 });
-    expect(part).to.deep.include({ kind: 'journal', term: 2, at: at(1, 3), lists: LISTS, isWhole: true });
-    if (part?.kind !== 'journal') return;
+    expect(part).to.deep.include({ kind: 'metadata', term: 2, at: at(1, 3), lists: LISTS, isWhole: true });
+    if (part?.kind !== 'metadata') return;
     expect(to.take(part)).to.deep.equal(at(1, 3));
     expect([to.read('m'), to.read('zz')]).to.deep.equal(['one', 'the last']);
   });
@@ -193,13 +193,13 @@ describe('a voter that was released', () => {
     return bench;
   }
 
-  it('deletes the journal, and remembers who has replaced it', () => {
+  it('deletes the metadata log, and remembers who has replaced it', () => {
     const { disk, voter } = released().restart();
     expect(voter.mark).to.deep.include({ term: 2, at: at(2, 3), lists: others, isWhole: false });
     expect([disk.get(Buffer.from('m')), disk.get(Buffer.from('sa'))]).to.deep.equal([undefined, undefined]);
   });
 
-  it('may be named again, and is then sent the whole journal', () => {
+  it('may be named again, and is then sent the whole metadata log', () => {
     const bench = released();
     expect(bench.take(change(at(2, 3), at(2, 4), put('m', 'four')))).to.deep.equal(at(2, 3));
     expect(bench.voter.mark.isWhole).to.equal(false);

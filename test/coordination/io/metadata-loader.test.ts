@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { resolve } from '../../../src/common/config/resolve.ts';
 import { createLog } from '../../../src/common/io/log.ts';
-import { keepOptions, takeDirectory } from '../../../src/common/journal/io/own-directory.ts';
+import { keepOptions, takeDirectory } from '../../../src/common/metadata-log/io/own-directory.ts';
 import {
   changedMaxmemory,
   type Maxmemory,
@@ -11,9 +11,9 @@ import {
   NO_MAXMEMORY,
 } from '../../../src/common/maxmemory.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
-import { changesOfStart } from '../../../src/coordination/io/journal-store.ts';
-import { StartJournals } from '../../../src/coordination/io/start-journals.ts';
-import { readJournal, usersChange, type UsersRecord } from '../../../src/coordination/journal.ts';
+import { changesOfStart } from '../../../src/coordination/io/metadata-log-store.ts';
+import { MetadataLoader } from '../../../src/coordination/io/metadata-loader.ts';
+import { readMetadata, usersChange, type UsersRecord } from '../../../src/coordination/metadata-log.ts';
 import { withMaxmemoryOptions } from '../../../src/coordination/settings/maxmemory.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 
@@ -28,7 +28,7 @@ class Machine {
   readonly store: MemoryStore = createMemoryStore(() => this.store.completeNext());
   file = quorumStatus(1);
   heartbeatMs = PRESET.heartbeatMs;
-  journals!: StartJournals;
+  loader!: MetadataLoader;
 
   async start(edit: MaxmemoryChange = {}): Promise<void> {
     this.file = changedMaxmemory(this.file, edit);
@@ -41,7 +41,7 @@ class Machine {
       maxmemoryPolicy: file.policy,
     };
     const directory = { store, own: await takeDirectory(store) };
-    this.journals = new StartJournals({ config, directory, log }, 'server');
+    this.loader = new MetadataLoader({ config, directory, log }, 'server');
   }
 }
 
@@ -50,17 +50,17 @@ describe("a server's declaration of users", () => {
     const store = createMemoryStore();
     const taken = takeDirectory(store);
     store.completeNext();
-    const journals = new StartJournals(
+    const loader = new MetadataLoader(
       { config: PRESET, directory: { store, own: await taken }, log },
       'server',
     );
     const seen: unknown[] = [];
-    const declare = (): void => void seen.push(journals.declarations.own.serial);
-    const declarer = journals.declarerAmong({ declare, askToReread: () => expect.fail('it asks') });
+    const declare = (): void => void seen.push(loader.declarations.own.serial);
+    const declarer = loader.declarerAmong({ declare, askToReread: () => expect.fail('it asks') });
     void declarer.kept.then(() => seen.push('kept'));
     const noted = declarer.note({ kind: 'edited', users: { kind: 'set', name: 'default', words: ['off'] } });
     await Promise.resolve();
-    expect([seen, journals.declarations.own.serial]).to.deep.equal([[], 0]);
+    expect([seen, loader.declarations.own.serial]).to.deep.equal([[], 0]);
     while (store.pending > 0) store.completeNext();
     await noted;
     expect(seen).to.deep.equal(['kept', 1]);
@@ -74,36 +74,36 @@ describe('maxmemory at three servers', () => {
     for (const { store } of [a, b, c]) store.commit(changes, () => undefined);
   }
 
-  const record = (): UsersRecord => readJournal(a.store)?.users ?? expect.fail('there is no record');
+  const record = (): UsersRecord => readMetadata(a.store)?.users ?? expect.fail('there is no record');
   const inForce = (): Maxmemory => record().maxmemory ?? NO_MAXMEMORY;
 
   /** Returns what is in force then. */
-  function lead({ journals }: Machine): Maxmemory {
-    commit(changesOfStart(journals.next()));
-    journals.begun();
+  function lead({ loader }: Machine): Maxmemory {
+    commit(changesOfStart(loader.next()));
+    loader.begun();
     return inForce();
   }
 
   /** These standbys hear the leader, which takes their edits. */
   async function follow(...machines: readonly Machine[]): Promise<void> {
-    for (const { journals } of machines)
-      await journals.handOver(record(), (edit) => {
+    for (const { loader } of machines)
+      await loader.handOver(record(), (edit) => {
         commit([usersChange(withMaxmemoryOptions(record(), edit) ?? record())]);
         return Promise.resolve(true);
       });
   }
 
   /** The order is lost, or the leader does not know its kind. */
-  const followInVain = ({ journals }: Machine): Promise<void> =>
-    journals.handOver(record(), () => Promise.resolve(false));
+  const followInVain = ({ loader }: Machine): Promise<void> =>
+    loader.handOver(record(), () => Promise.resolve(false));
 
   function set(change: MaxmemoryChange): void {
     const maxmemory = changedMaxmemory(inForce(), change);
     commit([usersChange({ ...record(), version: record().version + 1, maxmemory })]);
   }
 
-  const step = ({ journals }: Machine, kind: 'writing' | 'written'): Promise<void> =>
-    journals.noteRewrite({ kind, settled: { options: inForce(), writtenAt: record().version } });
+  const step = ({ loader }: Machine, kind: 'writing' | 'written'): Promise<void> =>
+    loader.noteRewrite({ kind, settled: { options: inForce(), writtenAt: record().version } });
 
   async function rewrite(...machines: readonly Machine[]): Promise<void> {
     for (const machine of machines) {
@@ -205,7 +205,7 @@ describe('maxmemory at three servers', () => {
 
     it('follows an operator who writes what it has failed to write', async () => {
       await step(b, 'writing');
-      await b.journals.noteRewrite({ kind: 'failed' });
+      await b.loader.noteRewrite({ kind: 'failed' });
       set({ bytes: 10 });
       await b.start(evicting(3));
       expect(lead(b)).to.deep.equal(evicting(3));
@@ -227,7 +227,7 @@ describe('maxmemory at three servers', () => {
       await startAll();
       for (const one of [c, b]) {
         lead(one);
-        expect(readJournal(a.store)?.settings.heartbeatMs).to.equal(c.heartbeatMs);
+        expect(readMetadata(a.store)?.settings.heartbeatMs).to.equal(c.heartbeatMs);
       }
     });
   });

@@ -1,14 +1,16 @@
 /**
- * Random histories of servers that lead and directories that keep the journal: crashes, lost disks, lost links, late disks.
+ * Random histories of servers that lead and directories that keep the metadata log: crashes, lost disks, lost links,
+ * late disks.
  *
- * What a leader was told is durable must be in the journal of every later leader, at its place. With several servers, each has
- * links to all slaves and to the others, and leads whenever it can: nothing but the voters stands between them.
+ * What a leader was told is durable must be in the metadata log of every later leader, at its place. With several
+ * servers, each has links to all slaves and to the others, and leads whenever it can: nothing but the voters stands
+ * between them.
  */
 import { expect } from 'chai';
 
 import { storeId } from '../../../src/common/ids.ts';
-import { Voter } from '../../../src/common/journal/voter.ts';
-import { areMajority } from '../../../src/common/journal/votes.ts';
+import { Voter } from '../../../src/common/metadata-log/voter.ts';
+import { areMajority } from '../../../src/common/metadata-log/votes.ts';
 import { below, prng } from '../../../src/common/util/prng.ts';
 import { createMemoryStore } from '../../../src/storage/memory/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
@@ -17,7 +19,7 @@ import { Election } from '../../../src/coordination/election/election.ts';
 const SLAVES = 5;
 const STEPS = 1_500;
 const SEEDS = 60;
-const WINDOW_MS = 500;
+const FAILURE_TIMEOUT_MS = 500;
 
 const lengthKey = Buffer.from('m');
 const entryKey = (place) => Buffer.from(`p${String(place).padStart(6, '0')}`);
@@ -84,30 +86,30 @@ class History {
     // Somebody with a later term was here already.
     if (!server.isUp) return;
     const length = Number(server.disk.get(lengthKey) ?? 0);
-    server.journal = Array.from({ length }, (_, place) => server.disk.get(entryKey(place))?.toString());
+    server.metadata = Array.from({ length }, (_, place) => server.disk.get(entryKey(place))?.toString());
     this.write(server, leading);
   }
 
   write(server, leading = server.election) {
-    const { life, journal } = server;
-    const length = journal.push(`${(this.#made += 1)}`);
+    const { life, metadata } = server;
+    const length = metadata.push(`${(this.#made += 1)}`);
     const changes = [
-      { kind: 'put', key: entryKey(length - 1), value: Buffer.from(journal[length - 1]) },
+      { kind: 'put', key: entryKey(length - 1), value: Buffer.from(metadata[length - 1]) },
       { kind: 'put', key: lengthKey, value: Buffer.from(`${length}`) },
     ];
     leading.commit(changes, () => {
       expect(server.life).to.equal(life);
-      this.#tell(journal.slice(0, length), leading.term);
+      this.#tell(metadata.slice(0, length), leading.term);
       server.known = length;
     });
   }
 
-  /** A leader was told that so much of its journal is durable. The news may come late, when another one leads. */
-  #tell(journal, term) {
-    const [shorter, longer] = term < this.term ? [journal, this.told] : [this.told, journal];
-    expect(longer.slice(0, shorter.length), 'one journal').to.deep.equal(shorter);
+  /** A leader was told that so much of its metadata log is durable. The news may come late, when another one leads. */
+  #tell(metadata, term) {
+    const [shorter, longer] = term < this.term ? [metadata, this.told] : [this.told, metadata];
+    expect(longer.slice(0, shorter.length), 'one metadata log').to.deep.equal(shorter);
     if (term < this.term) return;
-    this.told = journal;
+    this.told = metadata;
     this.term = term;
   }
 
@@ -227,7 +229,7 @@ class History {
       isServer: this.servers.some((one) => one.store === store),
       isLeaving: false,
     }));
-    election.nominate({ candidates, votersMax: 5, failureTimeoutMs: 2 * WINDOW_MS });
+    election.nominate({ candidates, votersMax: 5, failureTimeoutMs: 2 * FAILURE_TIMEOUT_MS });
     if (this.told.length === 0 && server === this.servers[0]) election.found();
     election.tick(this.now);
   }
@@ -247,7 +249,7 @@ function run(seed, servers) {
   return history;
 }
 
-describe('the journal of the coordination server', () => {
+describe('the metadata log of the coordination server', () => {
   for (const servers of [1, 2, 3]) {
     it(`is one, whatever is lost, with ${servers} servers`, () => {
       let lost = 0;

@@ -1,4 +1,4 @@
-/** The journal: what was written is read, and what is not what was written stops whoever reads it. */
+/** The metadata log: what was written is read, and what is not what was written stops whoever reads it. */
 import { expect } from 'chai';
 
 import { epoch, partition, slaveId, storeId } from '../../src/common/ids.ts';
@@ -8,12 +8,12 @@ import { BrokenStore } from '../../src/common/store/sealed.ts';
 import type { SlaveRecord } from '../../src/common/view.ts';
 import {
   headChange,
-  type Journal,
-  newJournal,
+  type ClusterMetadata,
+  newMetadata,
   partitionChange,
-  readJournal,
+  readMetadata,
   slaveChange,
-} from '../../src/coordination/journal.ts';
+} from '../../src/coordination/metadata-log.ts';
 import type { Intention } from '../../src/coordination/reconfiguration/situation.ts';
 import { CLUSTER_ID } from '../support/fakes/coordinator-bench.ts';
 import { configuration, member, SETTINGS, storeOf } from '../support/fakes/slave-bench.ts';
@@ -39,26 +39,26 @@ const INTENTION: Intention = {
   without: [],
 };
 
-function read(...changes: readonly Change[]): Journal | undefined {
+function read(...changes: readonly Change[]): ClusterMetadata | undefined {
   const store = createMemoryStore();
   store.commit(changes, () => undefined);
   store.completeNext();
-  return readJournal(store);
+  return readMetadata(store);
 }
 
-describe('a journal', () => {
+describe('a metadata log', () => {
   it('that was never written is none', () => {
-    expect(readJournal(createMemoryStore())).to.equal(undefined);
+    expect(readMetadata(createMemoryStore())).to.equal(undefined);
   });
 
   it('of a new cluster is read as it was thought of', () => {
-    const journal = newJournal(CLUSTER_ID, SETTING);
-    expect(read(headChange(journal))).to.deep.equal(journal);
+    const metadata = newMetadata(CLUSTER_ID, SETTING);
+    expect(read(headChange(metadata))).to.deep.equal(metadata);
   });
 
   it('gives back slaves, configurations and intentions, each partition its own', () => {
-    const journal = newJournal(CLUSTER_ID, SETTING);
-    const head = { ...journal, lastNumber: epoch(9), failedStores: [storeId('f'.repeat(32))] };
+    const metadata = newMetadata(CLUSTER_ID, SETTING);
+    const head = { ...metadata, lastNumber: epoch(9), failedStores: [storeId('f'.repeat(32))] };
     const found = read(
       headChange(head),
       slaveChange(SLAVE),
@@ -67,25 +67,25 @@ describe('a journal', () => {
     );
     expect(found).to.deep.include({ lastNumber: 9, failedStores: head.failedStores, slaves: [SLAVE] });
     expect(found?.configurations.slice(254, 258)).to.deep.equal([
-      journal.configurations[0],
+      metadata.configurations[0],
       configuration(3, 'ab'),
       configuration(4, 'ba'),
-      journal.configurations[0],
+      metadata.configurations[0],
     ]);
     expect(found?.intentions).to.deep.equal([[256, INTENTION]]);
   });
 
   it('gives back the ports for reads, and has none for slaves of before there were any', () => {
     const readable = { ...SLAVE, id: slaveId('b'), readPort: 4 };
-    const journal = newJournal(CLUSTER_ID, SETTING);
-    const slaves = read(headChange(journal), slaveChange(SLAVE), slaveChange(readable))?.slaves;
+    const metadata = newMetadata(CLUSTER_ID, SETTING);
+    const slaves = read(headChange(metadata), slaveChange(SLAVE), slaveChange(readable))?.slaves;
     expect(slaves?.map(({ readPort }) => readPort)).to.deep.equal([undefined, 4]);
   });
 
   it('gives back the zones of slaves, and has none for those of before there were any', () => {
     const zoned = { ...SLAVE, id: slaveId('b'), zone: 'rack-1' };
-    const journal = newJournal(CLUSTER_ID, SETTING);
-    expect(read(headChange(journal), slaveChange(SLAVE), slaveChange(zoned))?.slaves).to.deep.equal([
+    const metadata = newMetadata(CLUSTER_ID, SETTING);
+    expect(read(headChange(metadata), slaveChange(SLAVE), slaveChange(zoned))?.slaves).to.deep.equal([
       SLAVE,
       zoned,
     ]);
@@ -93,7 +93,7 @@ describe('a journal', () => {
 
   it('forgets an intention with the result', () => {
     const found = read(
-      headChange(newJournal(CLUSTER_ID, SETTING)),
+      headChange(newMetadata(CLUSTER_ID, SETTING)),
       partitionChange(partition(0), { configuration: configuration(3, 'ab'), intention: INTENTION }),
       partitionChange(partition(0), { configuration: configuration(9, 'a') }),
     );
@@ -102,7 +102,7 @@ describe('a journal', () => {
 
   it('is broken when any of its records is (I5)', () => {
     const whole = [
-      headChange(newJournal(CLUSTER_ID, SETTING)),
+      headChange(newMetadata(CLUSTER_ID, SETTING)),
       slaveChange(SLAVE),
       partitionChange(partition(0), { configuration: configuration(3, 'ab') }),
     ];

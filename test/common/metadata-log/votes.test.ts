@@ -8,7 +8,7 @@ import {
   type List,
   type VoterState,
   newestOf,
-} from '../../../src/common/journal/votes.ts';
+} from '../../../src/common/metadata-log/votes.ts';
 
 const store = (name: string): StoreId => storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
 
@@ -49,7 +49,7 @@ describe('the votes of the voters', () => {
   });
 });
 
-describe('the newest journal', () => {
+describe('the newest metadata log', () => {
   it('is found when a majority of its voters is here', () => {
     const [older, newer] = [mark(3, ['Pab']), mark(4, ['Pab'])];
     expect(newestOf(marks({ a: older, b: newer }))).to.equal(newer);
@@ -98,7 +98,7 @@ describe('the voters that we know', () => {
     expect([...knownOf(marks({ P: own, x: stranger }), own).keys()]).to.deep.equal(list('P'));
   });
 
-  it('are all that there are if we know no journal', () => {
+  it('are all that there are if we know no metadata log', () => {
     const here = marks({ P: NEVER_KEPT, x: stranger });
     expect(knownOf(here, NEVER_KEPT)).to.equal(here);
   });

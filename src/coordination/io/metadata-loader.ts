@@ -1,5 +1,5 @@
 /**
- * Prepares the metadata log (journal) with which this server begins to lead.
+ * Prepares the metadata with which this server begins to lead.
  *
  * The server's options change the cluster's settings only if they were edited since its previous run, so a change of
  * leader alone changes nothing (J14). Edits of ACL users count at whichever server they are made (S4). An edited
@@ -9,7 +9,7 @@ import { resolve } from 'node:path';
 
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
-import { keepOptions, type OwnDirectory } from '../../common/journal/io/own-directory.ts';
+import { keepOptions, type OwnDirectory } from '../../common/metadata-log/io/own-directory.ts';
 import {
   isSameMaxmemory,
   type Maxmemory,
@@ -20,8 +20,8 @@ import {
   type SettledOptions,
 } from '../../common/maxmemory.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
-import { clusterIn, type Journal, type UsersRecord } from '../journal.ts';
-import { journalIn, journalOfStart, type StartJournal } from './journal-store.ts';
+import { clusterIn, type ClusterMetadata, type UsersRecord } from '../metadata-log.ts';
+import { metadataIn, initialMetadataOf, type InitialMetadata } from './metadata-log-store.ts';
 import { fingerprintOf, givenOptionsOf } from './options-fingerprint.ts';
 import { isOpen, linesOf, type Users, usersFrom } from '../../redis/acl/users.ts';
 import { type Declared, settled } from '../settings/declared-users.ts';
@@ -46,14 +46,14 @@ interface Options {
 
 const NOBODY = 'no user can log in: enable a user in the configuration, and restart';
 
-const declaredIn = ({ users }: Journal): Declared => ({
+const declaredIn = ({ users }: ClusterMetadata): Declared => ({
   all: usersFrom(users?.lines ?? []),
   configured: users?.configured,
 });
 
-const nextVersionOf = ({ users }: Journal): number => (users?.version ?? 0) + 1;
+const nextVersionOf = ({ users }: ClusterMetadata): number => (users?.version ?? 0) + 1;
 
-export class StartJournals {
+export class MetadataLoader {
   /** This server's name in logs and error messages. */
   readonly name: string;
   readonly declarations: HeardDeclarations;
@@ -79,7 +79,7 @@ export class StartJournals {
   #first: Maxmemory | undefined;
   /** True from an operator's `force-quorum` until this server leads. */
   #isForced = false;
-  /** Whether the journal from `next` has another version of Redis than the stored one. */
+  /** Whether the metadata from `next` has another version of Redis than the stored one. */
   #changesRedisVersion = false;
 
   constructor(options: Options, name: string) {
@@ -111,54 +111,54 @@ export class StartJournals {
     return this.#counted !== this.#mark || this.#given !== givenOptionsOf(this.#options.config);
   }
 
-  /** The journal in our own directory. */
-  stored(): Journal | undefined {
+  /** The metadata log in our own directory. */
+  stored(): ClusterMetadata | undefined {
     const { directory, config } = this.#options;
-    return journalIn(directory.store, resolve(config.dir), config);
+    return metadataIn(directory.store, resolve(config.dir), config);
   }
 
-  /** The stored journal, with this server's options applied. */
-  next(): StartJournal {
+  /** The stored metadata, with this server's options applied. */
+  next(): InitialMetadata {
     const { config, log } = this.#options;
     const known = this.stored();
-    const journal = journalOfStart(known, config, {
+    const metadata = initialMetadataOf(known, config, {
       areOptionsNew: this.#areOptionsNew,
       edit: this.#editLeftBy(known?.users),
       isForced: this.#isForced,
       warn: (text) => log.warn(text),
     });
-    this.#changesRedisVersion = journal.users?.redisVersion !== known?.users?.redisVersion;
-    return journal;
+    this.#changesRedisVersion = metadata.users?.redisVersion !== known?.users?.redisVersion;
+    return metadata;
   }
 
   /**
    * The users in force here until there is a leader. Undefined for a new server without a password, since the cluster
    * that it joins may require a password.
    */
-  firstUsers(journal: Journal): Users | undefined {
+  firstUsers(metadata: ClusterMetadata): Users | undefined {
     const { config, directory } = this.#options;
-    const before = declaredIn(journal);
-    const { all } = settled(before, this.declarations.all, nextVersionOf(journal)) ?? before;
+    const before = declaredIn(metadata);
+    const { all } = settled(before, this.declarations.all, nextVersionOf(metadata)) ?? before;
     if (![...all.values()].some(({ isOn }) => isOn)) this.#options.log.warn(NOBODY);
     const isNewcomer = config.coordination.length > 1 && clusterIn(directory.store) === undefined;
     return isNewcomer && config.secretFile !== undefined && isOpen(all) ? undefined : all;
   }
 
   /**
-   * Applies the edits in the connected servers' config files to the journal, so that the new leader never serves clients
-   * with outdated users.
+   * Applies the edits in the connected servers' config files to the metadata log, so that the new leader never serves
+   * clients with outdated users.
    */
-  withUsers(journal: StartJournal): StartJournal {
-    const before = declaredIn(journal);
-    const version = nextVersionOf(journal);
+  withUsers(metadata: InitialMetadata): InitialMetadata {
+    const before = declaredIn(metadata);
+    const version = nextVersionOf(metadata);
     const declarations = this.declarations.all;
     const next = settled(before, declarations, version);
-    if (next === undefined && !this.#isForced) return journal;
+    if (next === undefined && !this.#isForced) return metadata;
     const { all, configured } = next ?? before;
     for (const { level, text } of next ? newsOfUsers(before, next) : [])
       this.#options.log[level](ringText(text));
     const left = this.#isForced ? configured && withoutAbsent(configured, declarations) : configured;
-    return { ...journal, users: { ...journal.users, version, lines: linesOf(all), configured: left } };
+    return { ...metadata, users: { ...metadata.users, version, lines: linesOf(all), configured: left } };
   }
 
   /** Follows the changes of the users in this server's file, and has `peers` declare them. */

@@ -1,13 +1,12 @@
 /**
- * Opens the directory of the metadata log (journal), and derives from its contents the journal with which this server
- * starts.
+ * Opens the directory of the metadata log, and derives from its contents the metadata with which this server starts.
  *
- *     directory ─► store ─┬─ a journal       the existing cluster, with this server's options applied
- *                         ├─ empty           the journal is fetched from a replica, or else a cluster is created
+ *     directory ─► store ─┬─ a metadata log  the existing cluster, with this server's options applied
+ *                         ├─ empty           the log is fetched from a replica, or else a cluster is created
  *                         ├─ damaged         set aside, if there are other servers
  *                         └─ anything else   refused, with a message that says what to do
  *
- * Journal commits are always fsynced, whatever the slaves' `--durability`. The record format is in `journal.ts`.
+ * Commits are always fsynced, whatever the slaves' `--durability`. The record format is in `metadata-log.ts`.
  */
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
@@ -15,8 +14,12 @@ import { resolve } from 'node:path';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { wallNow } from '../../common/io/clock.ts';
 import { invariant } from '../../common/invariant.ts';
-import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
-import { Voter, VOTER_KEYS } from '../../common/journal/voter.ts';
+import {
+  METADATA_LOG_CHECK_MS,
+  type OwnDirectory,
+  takeDirectory,
+} from '../../common/metadata-log/io/own-directory.ts';
+import { Voter, VOTER_KEYS } from '../../common/metadata-log/voter.ts';
 import type { DurableStore } from '../../storage/io/durable-store.ts';
 import { openDiskStore } from '../../storage/io/disk-store.ts';
 import {
@@ -36,16 +39,16 @@ import { type MaxmemoryEdit, maxmemoryOf } from '../../common/maxmemory.ts';
 import { withMaxmemoryOptions } from '../settings/maxmemory.ts';
 import {
   headChange,
-  type Journal,
-  newJournal,
+  type ClusterMetadata,
+  newMetadata,
   OTHER_REPLICAS,
-  readJournal,
+  readMetadata,
   secretChange,
   usersChange,
   type UsersRecord,
-} from '../journal.ts';
-import type { GivenSettings } from '../journal-migration.ts';
-import { beyondAllVersions, beyondLostEpochs } from '../election/forced-journal.ts';
+} from '../metadata-log.ts';
+import type { GivenSettings } from '../metadata-log-migration.ts';
+import { beyondAllVersions, beyondLostEpochs } from '../election/forced-metadata.ts';
 import { withMembersMin } from '../membership/members-minimum.ts';
 import { slotRulesOfStart } from '../settings/slot-rules.ts';
 import { type VersionOptions, withRedisVersion } from '../settings/redis-version.ts';
@@ -55,21 +58,21 @@ const CLUSTER_ID_BYTES = 16;
 const SECRET_BYTES = 32;
 
 /**
- * The size of a file (segment) of the journal's write-ahead log. A segment's disk space is allocated in advance, so
- * failovers can still be recorded in it after the disk fills up. This size fits updates to a thousand partitions.
+ * The size of a file (segment) of the metadata log's write-ahead log. A segment's disk space is allocated in advance,
+ * so failovers can still be recorded in it after the disk fills up. This size fits updates to a thousand partitions.
  */
 const SEGMENT_BYTES = 1_048_576;
 
-/** The journal cannot be opened. The message tells the user what to do. */
-class JournalError extends Error {
-  override readonly name = 'JournalError';
+/** The metadata log cannot be opened. The message tells the user what to do. */
+class MetadataLogError extends Error {
+  override readonly name = 'MetadataLogError';
 }
 
-export interface JournalOptions {
+export interface MetadataLogOptions {
   readonly dir: string;
   /**
-   * Whether there are other coordination servers. If so, a damaged journal is moved aside, and this server rejoins as a
-   * new, empty replica of the journal (J5).
+   * Whether there are other coordination servers. If so, a damaged metadata log is moved aside, and this server rejoins
+   * as a new, empty replica of the metadata log (J5).
    */
   readonly hasOthers: boolean;
   readonly warn: (text: string) => void;
@@ -77,19 +80,21 @@ export interface JournalOptions {
   readonly onFailure: (line: string) => void;
 }
 
-export interface JournalDirectory {
+export interface MetadataLogDirectory {
   readonly store: DurableStore;
   readonly own: OwnDirectory;
   readonly voter: Voter;
-  /** Whether a damaged journal was set aside in this directory, which proves that a cluster has existed. */
-  readonly hasLostJournal: boolean;
+  /** Whether a damaged metadata log was set aside in this directory, which proves that a cluster has existed. */
+  readonly hasLostMetadataLog: boolean;
 }
 
-/** The log position assumed for a journal that was never replicated: its whole content counts as the first change. */
+/**
+ * The log position assumed for a metadata log that was never replicated: its whole content counts as the first change.
+ */
 const FIRST = { term: 0, number: 1 };
 
-/** Rejects with a `JournalError` if the directory is in use, unwritable, damaged, or holds something else. */
-export async function openJournal(options: JournalOptions): Promise<JournalDirectory> {
+/** Rejects with a `MetadataLogError` if the directory is in use, unwritable, damaged, or holds something else. */
+export async function openMetadataLog(options: MetadataLogOptions): Promise<MetadataLogDirectory> {
   const dir = resolve(options.dir);
   finishSettingAside(dir);
   try {
@@ -107,35 +112,35 @@ export async function openJournal(options: JournalOptions): Promise<JournalDirec
   }
 }
 
-const causeOf = (error: unknown): unknown => (error instanceof JournalError ? error.cause : error);
+const causeOf = (error: unknown): unknown => (error instanceof MetadataLogError ? error.cause : error);
 
-async function openAt(dir: string, options: JournalOptions): Promise<JournalDirectory> {
+async function openAt(dir: string, options: MetadataLogOptions): Promise<MetadataLogDirectory> {
   const store = openStore(dir, options);
   try {
-    const found = journalIn(store, dir);
+    const found = metadataIn(store, dir);
     const own = await takeDirectory(store);
     const before = found && { at: FIRST, lists: [[own.store]], isWhole: true };
-    return { store, own, voter: new Voter(own.store, store, before), hasLostJournal: hasSetAside(dir) };
+    return { store, own, voter: new Voter(own.store, store, before), hasLostMetadataLog: hasSetAside(dir) };
   } catch (error) {
     if (options.hasOthers && isDamage(causeOf(error))) await store.close();
     throw error;
   }
 }
 
-/** A journal that has the secret for signing heartbeats. */
-export type StartJournal = Journal & { readonly heartbeatSecret: string };
+/** Metadata that has the secret for signing heartbeats. */
+export type InitialMetadata = ClusterMetadata & { readonly heartbeatSecret: string };
 
-/** The stored journal `known`, with this server's options applied. `known` is undefined for a new cluster. */
-export function journalOfStart(
-  known: Journal | undefined,
+/** The stored metadata `known`, with this server's options applied. `known` is undefined for a new cluster. */
+export function initialMetadataOf(
+  known: ClusterMetadata | undefined,
   config: CoordinationConfig & VersionOptions,
-  deps: JournalStoreDeps,
-): StartJournal {
+  deps: InitialMetadataDeps,
+): InitialMetadata {
   const { areOptionsNew, isForced, warn } = deps;
   const wanted = clusterSettingsOf(config);
   const current =
     known === undefined
-      ? newJournal(randomBytes(CLUSTER_ID_BYTES).toString('hex'), wanted)
+      ? newMetadata(randomBytes(CLUSTER_ID_BYTES).toString('hex'), wanted)
       : areOptionsNew
         ? withSettings(known, wanted, warn)
         : known;
@@ -159,9 +164,9 @@ export function journalOfStart(
 }
 
 function recordOfStart(
-  known: Journal | undefined,
+  known: ClusterMetadata | undefined,
   config: CoordinationConfig & VersionOptions,
-  { areOptionsNew, edit, isForced }: JournalStoreDeps,
+  { areOptionsNew, edit, isForced }: InitialMetadataDeps,
 ): UsersRecord | undefined {
   // A new cluster always takes `maxmemory` from the options. An existing cluster does so only if they were edited.
   const asked = known === undefined ? maxmemoryOf(config) : edit;
@@ -178,7 +183,7 @@ function withRedundancy(
     config,
     areOptionsNew,
     isForced,
-  }: { readonly config: CoordinationConfig } & Pick<JournalStoreDeps, 'areOptionsNew' | 'isForced'>,
+  }: { readonly config: CoordinationConfig } & Pick<InitialMetadataDeps, 'areOptionsNew' | 'isForced'>,
 ): ClusterSettings {
   const isApplied = stored === undefined || areOptionsNew;
   const replicated = isApplied && config.replicas === 0 ? withDefaultReplicas(settings, stored) : settings;
@@ -198,10 +203,10 @@ function withDefaultReplicas(
   return { ...settings, replicas, ...(stored.followsMachines === true && { followsMachines: true }) };
 }
 
-const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>
+const keepsMembersMin = (known: ClusterMetadata | undefined, isForced: boolean): boolean =>
   known === undefined || (isSymmetric(known.settings) && !isForced);
 
-interface JournalStoreDeps {
+interface InitialMetadataDeps {
   /**
    * Whether this server's options differ from those of its previous start. Only changed options alter the cluster's
    * settings; a mere change of leader does not (J14).
@@ -214,16 +219,16 @@ interface JournalStoreDeps {
   readonly warn: (text: string) => void;
 }
 
-/** The journal records that this server writes when it begins to lead. */
-export const changesOfStart = (journal: StartJournal): readonly Change[] => [
-  headChange(journal),
-  secretChange(journal.heartbeatSecret),
-  ...(journal.users === undefined ? [] : [usersChange(journal.users)]),
+/** The records that this server writes when it begins to lead. */
+export const changesOfStart = (metadata: InitialMetadata): readonly Change[] => [
+  headChange(metadata),
+  secretChange(metadata.heartbeatSecret),
+  ...(metadata.users === undefined ? [] : [usersChange(metadata.users)]),
 ];
 
 function openStore(
   dir: string,
-  { warn, onFailure }: Pick<JournalOptions, 'warn' | 'onFailure'>,
+  { warn, onFailure }: Pick<MetadataLogOptions, 'warn' | 'onFailure'>,
 ): DurableStore {
   try {
     return openDiskStore({
@@ -231,7 +236,7 @@ function openStore(
       durability: 'fsync',
       segmentBytes: SEGMENT_BYTES,
       isReserved: true,
-      checkEveryMs: JOURNAL_CHECK_MS,
+      checkEveryMs: METADATA_LOG_CHECK_MS,
       onDamage: (why) => warn(`the metadata log in ${dir}: ${why}. Check the disk`),
       onFull: (isFull) =>
         warn(
@@ -249,40 +254,46 @@ function openStore(
   }
 }
 
-/** Reads the journal. Returns undefined if the store has none yet. */
-export function journalIn(store: OrderedStore, dir: string, given?: GivenSettings): Journal | undefined {
+/** Reads the metadata log. Returns undefined if the store has none yet. */
+export function metadataIn(
+  store: OrderedStore,
+  dir: string,
+  given?: GivenSettings,
+): ClusterMetadata | undefined {
   try {
-    const journal = readJournal(store, given);
-    if (journal === undefined && !isEmpty(store)) {
-      throw new JournalError(
+    const metadata = readMetadata(store, given);
+    if (metadata === undefined && !isEmpty(store)) {
+      throw new MetadataLogError(
         `${dir} holds something other than the metadata log of a cluster: choose another directory with --dir`,
       );
     }
-    return journal;
+    return metadata;
   } catch (error) {
     throw readable(error, dir);
   }
 }
 
-/** Whether the store is empty, apart from the identity and election records that exist even without a journal. */
+/** Whether the store is empty, apart from the identity and election records that exist even without a metadata log. */
 const isEmpty = (store: OrderedStore): boolean =>
   store
     .range(Buffer.from([0]), Buffer.from([0xff]), { records: VOTER_KEYS.length + 1, bytes: Infinity })
     .every(({ key }) => VOTER_KEYS.some((own) => own.equals(key)));
 
-/** Wraps a storage error in a `JournalError` that tells the user what to do. Other errors are returned unchanged. */
+/**
+ * Wraps a storage error in a `MetadataLogError` that tells the user what to do. Other errors are returned unchanged.
+ */
 function readable(error: unknown, dir: string): unknown {
   if (error instanceof LaterFormat)
-    return new JournalError(`the metadata log in ${dir} ${error.message}`, { cause: error });
+    return new MetadataLogError(`the metadata log in ${dir} ${error.message}`, { cause: error });
   if (error instanceof BrokenStore)
-    return new JournalError(damagedText(error.message, dir), { cause: error });
+    return new MetadataLogError(damagedText(error.message, dir), { cause: error });
   if (!(error instanceof StoreFailure)) return error;
-  return new JournalError(adviceOf(error, dir), { cause: error });
+  return new MetadataLogError(adviceOf(error, dir), { cause: error });
 }
 
 function adviceOf({ message, reason }: StoreFailure, dir: string): string {
   if (reason === 'damaged') return damagedText(message, dir);
-  // A journal is small, so there may be room for it elsewhere.
+  // A metadata log is small, so there may be room for it elsewhere.
   return reason === 'no-space' ? `${message}, or choose another directory with --dir` : message;
 }
 
@@ -303,8 +314,8 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   tokens: config.tokens,
   replication: replicationOf(config),
   heartbeatMs: config.heartbeatMs,
-  windowMs: config.windowMs,
-  promiseMs: config.promiseMs,
+  failureTimeoutMs: config.failureTimeoutMs,
+  leaseMs: config.leaseMs,
   requestTimeoutMs: config.requestTimeoutMs,
   databases: config.databases,
   ...(config.scriptTimeLimitMs !== undefined && { scriptTimeLimitMs: config.scriptTimeLimitMs }),
@@ -314,8 +325,12 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
 /**
  * Applies the `wanted` settings, except those that are fixed when the cluster is created.
  */
-function withSettings(journal: Journal, wanted: ClusterSettings, warn: JournalStoreDeps['warn']): Journal {
-  const { partitions, replication, together } = journal.settings;
+function withSettings(
+  metadata: ClusterMetadata,
+  wanted: ClusterSettings,
+  warn: InitialMetadataDeps['warn'],
+): ClusterMetadata {
+  const { partitions, replication, together } = metadata.settings;
   for (const [option, fixed, given] of [
     ['--partitions', partitions, wanted.partitions],
     ['--replication', replication, wanted.replication],
@@ -323,5 +338,5 @@ function withSettings(journal: Journal, wanted: ClusterSettings, warn: JournalSt
     if (fixed !== given)
       warn(`this cluster was created with ${option} ${fixed}, which cannot be changed: ${given} is ignored`);
   }
-  return { ...journal, settings: withSlotRules({ ...wanted, partitions, replication }, together) };
+  return { ...metadata, settings: withSlotRules({ ...wanted, partitions, replication }, together) };
 }

@@ -1,11 +1,14 @@
-/** A directory with the journal that is gone when its server comes back: the others have it, and give it a new copy. */
+/**
+ * A directory with the metadata log that is gone when its server comes back: the others have it, and give it a new
+ * copy.
+ */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type Fault, nothing, startAgain, victimOf } from '../fault.ts';
 
 const lost: Fault = {
-  shape: { name: 'journal-lost', weight: 'store', victims: 1, lastsMs: [100, 6_000] },
+  shape: { name: 'metadata-log-lost', weight: 'store', victims: 1, lastsMs: [100, 6_000] },
   needs: nothing,
   strike: async (world, strike) => {
     const server = victimOf(world, strike);
@@ -19,4 +22,4 @@ const lost: Fault = {
   },
 };
 
-export const journalFaults: readonly Fault[] = [lost];
+export const metadataLogFaults: readonly Fault[] = [lost];

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import type { VoterReply, JournalPart, Question } from '../../../src/common/journal/voter.ts';
+import type { VoterReply, MetadataLogPart, Question } from '../../../src/common/metadata-log/voter.ts';
 import {
   decodeVoterReply,
   decodeQuestion,
   encodeVoterMessage,
   isVoterMessage,
-} from '../../../src/common/journal/voter-codec.ts';
+} from '../../../src/common/metadata-log/voter-codec.ts';
 import { encodeControl } from '../../../src/common/message/control-codec.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
 import { pack } from '../../../src/common/wire/plain-msgpack.ts';
@@ -28,8 +28,8 @@ const changes: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ ...kind('put'), key: keys, value: bytes }),
   fc.record({ ...kind('delete'), key: keys }),
 );
-const parts: fc.Arbitrary<JournalPart> = fc.record({
-  ...kind('journal'),
+const parts: fc.Arbitrary<MetadataLogPart> = fc.record({
+  ...kind('metadata'),
   term: counts,
   leader,
   after: positions,
@@ -69,7 +69,7 @@ const shapes = fc.jsonValue().map((value) => {
   return Buffer.concat([lead, packed]);
 });
 
-describe('the codec between a server and the voters of its journal', () => {
+describe('the codec between a server and the voters of its metadata log', () => {
   it('brings every question back as it went', () => {
     fc.assert(
       fc.property(questions, (question) => {

@@ -1,10 +1,11 @@
 /**
- * A voter: a data directory that holds a replica of the metadata log (journal), and votes in leader elections.
+ * A voter: a data directory that holds a replica of the metadata log, and votes in leader elections.
  *
  *     leader   change 8, made on top of 7 ──►   voter at 7: accepts it, and acknowledges once it is on disk
- *              change 9, made on top of 8 ──►   voter at 7: lacks change 8, so is sent the whole journal (J2)
+ *              change 9, made on top of 8 ──►   voter at 7: lacks change 8, so is sent the whole log (J2)
  *
- * Besides the journal's records (`coordination/journal.ts`), a voter stores two keys that are never replicated:
+ * Besides the metadata log's records (`coordination/metadata-log.ts`), a voter stores two keys that are never
+ * replicated:
  *
  *     d: the identity of this directory
  *     k: the voter's hard state (its mark): the leader that it supports, and its position
@@ -24,9 +25,9 @@ import {
 import { seal, unseal } from '../store/sealed.ts';
 import { BEGINNING, compare, type List, type VoterState, type Position } from './votes.ts';
 
-/** A replication message with either one change of the journal or a full snapshot. */
-export interface JournalPart {
-  readonly kind: 'journal';
+/** A replication message with either one change of the metadata log or a full snapshot. */
+export interface MetadataLogPart {
+  readonly kind: 'metadata';
   /** The sending leader's term. `leader` identifies the leader's process, and changes when that server restarts. */
   readonly term: number;
   readonly leader: string;
@@ -34,14 +35,14 @@ export interface JournalPart {
   readonly after: Position;
   readonly at: Position;
   readonly lists: readonly List[];
-  /** Whether `changes` holds all records, and replaces the voter's journal. */
+  /** Whether `changes` holds all records, and replaces the voter's metadata log. */
   readonly isWhole: boolean;
   readonly changes: readonly Change[];
 }
 
 /** A request from a coordination server to a voter. */
 export type Question =
-  | JournalPart
+  | MetadataLogPart
   /** Asks for the voter's vote for `leader` in this term. */
   | { readonly kind: 'support'; readonly term: number; readonly leader: string }
   | { readonly kind: 'fetch'; readonly term: number }
@@ -65,7 +66,7 @@ export type VoterReply =
   /** The voter's current state. If its term is above the request's, another server has become leader. */
   | { readonly kind: 'kept'; readonly mark: VoterState }
   | { readonly kind: 'is-sure'; readonly term: number; readonly number: number }
-  | JournalPart;
+  | MetadataLogPart;
 
 interface Record extends VoterState {
   /** The leader that the voter supports. */
@@ -75,31 +76,33 @@ interface Record extends VoterState {
 export const DIRECTORY_KEY = Buffer.from('d');
 const MARK_KEY = Buffer.from('k');
 
-/** The keys that a voter has even without a journal. */
+/** The keys that a voter has even without a metadata log. */
 export const VOTER_KEYS = [DIRECTORY_KEY, MARK_KEY];
 
 const NOTHING: Record = { term: 0, leader: '', at: BEGINNING, lists: [], isWhole: false };
 
-/** The key ranges of the journal: all keys except `VOTER_KEYS`. */
-const JOURNAL_RANGES = [
+/** The key ranges of the metadata log: all keys except `VOTER_KEYS`. */
+const METADATA_LOG_RANGES = [
   [Buffer.from([0]), DIRECTORY_KEY],
   [Buffer.from('e'), MARK_KEY],
   [Buffer.from('l'), Buffer.from([0xff])],
 ] as const;
 
-/** Whether a change concerns one record of the journal, and nothing else in the directory. */
-export function isOfJournal(change: Change): boolean {
+/** Whether a change concerns one record of the metadata log, and nothing else in the directory. */
+export function isOfMetadataLog(change: Change): boolean {
   if (change.kind === 'delete-range' || change.key.length > STORE_KEY_BYTES_MAX) return false;
-  return JOURNAL_RANGES.some(([from, to]) => change.key.compare(from) >= 0 && change.key.compare(to) < 0);
+  return METADATA_LOG_RANGES.some(
+    ([from, to]) => change.key.compare(from) >= 0 && change.key.compare(to) < 0,
+  );
 }
 
-const WITHOUT_JOURNAL: readonly Change[] = JOURNAL_RANGES.map(([from, to]) => ({
+const WITHOUT_METADATA_LOG: readonly Change[] = METADATA_LOG_RANGES.map(([from, to]) => ({
   kind: 'delete-range',
   from,
   to,
 }));
 
-/** Read limits that are far above the size of any journal. */
+/** Read limits that are far above the size of any metadata log. */
 const EVERYTHING = { records: 1 << 20, bytes: 1 << 30 };
 
 export class Voter {
@@ -112,8 +115,8 @@ export class Voter {
   #waiting: (() => void)[] = [];
 
   /**
-   * `before` is the initial state for a directory that has no voter state yet: either it has no journal, or its journal
-   * has never been replicated.
+   * `before` is the initial state for a directory that has no voter state yet: either it has no metadata log, or its
+   * log has never been replicated.
    */
   constructor(store: StoreId, disk: OrderedStore, before: Partial<VoterState> = {}) {
     this.store = store;
@@ -140,7 +143,7 @@ export class Voter {
     switch (question.kind) {
       case 'support':
         return this.#support(question, answer);
-      case 'journal':
+      case 'metadata':
         return this.#take(question, answer);
       case 'fetch':
         if (question.term === this.#record.term) answer(this.whole(question.term, ''));
@@ -159,17 +162,17 @@ export class Voter {
   }
 
   /**
-   * The journal as it is on disk, for a voter or server that lacks it. `term` is the sender's; this voter may support a
-   * later term.
+   * The metadata log as it is on disk, for a voter or server that lacks it. `term` is the sender's; this voter may
+   * support a later term.
    */
-  whole(term: number, leader: string): JournalPart {
+  whole(term: number, leader: string): MetadataLogPart {
     const { at, lists } = this.#durable;
     const changes = this.#records().map(({ key, value }) => ({ kind: 'put', key, value }) as const);
-    return { kind: 'journal', term, leader, after: BEGINNING, at, lists, isWhole: true, changes };
+    return { kind: 'metadata', term, leader, after: BEGINNING, at, lists, isWhole: true, changes };
   }
 
   #records(): readonly StoredRecord[] {
-    return JOURNAL_RANGES.flatMap(([from, to]) => this.#disk.range(from, to, EVERYTHING));
+    return METADATA_LOG_RANGES.flatMap(([from, to]) => this.#disk.range(from, to, EVERYTHING));
   }
 
   #support({ term, leader }: Question & { kind: 'support' }, answer: (reply: VoterReply) => void): void {
@@ -179,22 +182,23 @@ export class Voter {
     this.#whenDurable(() => answer({ kind: 'supported', term, isGiven, mark: this.#durable }));
   }
 
-  #take(part: JournalPart, answer: (reply: VoterReply) => void): void {
+  #take(part: MetadataLogPart, answer: (reply: VoterReply) => void): void {
     const { term, leader, after, at, lists, isWhole, changes } = part;
-    const { isWhole: hasJournal, at: known, term: supported } = this.#record;
-    const fits = isWhole || (hasJournal && compare(known, after) === 0);
-    // A removed voter remembers its position but has no journal, so it also accepts a snapshot at that same position.
-    const isNews = compare(known, at) < 0 || (!hasJournal && compare(known, at) === 0);
+    const { isWhole: hasMetadataLog, at: known, term: supported } = this.#record;
+    const fits = isWhole || (hasMetadataLog && compare(known, after) === 0);
+    // A removed voter remembers its position but has no metadata log, so it also accepts a snapshot at that same
+    // position.
+    const isNews = compare(known, at) < 0 || (!hasMetadataLog && compare(known, at) === 0);
     if (term >= supported && isNews && fits) {
       const news = { term, leader, at, lists, isWhole: true };
-      this.#write(isWhole ? [...WITHOUT_JOURNAL, ...changes] : changes, news);
+      this.#write(isWhole ? [...WITHOUT_METADATA_LOG, ...changes] : changes, news);
     }
     this.#whenDurable(() => answer({ kind: 'kept', mark: this.#durable }));
   }
 
   #release({ term, at, lists }: Question & { kind: 'released' }): void {
     if (term < this.#record.term || compare(at, this.#record.at) <= 0) return;
-    this.#write(WITHOUT_JOURNAL, { term, at, lists, isWhole: false });
+    this.#write(WITHOUT_METADATA_LOG, { term, at, lists, isWhole: false });
   }
 
   #write(changes: readonly Change[], news: Partial<Record>): void {

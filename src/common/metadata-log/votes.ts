@@ -1,5 +1,5 @@
 /**
- * The voters of the metadata log (journal), and what a quorum of them is.
+ * The voters of the metadata log, and what a quorum of them is.
  *
  *     lists  [P P a b c]              five votes, of which P has two: any three are a majority
  *     lists  [P a d] [P a b]          while the voters change: a majority of each list is needed (J6)
@@ -9,7 +9,7 @@
  */
 import type { StoreId } from '../ids.ts';
 
-/** Identifies a change of the journal: the leader's term, and the change's number within that term. */
+/** Identifies a change of the metadata log: the leader's term, and the change's number within that term. */
 export interface Position {
   readonly term: number;
   readonly number: number;
@@ -28,9 +28,9 @@ export interface VoterState {
   readonly term: number;
   /** The position of the voter's last change. */
   readonly at: Position;
-  /** The voter lists as of that change. Empty if this voter has never held the journal. */
+  /** The voter lists as of that change. Empty if this voter has never held the metadata log. */
   readonly lists: readonly List[];
-  /** Whether the voter holds the journal. A voter that was removed keeps only the other fields (J7). */
+  /** Whether the voter holds the metadata log. A voter that was removed keeps only the other fields (J7). */
   readonly isWhole: boolean;
 }
 
@@ -61,7 +61,7 @@ export function newestWhere(
 
 /**
  * Keeps only the states of known voters: those in this server's voter lists, or in the lists of other known voters. An
- * unknown voter could falsely claim a newer journal. A server without a journal has to trust all voters.
+ * unknown voter could falsely claim a newer metadata log. A server without a metadata log has to trust all voters.
  */
 export function knownOf(
   marks: ReadonlyMap<StoreId, VoterState>,

@@ -2,25 +2,25 @@ import { expect } from 'chai';
 
 import { resolve } from '../../../src/common/config/resolve.ts';
 import { createLog } from '../../../src/common/io/log.ts';
-import { keepOptions, takeDirectory } from '../../../src/common/journal/io/own-directory.ts';
+import { keepOptions, takeDirectory } from '../../../src/common/metadata-log/io/own-directory.ts';
 import { type ClusterSettings, lossEpochOf } from '../../../src/common/view.ts';
-import { changesOfStart, journalOfStart } from '../../../src/coordination/io/journal-store.ts';
-import { StartJournals } from '../../../src/coordination/io/start-journals.ts';
+import { changesOfStart, initialMetadataOf } from '../../../src/coordination/io/metadata-log-store.ts';
+import { MetadataLoader } from '../../../src/coordination/io/metadata-loader.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/storage/memory/memory-store.ts';
 
 const { config } = resolve('coordination-server', { commandLine: {}, env: {} });
 const TAKEOVER = { areOptionsNew: false, isForced: false, warn: expect.fail };
 
 const settingsAfter = (replicas: number, options: object) =>
-  journalOfStart(
-    journalOfStart(undefined, { ...config, replicas }, TAKEOVER),
+  initialMetadataOf(
+    initialMetadataOf(undefined, { ...config, replicas }, TAKEOVER),
     { ...config, ...options },
     TAKEOVER,
   ).settings;
 
 describe('a server that founds a cluster', () => {
   it('takes maxmemory from its options, also if CONFIG REWRITE has written them', () => {
-    const { users } = journalOfStart(undefined, { ...config, maxmemoryBytes: 100 }, TAKEOVER);
+    const { users } = initialMetadataOf(undefined, { ...config, maxmemoryBytes: 100 }, TAKEOVER);
     expect(users?.maxmemory?.bytes).to.equal(100);
   });
 });
@@ -31,20 +31,20 @@ describe('a server that takes over', () => {
   });
 
   it('gives out no epoch that lost voters may have used, if its quorum was forced', () => {
-    const known = journalOfStart(undefined, config, TAKEOVER);
-    const { lastNumber, lostEpochs } = journalOfStart(known, config, { ...TAKEOVER, isForced: true });
+    const known = initialMetadataOf(undefined, config, TAKEOVER);
+    const { lastNumber, lostEpochs } = initialMetadataOf(known, config, { ...TAKEOVER, isForced: true });
     expect(lastNumber).to.be.at.least(1_000_000);
     expect([lastNumber + 9, 9].map((epoch) => lossEpochOf({ epoch }))).to.deep.equal([lastNumber, 0]);
     expect(lossEpochOf({ epoch: 2 ** 32 + 9 }), 'after a forfeit with raft').to.equal(2 ** 32);
     expect(lostEpochs).to.deep.equal([{ after: 0, before: lastNumber }]);
-    expect(journalOfStart(known, config, TAKEOVER).lastNumber).to.equal(0);
+    expect(initialMetadataOf(known, config, TAKEOVER).lastNumber).to.equal(0);
   });
 
   it('keeps the replicas of a ring that does not follow its machines, also after an edit', () => {
     const edit = { ...TAKEOVER, areOptionsNew: true };
     for (const replicas of [2, 5]) {
-      const { settings } = journalOfStart(
-        journalOfStart(undefined, { ...config, replicas }, edit),
+      const { settings } = initialMetadataOf(
+        initialMetadataOf(undefined, { ...config, replicas }, edit),
         config,
         edit,
       );
@@ -53,11 +53,11 @@ describe('a server that takes over', () => {
   });
 
   it('keeps what three machines have raised, unless an edit or a forced quorum says otherwise', () => {
-    const created = journalOfStart(undefined, config, TAKEOVER);
+    const created = initialMetadataOf(undefined, config, TAKEOVER);
     expect(created.settings).to.include({ replicas: 2, followsMachines: true });
     const raised = { ...created, settings: { ...created.settings, replicas: 3, machinesMin: 2 } };
     const after = (options: object, start = {}) => {
-      const { settings } = journalOfStart(raised, { ...config, ...options }, { ...TAKEOVER, ...start });
+      const { settings } = initialMetadataOf(raised, { ...config, ...options }, { ...TAKEOVER, ...start });
       return [settings.replicas, settings.followsMachines, settings.machinesMin];
     };
     expect(after({})).to.deep.equal([3, true, 2]);
@@ -93,7 +93,7 @@ describe('options that have the same hash as their defaults', () => {
   let store: MemoryStore;
 
   function raise(): void {
-    const created = journalOfStart(undefined, config, TAKEOVER);
+    const created = initialMetadataOf(undefined, config, TAKEOVER);
     store.commit(changesOfStart({ ...created, settings: { ...created.settings, ...RAISED } }), () => {});
   }
 
@@ -101,9 +101,9 @@ describe('options that have the same hash as their defaults', () => {
   async function lead(commandLine: CommandLine): Promise<ClusterSettings> {
     const directory = { store, own: await takeDirectory(store) };
     raise();
-    const journals = new StartJournals({ config: configOf(commandLine), directory, log }, 'server');
-    const { settings } = journals.next();
-    journals.begun();
+    const loader = new MetadataLoader({ config: configOf(commandLine), directory, log }, 'server');
+    const { settings } = loader.next();
+    loader.begun();
     return settings;
   }
 

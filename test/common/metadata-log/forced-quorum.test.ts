@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { historyOf, isAheadOfForced, supersedes } from '../../../src/common/journal/forced-quorum.ts';
+import { historyOf, isAheadOfForced, supersedes } from '../../../src/common/metadata-log/forced-quorum.ts';
 
 const forced = { last: 120, lost: [{ after: 4, before: 100 }] };
 

@@ -33,6 +33,9 @@ type LaterSetting = 'databases' | 'scriptErrors';
 
 interface StoredSettings
   extends Omit<ClusterSettings, LaterSetting>, Partial<Pick<ClusterSettings, LaterSetting>> {
+  /** The names of `failureTimeoutMs` and `leaseMs` in earlier formats. */
+  readonly windowMs?: number;
+  readonly promiseMs?: number;
   /** The number of databases if it is above 256, up to format 16. */
   readonly manyDatabases?: number;
 }
@@ -53,13 +56,15 @@ export function migratedSettings(
   given: GivenSettings,
 ): ClusterSettings {
   checkFormat(format, LOG_FORMAT);
-  const { manyDatabases, scriptTimeLimitMs, ...others } = settings;
+  const { manyDatabases, scriptTimeLimitMs, windowMs, promiseMs, ...others } = settings;
   const isOldDefault =
     format <= STORED_LIMIT.lastFormat &&
     scriptTimeLimitMs === STORED_LIMIT.ms &&
     given.scriptTimeLimitMs === undefined;
   return {
     ...others,
+    failureTimeoutMs: windowMs ?? settings.failureTimeoutMs,
+    leaseMs: promiseMs ?? settings.leaseMs,
     databases: manyDatabases ?? settings.databases ?? DATABASES_PRESET,
     ...(scriptTimeLimitMs !== undefined && !isOldDefault && { scriptTimeLimitMs }),
     // Up to format 16, only `keep` was stored, whether `undo` was given or was the default.

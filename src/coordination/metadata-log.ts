@@ -1,5 +1,5 @@
 /**
- * The record format of the metadata log (journal): the cluster state that must be durable before it is announced.
+ * The record format of the metadata log: the cluster state that must be durable before it is announced.
  *
  *     m              the head: format, cluster id, settings, last assigned epoch, failed stores
  *     p │ u16        a partition: its epoch and members, any pending change ("intention", N1), removed members (N6)
@@ -10,7 +10,7 @@
  *     h              the secret from which the keys of heartbeats are derived
  *     u              ACL users, function libraries, `maxmemory`, the version of Redis and migration state
  *
- * Each record has a checksum. Only one coordination server at a time can open a journal: the directory is locked.
+ * Each record has a checksum. Only one coordination server at a time can open a metadata log: the directory is locked.
  */
 import type { DumpLoad } from '../common/dump-load.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
@@ -28,15 +28,15 @@ import {
   migratedUsers,
   type StoredHead,
   withFormat,
-} from './journal-migration.ts';
+} from './metadata-log-migration.ts';
 import type { Removals } from './reconfiguration/removals.ts';
 import type { Intention } from './reconfiguration/situation.ts';
 import type { Configured } from './settings/machine-files.ts';
-import type { EpochHistory, LostEpochs } from '../common/journal/forced-quorum.ts';
+import type { EpochHistory, LostEpochs } from '../common/metadata-log/forced-quorum.ts';
 import type { ToSlave } from '../common/message/control.ts';
 import type { RedisVersion } from '../common/redis-version.ts';
 
-export interface Journal {
+export interface ClusterMetadata {
   readonly clusterId: string;
   readonly settings: ClusterSettings;
   readonly lastNumber: Epoch;
@@ -56,7 +56,8 @@ export interface Journal {
   /** The cluster's recent events, oldest first and numbered without gaps. */
   readonly events: readonly ClusterEvent[];
   /**
-   * The secret from which heartbeat keys are derived, in hex. Undefined in journals from before heartbeats were signed.
+   * The secret from which heartbeat keys are derived, in hex. Undefined in metadata logs from before heartbeats were
+   * signed.
    */
   readonly heartbeatSecret?: string;
   /** The ACL users and other cluster-wide settings. Undefined while they all still have their initial values. */
@@ -95,7 +96,7 @@ export const usersMessageOf = ({ configured: _, ...record }: UsersRecord): ToSla
   ...record,
 });
 
-type Head = Pick<Journal, 'clusterId' | 'settings' | 'lastNumber' | 'lostEpochs' | 'failedStores'>;
+type Head = Pick<ClusterMetadata, 'clusterId' | 'settings' | 'lastNumber' | 'lostEpochs' | 'failedStores'>;
 
 interface PartitionRecord {
   readonly configuration: Configuration;
@@ -103,7 +104,7 @@ interface PartitionRecord {
   readonly removals?: Removals | undefined;
 }
 
-/** What to do when the journal in the coordination server's directory cannot be used. */
+/** What to do when the metadata log in the coordination server's directory cannot be used. */
 export const OTHER_REPLICAS =
   'Start this server with an empty directory, and it recovers the metadata log from the other voters. With piazza-server, move only its folder "coordination" aside, and keep the rest. If too few voters are left, use piazza-client force-quorum; if there are none, restore a backup into a new cluster. Never put an old version of the directory back';
 
@@ -128,8 +129,8 @@ function eventKey(number: number): Buffer {
 
 const UNFOUNDED: Configuration = { epoch: epoch(0), members: [], ownerNonce: '' };
 
-/** The journal of a new cluster. */
-export const newJournal = (clusterId: string, settings: ClusterSettings): Journal => ({
+/** The metadata of a new cluster. */
+export const newMetadata = (clusterId: string, settings: ClusterSettings): ClusterMetadata => ({
   clusterId,
   settings,
   lastNumber: epoch(0),
@@ -140,10 +141,10 @@ export const newJournal = (clusterId: string, settings: ClusterSettings): Journa
   events: [],
 });
 
-/** Far above the number of slaves or events that a journal can hold. */
+/** Far above the number of slaves or events that a metadata log can hold. */
 const LIMIT = { records: 65_536, bytes: 1 << 28 };
 
-/** The cluster id in the journal, or undefined if the store is empty. Reads only the head record. */
+/** The cluster id in the metadata log, or undefined if the store is empty. Reads only the head record. */
 export const clusterIn = (store: OrderedStore): string | undefined => headIn(store)?.clusterId;
 
 export function formatIn(store: OrderedStore): 'current' | 'earlier' | 'none' {
@@ -166,7 +167,7 @@ function headIn(store: OrderedStore): (Omit<Head, 'settings'> & StoredHead) | un
  * What the store holds, migrated if it has an earlier format; undefined if it is empty. Throws `BrokenStore` if a
  * record does not match its checksum, and `LaterFormat`.
  */
-export function readJournal(store: OrderedStore, given: GivenSettings = {}): Journal | undefined {
+export function readMetadata(store: OrderedStore, given: GivenSettings = {}): ClusterMetadata | undefined {
   const head = headIn(store);
   if (head === undefined) return undefined;
   const settings = migratedSettings(head, given);
@@ -195,7 +196,7 @@ export function readJournal(store: OrderedStore, given: GivenSettings = {}): Jou
 function partitionsIn(
   store: OrderedStore,
   count: number,
-): Pick<Journal, 'configurations' | 'intentions' | 'removals'> {
+): Pick<ClusterMetadata, 'configurations' | 'intentions' | 'removals'> {
   const configurations: Configuration[] = [];
   const intentions: (readonly [Partition, Intention])[] = [];
   const removals: (readonly [Partition, Removals])[] = [];

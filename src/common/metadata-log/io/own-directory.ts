@@ -1,6 +1,6 @@
 /**
- * The identity of a data directory that holds a replica of the metadata log (journal). Such a replica, a voter, is
- * identified by its store id (J5), and proves that id with its private key. The record is stored under the key `d`:
+ * The identity of a data directory that holds a replica of the metadata log. Such a replica, a voter, is identified by
+ * its store id (J5), and proves that id with its private key. The record is stored under the key `d`:
  *
  *     d │ sealed { store id, its key, start }
  */
@@ -15,7 +15,7 @@ import { wallNow } from '../../io/clock.ts';
 import { DIRECTORY_KEY } from '../voter.ts';
 
 /** How often the metadata log's files are checked for corruption (I14). The check is cheap, since they are small. */
-export const JOURNAL_CHECK_MS = 30_000;
+export const METADATA_LOG_CHECK_MS = 30_000;
 
 /** The startup options that a coordination server has persisted, so that its next start can tell which have changed. */
 export interface KeptOptions {

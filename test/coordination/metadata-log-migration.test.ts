@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { LaterFormat, seal } from '../../src/common/store/sealed.ts';
-import { formatIn, headChange, readJournal } from '../../src/coordination/journal.ts';
+import { formatIn, headChange, readMetadata } from '../../src/coordination/metadata-log.ts';
 import { FORMAT } from '../../src/storage/format.ts';
 import { createMemoryStore } from '../../src/storage/memory/memory-store.ts';
 
@@ -26,16 +26,22 @@ function stored(format: number | undefined, settings: object = {}) {
 }
 
 const settingsOf = (format: number | undefined, settings: object, given = {}) =>
-  readJournal(stored(format, settings), given)?.settings;
+  readMetadata(stored(format, settings), given)?.settings;
 
 describe('a metadata log of an earlier format', () => {
   it('keeps its format until its head is written, and then reads the same whatever the options', () => {
     const store = stored(undefined, { manyDatabases: 300 });
-    const migrated = readJournal(store, { scriptErrors: 'undo' });
+    const migrated = readMetadata(store, { scriptErrors: 'undo' });
     expect(formatIn(store)).to.equal('earlier');
     store.commit([headChange(migrated)], () => undefined);
     expect(formatIn(store)).to.equal('current');
-    expect(readJournal(store)).to.deep.equal(migrated);
+    expect(readMetadata(store)).to.deep.equal(migrated);
+  });
+
+  it('has its failure timeout and lease under their present names', () => {
+    expect(settingsOf(16, {}))
+      .to.include({ failureTimeoutMs: 700, leaseMs: 400 })
+      .and.not.have.any.keys('windowMs', 'promiseMs');
   });
 
   it('has one number of databases', () => {
@@ -59,6 +65,6 @@ describe('a metadata log of an earlier format', () => {
 
 describe('a metadata log of a later format', () => {
   it('is refused', () => {
-    expect(() => readJournal(stored(FORMAT + 2))).to.throw(LaterFormat);
+    expect(() => readMetadata(stored(FORMAT + 2))).to.throw(LaterFormat);
   });
 });

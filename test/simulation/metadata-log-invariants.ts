@@ -11,10 +11,10 @@
  */
 import type { StoreId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
-import { type VoterReply, type Question, Voter } from '../../src/common/journal/voter.ts';
-import { BEGINNING, compare, type Position, type VoterState } from '../../src/common/journal/votes.ts';
+import { type VoterReply, type Question, Voter } from '../../src/common/metadata-log/voter.ts';
+import { BEGINNING, compare, type Position, type VoterState } from '../../src/common/metadata-log/votes.ts';
 import type { Leadership } from '../../src/coordination/election/leadership.ts';
-import type { JournalDisk } from './disk.ts';
+import type { MetadataLogDisk } from './disk.ts';
 
 /** What one directory has done, in all starts of its process. */
 interface VoterHistory {
@@ -24,12 +24,12 @@ interface VoterHistory {
   readonly stored: Map<number, number>;
 }
 
-export class JournalInvariants {
-  readonly #histories = new Map<JournalDisk, VoterHistory>();
+export class MetadataLogInvariants {
+  readonly #histories = new Map<MetadataLogDisk, VoterHistory>();
   #committed: Position = BEGINNING;
 
   /** Checks all that a voter does from now on. The voter has just started on `directory`. */
-  watch(voter: Voter, directory: JournalDisk): void {
+  watch(voter: Voter, directory: MetadataLogDisk): void {
     const history = this.#histories.get(directory) ?? { votes: new Map(), stored: new Map() };
     this.#histories.set(directory, history);
     readDisk(directory, history);
@@ -39,7 +39,7 @@ export class JournalInvariants {
       let isAnswered = false;
       hear(question, (given) => {
         isAnswered = true;
-        if (question.kind === 'support' || question.kind === 'journal')
+        if (question.kind === 'support' || question.kind === 'metadata')
           checkReply(directory, history, { question, given });
         answer(given);
       });
@@ -105,14 +105,14 @@ export class JournalInvariants {
 }
 
 /** Returns the state that a restart would find, and adds it to the history. */
-function readDisk({ store, disk }: JournalDisk, { stored }: VoterHistory): VoterState {
+function readDisk({ store, disk }: MetadataLogDisk, { stored }: VoterHistory): VoterState {
   const { mark } = new Voter(store, disk);
   if (mark.isWhole) stored.set(mark.at.term, mark.at.number);
   return mark;
 }
 
 function checkReply(
-  directory: JournalDisk,
+  directory: MetadataLogDisk,
   history: VoterHistory,
   { question, given }: { readonly question: { readonly leader: string }; readonly given: VoterReply },
 ): void {
@@ -139,7 +139,7 @@ function checkStep(voter: Voter, before: VoterState, question: Question): void {
     () =>
       `J3, J7: ${name} goes back from term ${before.term} at ${textOf(before.at)} to term ${mark.term} at ${textOf(mark.at)}`,
   );
-  if (question.kind !== 'journal' || question.isWhole) return;
+  if (question.kind !== 'metadata' || question.isWhole) return;
   invariant(
     compare(question.after, before.at) === 0,
     () => `J2: ${name} is at ${textOf(before.at)}, and accepts what follows ${textOf(question.after)}`,

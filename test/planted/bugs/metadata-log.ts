@@ -1,16 +1,16 @@
-/** The coordination server's journal without one of its rules: what is durable, who keeps it, and who may lead. */
+/** The coordination server's metadata log without one of its rules: what is durable, who keeps it, and who may lead. */
 import type { Bug } from '../bug.ts';
 import { KEEPING } from '../worlds.ts';
 
-const VOTER = 'src/common/journal/voter.ts';
+const VOTER = 'src/common/metadata-log/voter.ts';
 const LEADERSHIP = 'src/coordination/election/leadership.ts';
 const QUORUM_CHECK = 'src/coordination/election/quorum-check.ts';
 const NOMINATION = 'src/coordination/election/nomination.ts';
 const LEADING = 'src/coordination/election/election.ts';
 const VOTER_CHANGE = 'src/coordination/election/voter-change.ts';
-const WRITER = 'src/coordination/election/journal-writer.ts';
+const WRITER = 'src/coordination/election/metadata-log-writer.ts';
 
-export const journal: readonly Bug[] = [
+export const metadataLog: readonly Bug[] = [
   {
     name: 'last-contact-is-believed-at-once',
     rule: 'J13',
@@ -26,9 +26,9 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
-    name: 'journal-told-before-a-majority-has-it',
+    name: 'metadata-log-told-before-a-majority-has-it',
     rule: 'J1',
-    leavesOut: 'A change is announced as soon as one keeper has it: it is lost together with that directory.',
+    leavesOut: 'A change is announced as soon as one voter has it: it is lost together with that directory.',
     worlds: KEEPING,
     edits: [
       {
@@ -39,9 +39,9 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
-    name: 'keeper-answers-before-its-disk',
+    name: 'voter-answers-before-its-disk',
     rule: 'J1',
-    leavesOut: 'A keeper says that it has what a crash can still make it forget.',
+    leavesOut: 'A voter says that it has what a crash can still make it forget.',
     worlds: KEEPING,
     edits: [
       {
@@ -52,15 +52,15 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
-    name: 'journal-change-on-top-of-anything',
+    name: 'metadata-log-change-on-top-of-anything',
     rule: 'J2',
-    leavesOut: 'A keeper takes a change wherever it stands: what was changed before is missing there.',
+    leavesOut: 'A voter takes a change wherever it stands: what was changed before is missing there.',
     worlds: KEEPING,
     edits: [
       {
         file: VOTER,
-        find: 'const fits = isWhole || (hasJournal && compare(known, after) === 0);',
-        replace: 'const fits = isWhole || hasJournal;',
+        find: 'const fits = isWhole || (hasMetadataLog && compare(known, after) === 0);',
+        replace: 'const fits = isWhole || hasMetadataLog;',
       },
       {
         file: WRITER,
@@ -72,7 +72,7 @@ export const journal: readonly Bug[] = [
   {
     name: 'two-leaders-for-a-term',
     rule: 'J3',
-    leavesOut: 'A keeper supports whoever asks, also under a term that it has given to another server.',
+    leavesOut: 'A voter supports whoever asks, also under a term that it has given to another server.',
     isOfElections: true,
     edits: [
       {
@@ -83,10 +83,10 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
-    name: 'keeper-obeys-an-older-term',
+    name: 'voter-obeys-an-older-term',
     rule: 'J3',
-    leavesOut: 'A keeper takes changes of a leader, although it has supported a later one.',
-    test: 'test/coordination/election/journal-writer.test.ts',
+    leavesOut: 'A voter takes changes of a leader, although it has supported a later one.',
+    test: 'test/coordination/election/metadata-log-writer.test.ts',
     edits: [
       {
         file: VOTER,
@@ -96,9 +96,9 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
-    name: 'own-journal-for-the-newest',
+    name: 'own-metadata-log-for-the-newest',
     rule: 'J4',
-    leavesOut: 'A server goes on with the journal in its own directory, whoever has a newer one.',
+    leavesOut: 'A server goes on with the metadata log in its own directory, whoever has a newer one.',
     isOfElections: true,
     edits: [
       {
@@ -109,23 +109,23 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
-    name: 'only-the-new-keepers-count',
+    name: 'only-the-new-voters-count',
     rule: 'J6',
-    leavesOut: 'While the keepers change, a majority of the new ones is enough.',
-    test: 'test/coordination/election/journal-writer.test.ts',
+    leavesOut: 'While the voters change, a majority of the new ones is enough.',
+    test: 'test/coordination/election/metadata-log-writer.test.ts',
     edits: [
       {
-        file: 'src/common/journal/votes.ts',
+        file: 'src/common/metadata-log/votes.ts',
         find: 'lists.length > 0 && lists.every(',
         replace: 'lists.length > 0 && lists.slice(0, 1).every(',
       },
     ],
   },
   {
-    name: 'keepers-change-without-a-question',
+    name: 'voters-change-without-a-question',
     rule: 'J6',
     leavesOut:
-      'The keepers change although nobody knows whether those who stay are there, and have everything.',
+      'The voters change although nobody knows whether those who stay are there, and have everything.',
     test: 'test/coordination/election/voter-change.test.ts',
     guardedBy: 'the rest of J6: a change that a majority does not have is never told.',
     edits: [
@@ -137,16 +137,16 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
-    name: 'released-keeper-forgets-everything',
+    name: 'released-voter-forgets-everything',
     rule: 'J7',
-    leavesOut: 'A directory that is no longer a keeper does not remember who has replaced it.',
-    test: 'test/common/journal/voter.test.ts',
-    guardedBy: 'J6: whoever is left of the old keepers is rarely a majority.',
+    leavesOut: 'A directory that is no longer a voter does not remember who has replaced it.',
+    test: 'test/common/metadata-log/voter.test.ts',
+    guardedBy: 'J6: whoever is left of the old voters is rarely a majority.',
     edits: [
       {
         file: VOTER,
-        find: 'this.#write(WITHOUT_JOURNAL, { term, at, lists, isWhole: false });',
-        replace: 'this.#write(WITHOUT_JOURNAL, NOTHING);',
+        find: 'this.#write(WITHOUT_METADATA_LOG, { term, at, lists, isWhole: false });',
+        replace: 'this.#write(WITHOUT_METADATA_LOG, NOTHING);',
       },
     ],
   },
@@ -172,7 +172,7 @@ export const journal: readonly Bug[] = [
   {
     name: 'supports-others-beside-its-leader',
     rule: 'J9',
-    leavesOut: 'A keeper that hears its leader supports another server as well.',
+    leavesOut: 'A voter that hears its leader supports another server as well.',
     test: 'test/coordination/election/leadership.test.ts',
     edits: [
       {

@@ -1,20 +1,19 @@
 /**
- * Replicates the metadata log (journal): each change goes to the disks of all voters, and is committed when a
- * quorum has it (J1).
+ * Replicates the metadata log: each change goes to the disks of all voters, and is committed when a quorum has it (J1).
  *
  *     commit ─► change 8 ─┬─► own disk ─┐
  *                         ├─► voter a ─┼─► majority: done, in order
  *                         └─► voter b ─┘
  *
- * A voter whose log does not end just before a change is sent a snapshot of the whole journal (J2). The snapshot is
- * read from our own disk, and is sent only once that disk has a change from the current term.
+ * A voter whose log does not end just before a change is sent a snapshot of the whole metadata log (J2). The snapshot
+ * is read from our own disk, and is sent only once that disk has a change from the current term.
  *
  * Invariant: a commit's `then` is called once the commit is durable, in commit order, and never after this server has
  * been deposed.
  */
 import { Deque } from '../../common/util/deque.ts';
 import type { StoreId } from '../../common/ids.ts';
-import type { VoterReply, JournalPart, Voter, Question } from '../../common/journal/voter.ts';
+import type { VoterReply, MetadataLogPart, Voter, Question } from '../../common/metadata-log/voter.ts';
 import {
   areMajority,
   compare,
@@ -22,7 +21,7 @@ import {
   type List,
   type VoterState,
   type Position,
-} from '../../common/journal/votes.ts';
+} from '../../common/metadata-log/votes.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 
 export type Ask = (question: Question) => void;
@@ -41,7 +40,7 @@ interface Contact {
 }
 
 interface Entry {
-  readonly part: JournalPart;
+  readonly part: MetadataLogPart;
   readonly then: () => void;
 }
 
@@ -60,7 +59,7 @@ export interface Reign {
   readonly deposed: () => void;
 }
 
-export class JournalWriter {
+export class MetadataLogWriter {
   readonly #reign: Reign;
   readonly #contacts = new Map<StoreId, Contact>();
   /** The changes that are not yet stored on both a quorum and our own disk. */
@@ -73,7 +72,7 @@ export class JournalWriter {
   readonly #words = new Deque<{ readonly number: number; readonly then: () => void }>();
   #isOver = false;
 
-  /** Continues the journal of this server's own voter, `reign.own`. */
+  /** Continues the metadata log of this server's own voter, `reign.own`. */
   constructor(reign: Reign) {
     this.#reign = reign;
     const { own } = reign;
@@ -106,7 +105,7 @@ export class JournalWriter {
     const { term, leader } = this.#reign;
     const after = this.#at;
     const at = { term, number: this.#number };
-    const part: JournalPart = { kind: 'journal', term, leader, after, at, lists, isWhole, changes };
+    const part: MetadataLogPart = { kind: 'metadata', term, leader, after, at, lists, isWhole, changes };
     this.#at = at;
     this.#lists = lists;
     this.#entries.push({ part, then });
@@ -187,7 +186,7 @@ export class JournalWriter {
     if (isOwn) this.#onOwnDisk();
   }
 
-  /** Our own disk has a change of this term, so the whole journal can now be sent to voters that lack it. */
+  /** Our own disk has a change of this term, so the whole metadata log can now be sent to voters that lack it. */
   #onOwnDisk(): void {
     for (const voter of votersOf(this.#lists)) {
       const contact = this.#contacts.get(voter);
@@ -195,7 +194,7 @@ export class JournalWriter {
     }
   }
 
-  /** Sends a voter what it lacks: the changes after its position, or the whole journal. */
+  /** Sends a voter what it lacks: the changes after its position, or the whole metadata log. */
   #catchUp(contact: Contact): void {
     const { mark } = contact;
     const first = mark.isWhole ? this.#entries.findIndex(({ part }) => isAt(part.after, mark.at)) : -1;
@@ -218,7 +217,7 @@ export class JournalWriter {
     for (const { part } of this.#entries) if (compare(part.at, whole.at) > 0) this.#tell(contact, part);
   }
 
-  #tell(contact: Contact, part: JournalPart): void {
+  #tell(contact: Contact, part: MetadataLogPart): void {
     contact.unanswered += 1;
     contact.ask(part);
   }

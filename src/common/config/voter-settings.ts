@@ -1,7 +1,7 @@
-/** Where the metadata log (the coordination server's journal) is kept. */
+/** Where the metadata log is kept. */
 import type { Settings } from './setting.ts';
 
-export const journalSettings = {
+export const voterSettings = {
   dir: {
     kind: 'text',
     form: 'path',
@@ -20,7 +20,7 @@ export const journalSettings = {
     what: 'HOST:PEER_PORT of all coordination servers, in the same order at each; repeat the option',
     why: 'Each is a gateway. One is the leader, the others are standbys. Only the first bootstraps a new cluster, once a majority is up.',
   },
-  keepers: {
+  voters: {
     kind: 'integer-or-all',
     option: 'journal-voters',
     alias: 'keepers',

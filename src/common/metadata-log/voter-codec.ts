@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes the replication messages of the metadata log (journal): requests ("questions") from coordination
- * servers to the log's voters, and the replies.
+ * Encodes and decodes the replication messages of the metadata log: requests ("questions") from coordination servers to
+ * the log's voters, and the replies.
  *
  *     u8 type 34 │ u8 version 1 │ u32 length │ MessagePack: a map of the message's fields │ a commit, if it has changes
  *
@@ -11,7 +11,7 @@ import { decodeCommits, encodeCommit, GENERATION_BYTES } from '../store/commit-r
 import { U48_MAX } from '../wire/fields.ts';
 import { pack, unpack } from '../wire/plain-msgpack.ts';
 import { type Fields, flag, integer, REFUSED, text, union } from '../wire/shape.ts';
-import { type VoterReply, isOfJournal, type JournalPart, type Question } from './voter.ts';
+import { type VoterReply, isOfMetadataLog, type MetadataLogPart, type Question } from './voter.ts';
 
 const TYPE = 34;
 const VERSION = 1;
@@ -20,13 +20,13 @@ const LEAD_BYTES = 6;
 const TEXT_MAX = 256;
 const NO_GENERATION = Buffer.alloc(GENERATION_BYTES);
 
-/** A `JournalPart` without its changes, which follow it in the frame. */
-type Head = Omit<JournalPart, 'changes'>;
+/** A `MetadataLogPart` without its changes, which follow it in the frame. */
+type Head = Omit<MetadataLogPart, 'changes'>;
 
 const count = integer(0, U48_MAX);
 const leader = text(TEXT_MAX);
 
-const journal: Fields<Omit<Head, 'kind'>> = {
+const metadata: Fields<Omit<Head, 'kind'>> = {
   term: count,
   leader,
   after: position,
@@ -35,16 +35,16 @@ const journal: Fields<Omit<Head, 'kind'>> = {
   isWhole: flag,
 };
 
-const question = union<Head | Exclude<Question, JournalPart>>({
-  journal,
+const question = union<Head | Exclude<Question, MetadataLogPart>>({
+  metadata,
   support: { term: count, leader },
   fetch: { term: count },
   sure: { term: count, number: count },
   released: { term: count, at: position, lists },
 });
 
-const answer = union<Head | Exclude<VoterReply, JournalPart>>({
-  journal,
+const answer = union<Head | Exclude<VoterReply, MetadataLogPart>>({
+  metadata,
   supported: { term: count, isGiven: flag, mark },
   kept: { mark },
   'is-sure': { term: count, number: count },
@@ -72,15 +72,15 @@ export const decodeVoterReply = (frame: Buffer): VoterReply | undefined => decod
 function decode<T extends { readonly kind: string }>(
   frame: Buffer,
   shape: (value: unknown) => Head | T | typeof REFUSED,
-): JournalPart | Exclude<T, Head> | undefined {
+): MetadataLogPart | Exclude<T, Head> | undefined {
   if (frame.length < LEAD_BYTES || frame[0] !== TYPE || frame[1] !== VERSION) return undefined;
   const end = LEAD_BYTES + frame.readUInt32BE(2);
   const unpacked = unpack(frame.subarray(LEAD_BYTES, end));
   const message = unpacked === undefined ? REFUSED : shape(unpacked.value);
   if (message === REFUSED) return undefined;
-  // The cast is safe, since only a `Head` has the kind `journal`.
-  if (message.kind !== 'journal') return message as Exclude<T, Head>;
+  // The cast is safe, since only a `Head` has the kind `metadata`.
+  if (message.kind !== 'metadata') return message as Exclude<T, Head>;
   const [commit] = decodeCommits(frame.subarray(end), NO_GENERATION);
-  if (commit?.changes.every(isOfJournal) !== true) return undefined;
+  if (commit?.changes.every(isOfMetadataLog) !== true) return undefined;
   return { ...(message as Head), changes: commit.changes };
 }
