@@ -17,6 +17,9 @@ const HEAD_BYTES = 2;
 /** What an operator does about servers of different protocols. */
 export const ONE_PROTOCOL = 'stop all servers, install the same release on each, and start them';
 
+/** A hint for the log, on why a server has hung up without an answer: these releases send no refusal. */
+export const ANY_RELEASE = `; if it runs Piazza 0.5 or earlier, ${ONE_PROTOCOL}`;
+
 export const controlFrameOf = (type: number, message: object, protocol = PROTOCOL): Buffer =>
   Buffer.concat([Buffer.of(type, protocol), pack(message)]);
 

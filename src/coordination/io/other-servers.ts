@@ -26,6 +26,7 @@ import {
   encodeControl,
   isOfLaterKind,
 } from '../../common/message/control-codec.ts';
+import { ANY_RELEASE } from '../../common/message/control-frame.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import { type FromServer, SIGN_EVERY_MS, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
 import type { RequestMessage } from '../../gateway/io/leader-requests.ts';
@@ -67,6 +68,8 @@ interface Other {
   expected?: StoreId;
   /** When the server last sent anything. */
   heardAt: Instant;
+  /** Whether the server has ever sent anything, or its failure to do so is in the log. */
+  isAccountedFor?: boolean;
 }
 
 type ServerWelcome = ToServer & { readonly kind: 'server-welcome' };
@@ -207,16 +210,24 @@ export class OtherServers {
     return {
       frames: (_, frames) => {
         other.heardAt = now();
+        other.isAccountedFor = true;
         for (const frame of frames) this.#onFrame(link, name, other, frame);
       },
-      closed: () => {
+      closed: (_, why) => {
         if (other.link !== link) return;
+        this.#explainSilence(name, other, why);
         other.link = undefined;
         if (other.store !== undefined) this.#miss(name, other);
         this.#options.events.lost(name);
         this.#dialLater(name, other);
       },
     };
+  }
+
+  #explainSilence(name: string, other: Other, why: string): void {
+    if (other.isAccountedFor === true || this.#others.get(name) !== other) return;
+    other.isAccountedFor = true;
+    this.#options.log.warn(`the coordination server at ${name}: ${why} without an answer${ANY_RELEASE}`);
   }
 
   #miss(name: string, other: Other): void {

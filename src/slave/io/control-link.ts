@@ -20,15 +20,14 @@ import { Redial } from '../../common/io/redial.ts';
 import type { VoterReply, Question } from '../../common/metadata-log/voter.ts';
 import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/metadata-log/voter-codec.ts';
 import { decodeToSlave, encodeControl, isOfLaterKind } from '../../common/message/control-codec.ts';
-import { ONE_PROTOCOL } from '../../common/message/control-frame.ts';
+import { ANY_RELEASE } from '../../common/message/control-frame.ts';
 import type { FromSlave, Registration, ToSlave } from '../../common/message/control.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { after, type Instant, NEVER } from '../../common/time.ts';
 import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
-/** Hints for the log, on why a server hangs up without an answer. One that has a cluster secret requires TLS. */
+/** A hint for the log, on why a server hangs up without an answer. One that has a cluster secret requires TLS. */
 const ANY_SECRET = '; if it has a --secret-file, this slave needs the same one';
-const ANY_RELEASE = `; if it runs Piazza 0.5 or earlier, ${ONE_PROTOCOL}`;
 
 export interface ControlEvents {
   /** Builds an up-to-date registration message. */
