@@ -60,25 +60,22 @@ for (const server of [redis7(), redis8(), valkey9()])
       await fillWithEveryType(old.first);
     });
 
-    it('comes by PSYNC, and goes through an export and a backup, back into Piazza and into that server', async () => {
+    async function expectEqualAfter(out: readonly string[], back: readonly string[]): Promise<void> {
+      await done(...out);
+      await move.piazza.flushall();
+      await done(...back);
+      await expectEqual();
+    }
+
+    // An export is the same whichever server the data came from, so it is tried with the one that has the most.
+    const hasExport = server.name === redis8().name;
+
+    it(`comes by PSYNC, and goes through ${hasExport ? 'an export and ' : ''}a backup, back into Piazza and into that server`, async () => {
       await movedIn('psync');
       const [lines, dump] = [join(move.cluster.dir, 'all.ndjson'), join(move.cluster.dir, 'all.rdb')];
       const family = server.name.startsWith('Valkey') ? 'valkey' : 'redis';
-      for (const [out, back] of [
-        [
-          ['export', lines],
-          ['import', lines],
-        ],
-        [
-          ['backup', dump, '--exact', '--for', family],
-          ['restore', dump],
-        ],
-      ] as const) {
-        await done(...out);
-        await move.piazza.flushall();
-        await done(...back);
-        await expectEqual();
-      }
+      if (hasExport) await expectEqualAfter(['export', lines], ['import', lines]);
+      await expectEqualAfter(['backup', dump, '--exact', '--for', family], ['restore', dump]);
       const loaded = await move.startOld({
         program,
         options: ['--dir', move.cluster.dir, '--dbfilename', 'all.rdb'],
