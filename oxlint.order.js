@@ -103,6 +103,7 @@ const importOrder = (root, uses) => ({
 const VERSION_USERS = {
   'src/common/wire/protocol.ts': [
     'src/common/message/control-frame.ts',
+    'src/common/wire/greeting.ts',
     'src/common/wire/hello.ts',
     'src/redis/frontend/session/session-commands.ts',
     'src/client/handshake.ts',

@@ -85,9 +85,3 @@ interface Ends {
 /** Identifies a connection by its two endpoints, which stay the same when the socket is wrapped in TLS. */
 export const endsOf = ({ remoteAddress, remotePort, localAddress, localPort }: Ends): string =>
   [remoteAddress, remotePort, localAddress, localPort].join(' ');
-
-/**
- * In a gateway's greeting to a slave, the prefix of the argument that identifies the intended slave process by its
- * nonce.
- */
-export const MEANT_FOR = 'FOR=';

@@ -9,9 +9,10 @@
  * invalidated. If that slave has been an owner, keyspace events may be lost, too (M12).
  */
 import type { SlaveId } from '../common/ids.ts';
+import { FOR_PROTOCOL } from '../common/wire/greeting.ts';
 
 /** The greeting opens a read connection, on which a slave pushes nothing until it is asked to report changes. */
-export const CHANGES_GREETING: readonly string[] = ['PIAZZA', 'READER'];
+export const CHANGES_GREETING: readonly string[] = ['PIAZZA', 'READER', FOR_PROTOCOL];
 
 interface ListeningDeps {
   /** Asks a slave to start or stop reporting changes. */

@@ -3,6 +3,7 @@
  * sockets in a browser.
  */
 import { REAL_NAMES } from '../redis/commands/command-names.ts';
+import { FOR_PROTOCOL } from '../common/wire/greeting.ts';
 
 /** A gateway's identity, by which slaves recognize the writes that they have already done (protocol, E1). */
 export interface GatewayName {
@@ -27,6 +28,7 @@ export const greetingOf = (
   'GATEWAY',
   id.slice(0, ID_DIGITS),
   `${start}`,
+  FOR_PROTOCOL,
   ...(allowFlush ? ['FLUSH'] : []),
   ...names.words,
 ];
@@ -35,5 +37,6 @@ export const greetingOf = (
 export const readerGreetingOf = (names = REAL_NAMES): readonly string[] => [
   'PIAZZA',
   'READER',
+  FOR_PROTOCOL,
   ...names.words,
 ];

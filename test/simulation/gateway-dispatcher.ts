@@ -42,6 +42,7 @@ import { takeInPlace } from './in-place.ts';
 import { clockOf, type Process } from './process.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Cuts, Place } from './weather.ts';
+import { FOR_PROTOCOL } from '../../src/common/wire/greeting.ts';
 
 /** Most writes are longer than this and count as large here; most reads are not. */
 const LARGE_BYTES = 33;
@@ -376,7 +377,7 @@ export class GatewayDispatcher {
   #greetingFor(purpose: Purpose): readonly string[] {
     if (purpose === 'changes') return CHANGES_GREETING;
     return purpose === 'reads'
-      ? ['PIAZZA', 'READER']
+      ? ['PIAZZA', 'READER', FOR_PROTOCOL]
       : greetingOf({ id: this.#id(), start: this.#starts }, this.isStandalone);
   }
 

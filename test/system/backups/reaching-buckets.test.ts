@@ -98,6 +98,20 @@ describe('the way to a bucket', () => {
     expect(await profileOf({ AWS_CONFIG_FILE: dir }).catch(String)).to.include('file of AWS cannot be read');
   });
 
+  it('refuses an endpoint under a heading that the SDK skips, rather than go to Amazon', async () => {
+    const config = join(dir, 'config');
+    const env = { AWS_PROFILE: 'p', AWS_CONFIG_FILE: config, AWS_SHARED_CREDENTIALS_FILE: '/dev/null' };
+    for (const heading of ['[p]', '[ profile p ]']) {
+      writeFileSync(config, `${heading}\nendpoint_url = ${plain.endpoint}\n`);
+      expect(await profileOf(env).catch(String)).to.include('[profile NAME]');
+    }
+    writeFileSync(
+      config,
+      `[profile other]\nendpoint_url = ${plain.endpoint} # theirs\n[profile p]\nregion = r\n`,
+    );
+    expect([...(await profileOf(env))]).to.deep.equal([['region', 'r']]);
+  });
+
   it('leads through HTTPS_PROXY', async () => {
     process.env['HTTPS_PROXY'] = proxyUrl;
     expect(await put({ endpoint: 'https://10.0.0.1', 'ca-bundle': authority.files.cert })).to.equal('stored');

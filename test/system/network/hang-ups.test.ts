@@ -7,6 +7,7 @@ import { GIVEN_UP_MS } from '../../../src/redis/frontend/connections/input-end.t
 import { settled, SOCKETS } from '../../support/fakes/echo-server.ts';
 import { pause, until } from '../../support/processes/program.ts';
 import { echoScene } from './echo-scene.ts';
+import { FOR_PROTOCOL } from '../../../src/common/wire/greeting.ts';
 
 for (const kind of SOCKETS)
   describe(`a held-back client on ${kind}`, () => {
@@ -57,7 +58,7 @@ for (const kind of SOCKETS)
     it("holds no other server's greeting back", async () => {
       (await stalledWith([['ECHO', 'b']])).socket.destroy();
       await settled();
-      (await join()).send(['PIAZZA', 'READER']);
+      (await join()).send(['PIAZZA', 'READER', FOR_PROTOCOL]);
       await handed(2);
     });
 

@@ -16,6 +16,7 @@ import { FakeCoordination, PARTITIONS } from '../../support/fakes/fake-coordinat
 import type { Spawned } from '../../support/processes/spawned.ts';
 import { canTrace } from '../../support/processes/tools.ts';
 import { type Ports, slaveScene } from './slave-scene.ts';
+import { FOR_PROTOCOL } from '../../../src/common/wire/greeting.ts';
 
 const host = '127.0.0.1';
 
@@ -237,7 +238,7 @@ describe('a slave server', function () {
     const { port } = await lonely();
     const gateway = wire(port);
     const index = Math.floor((slotOf('a') * PARTITIONS) / 16_384);
-    expect(await gateway.ask('PIAZZA GATEWAY 0123456789abcdef 1', 'SET a 1')).to.deep.equal([
+    expect(await gateway.ask(`PIAZZA GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL}`, 'SET a 1')).to.deep.equal([
       '+OK\r\n',
       '+OK\r\n',
     ]);

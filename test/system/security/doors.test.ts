@@ -45,6 +45,7 @@ import {
   SUBCOMMANDS,
   VALKEY_PROTECTED,
 } from './doors-table.ts';
+import { FOR_PROTOCOL } from '../../../src/common/wire/greeting.ts';
 
 const WEB = 'src/coordination/io/web';
 const GET = `GET ${KEY}`;
@@ -260,7 +261,11 @@ const whyNot = noMachinesReason();
 
       it("takes no visitor of a ring's dashboard for a server", async () => {
         const caller = callerOf('monitor', { access, machine: 'ring', port: 7080, isFar: true });
-        const commands = ['PIAZZA READER', 'PIAZZA IN 0 PIAZZA READER', 'ACL WHOAMI'];
+        const commands = [
+          `PIAZZA READER ${FOR_PROTOCOL}`,
+          `PIAZZA IN 0 PIAZZA READER ${FOR_PROTOCOL}`,
+          'ACL WHOAMI',
+        ];
         const response = await responseTo(caller, '/console', { commands, server: `${ADDRESSES.ring}:7001` });
         expect(response && (await text(response))).to.match(/only servers.*NOPERM[^}]*acl\|whoami/);
       });

@@ -24,6 +24,7 @@ import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fake
 import { pageAt } from '../../support/clients/page.ts';
 import { hasTool } from '../../support/processes/tools.ts';
 import { programFile, until } from '../../support/processes/program.ts';
+import { FOR_PROTOCOL } from '../../../src/common/wire/greeting.ts';
 
 const run = promisify(execFile);
 const dir = mkdtempSync(join(tmpdir(), 'piazza-tls-'));
@@ -280,7 +281,11 @@ describe('a cluster with a certificate', function () {
       tls,
       password: PASSWORD,
     });
-    for (const args of [['GATEWAY', '0123456789abcdef', '9'], ['READER'], ['SCANPART', '0', '', '9']])
+    for (const args of [
+      ['GATEWAY', '0123456789abcdef', '9', FOR_PROTOCOL],
+      ['READER', FOR_PROTOCOL],
+      ['SCANPART', '0', '', '9'],
+    ])
       expect(String(await stranger.call('PIAZZA', ...args).catch((error: unknown) => error))).to.include(
         'only servers of this cluster may send this',
       );

@@ -12,6 +12,7 @@ import { Authority } from '../../support/certificates.ts';
 import { piazzaServers } from '../../support/processes/piazza-servers.ts';
 import { Program, programFile, until } from '../../support/processes/program.ts';
 import { runTool } from '../../support/processes/tools.ts';
+import { FOR_PROTOCOL } from '../../../src/common/wire/greeting.ts';
 
 const AUTH = 'AUTH sesame';
 
@@ -87,7 +88,9 @@ describe('piazza-server with a redis.conf', () => {
   it('has its users, and takes nobody at the socket for a server', async () => {
     expect(await askOnce(main, 'GET k')).to.match(/^-NOAUTH/);
     expect(await askOnce(main, 'AUTH reader sesame', 'DEL k')).to.match(/^-NOPERM/);
-    expect(await askOnce({ path: at('redis.sock') }, 'PIAZZA READER', 'GET k')).to.match(/^-NOAUTH/);
+    expect(await askOnce({ path: at('redis.sock') }, `PIAZZA READER ${FOR_PROTOCOL}`, 'GET k')).to.match(
+      /^-NOAUTH/,
+    );
   });
 
   it('wants TLS 1.3 and a certificate at tls-port', async () => {

@@ -13,6 +13,7 @@ import {
 } from '../../support/processes/piazza-servers.ts';
 import { Program, until } from '../../support/processes/program.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { FOR_PROTOCOL } from '../../../src/common/wire/greeting.ts';
 
 const LINES = [
   'rename-command FLUSHALL ""',
@@ -79,7 +80,9 @@ for (const count of [1, 3])
         expect(await askOnce({ host, port }, 'GET k')).to.equal(':1');
         for (const at of [port, readPort]) {
           expect(await askOnce({ host, port: at }, 'FLUSHALL')).to.match(unknown('FLUSHALL'));
-          expect(await askOnce({ host, port: at }, 'PIAZZA READER', 'DEL k')).to.match(unknown('DEL'));
+          expect(await askOnce({ host, port: at }, `PIAZZA READER ${FOR_PROTOCOL}`, 'DEL k')).to.match(
+            unknown('DEL'),
+          );
         }
       }
     });

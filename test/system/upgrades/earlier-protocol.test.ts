@@ -18,6 +18,7 @@ import {
   RELEASE_0_5,
   useBuild,
 } from '../../support/processes/earlier-builds.ts';
+import { askOnce } from '../../support/clients/asking.ts';
 import { programFile, until } from '../../support/processes/program.ts';
 import { runTool, type ToolEnd, toolOutput } from '../../support/processes/tools.ts';
 import {
@@ -191,6 +192,16 @@ describeWithRelease(RELEASE_0_5, 'a cluster of version 0.5.0 under load', functi
   describe('as a ring with two coordination servers', () => {
     withCluster(startRingWithStandby);
     itOutlivesAnAttemptAt('the standby', 3);
+
+    it('takes no write from the gateway of an upgraded standby, which has stored a view', async () => {
+      const standby = operator.servers[3];
+      await operator.attempt(PRESENT_BUILD, standby);
+      const [host, port] = operator.addresses[1].split(':');
+      expect(await askOnce({ host, port: Number(port) }, 'SET stray 1')).to.match(/^-/);
+      await operator.goBack(earlier, standby);
+      expect(await operator.client.get('stray')).to.equal(undefined);
+    });
+
     itCompletesAnAttempt();
   });
 });

@@ -1,7 +1,7 @@
 /**
  * An incoming connection of the pub/sub mesh (`mesh/mesh.ts`), which another server has opened to our client port.
  *
- *     PIAZZA MESH from to ─► +OK ─► frames in both directions, none of them answered
+ *     PIAZZA MESH from to protocol ─► +OK ─► frames in both directions, none of them answered
  *
  * `to` must be the unique name of this server process. Only other servers know a gateway's name, so a client cannot
  * pose as a server by sending the greeting, and thereby bypass the gateway's password.
@@ -14,10 +14,18 @@ import { encodeCommand } from '../../resp/writer.ts';
 import { type Frame, frameIn, argsOfFrame } from '../../mesh/frames.ts';
 import type { Link } from '../../mesh/mesh.ts';
 import type { PubSub } from './pubsub.ts';
+import { FOR_PROTOCOL, OTHER_PROTOCOL } from '../../../common/wire/greeting.ts';
 
 export const notThatServer = new Failure('ERR this is not the server that you want to reach');
+const otherProtocol = new Failure(OTHER_PROTOCOL);
 
-export const meshGreetingOf = (from: string, to: string): readonly string[] => ['PIAZZA', 'MESH', from, to];
+export const meshGreetingOf = (from: string, to: string): readonly string[] => [
+  'PIAZZA',
+  'MESH',
+  from,
+  to,
+  FOR_PROTOCOL,
+];
 
 export interface LinkConnection {
   /** Whether a server of the cluster is at the other end, as far as that can be known. */
@@ -40,10 +48,11 @@ export class AcceptedLink implements Link {
     connection: LinkConnection,
     args: readonly Buffer[],
   ): AcceptedLink | undefined {
-    const [, , from, to] = args;
+    const [, , from, to, protocol] = args;
     const isForUs = to !== undefined && textOf(to) === pubsub.name;
-    connection.reply(isForUs ? OK : notThatServer);
-    return isForUs ? new AcceptedLink(pubsub, textOf(from), connection) : undefined;
+    const refusal = textOf(protocol) === FOR_PROTOCOL ? (isForUs ? undefined : notThatServer) : otherProtocol;
+    connection.reply(refusal ?? OK);
+    return refusal === undefined ? new AcceptedLink(pubsub, textOf(from), connection) : undefined;
   }
 
   private constructor(pubsub: PubSub, peer: string, connection: LinkConnection) {

@@ -141,10 +141,16 @@ const rows = {
   // HELP is open to all users, and so has no categories.
   help: { syntax: '', summary: 'Prints this list', at: ['session'], isIdempotent: true },
 
-  gateway: greeting('id start [FLUSH]', "For clients' commands, whose order must survive a failover (E1)"),
-  reader: greeting('', 'For reads that a replica may answer'),
+  gateway: greeting(
+    'id start protocol [FLUSH]',
+    "For clients' commands, whose order must survive a failover (E1)",
+  ),
+  reader: greeting('protocol', 'For reads that a replica may answer'),
   mesh: {
-    ...greeting('from to', 'For published messages, and the scripts and settings that servers share (M1)'),
+    ...greeting(
+      'from to protocol',
+      'For published messages, and the scripts and settings that servers share (M1)',
+    ),
     at: ['session'],
   },
   resume: internal(

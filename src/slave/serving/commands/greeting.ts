@@ -1,11 +1,11 @@
 /**
  * Parses the greeting: the first command that another server of the cluster sends, to declare a connection's purpose.
  */
-import { MEANT_FOR } from '../../../common/address.ts';
 import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/resp/errors.ts';
 import type { WriterId } from '../../log/dedup-lines.ts';
 import type { Sender } from '../../log/dedup-table.ts';
+import { FOR_PROTOCOL, MEANT_FOR, OTHER_PROTOCOL } from '../../../common/wire/greeting.ts';
 
 export const badNumber = new Failure('ERR a write has a number from 0 to 2^48 - 1');
 export const badGreeting = new Failure('ERR a gateway must send its id (16 hex digits) and its start number');
@@ -25,8 +25,12 @@ export function senderIn([id, start]: readonly Buffer[]): Sender | undefined {
   return { writer, start: number };
 }
 
-export const notThatSlave = new Failure('ERR this is not the slave that was meant');
+const notThatSlave = new Failure('ERR this is not the slave that was meant');
+const otherProtocol = new Failure(OTHER_PROTOCOL);
 
-/** Whether a greeting is addressed to another slave process. `nonce` is this process's random id (I18). */
-export const isForOther = (args: readonly Buffer[], nonce: string): boolean =>
-  args.map(textOf).some((arg) => arg.startsWith(MEANT_FOR) && arg !== MEANT_FOR + nonce);
+/** Refuses a greeting that is meant for another protocol or process. `nonce` is this process's random id (I18). */
+export function refusalOfGreeting(args: readonly Buffer[], nonce: string): Failure | undefined {
+  const meant = args.map(textOf).filter((arg) => arg.startsWith(MEANT_FOR));
+  if (!meant.includes(FOR_PROTOCOL)) return otherProtocol;
+  return meant.every((arg) => arg === FOR_PROTOCOL || arg === MEANT_FOR + nonce) ? undefined : notThatSlave;
+}

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 
 import { usersFrom } from '../../../../src/redis/acl/users.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
+import { FOR_PROTOCOL } from '../../../../src/common/wire/greeting.ts';
 
 const SCRIPT = `EVAL return{redis.call('flushdb'),redis.call('dbsize')} 0`;
 
@@ -56,7 +57,7 @@ describe('a flush in a script', () => {
   });
 
   it('needs --allow-flush at the gateway through which it comes, whatever the slave has', () => {
-    const greeting = 'PIAZZA GATEWAY 0123456789abcdef 1';
+    const greeting = `PIAZZA GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL}`;
     const strict = populated(new SlaveDispatcher({ allowFlush: true }));
     expect(strict.say(greeting, 'PIAZZA RESUME 0 0', SCRIPT)[2]).to.contain('--allow-flush yes');
     const lenient = populated(new SlaveDispatcher({ allowFlush: false }));

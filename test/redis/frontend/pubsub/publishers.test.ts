@@ -8,6 +8,7 @@ import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 import { Client, type Server, World } from '../../mesh/mesh-world.ts';
+import { FOR_PROTOCOL } from '../../../../src/common/wire/greeting.ts';
 
 describe('a connection that publishes', () => {
   let world: World;
@@ -89,7 +90,7 @@ describe('a connection that publishes', () => {
   });
 
   it('cannot pass for a server without knowing the name of this one', () => {
-    expect(client.say('PIAZZA MESH me somebody', 'PING')).to.deep.equal([
+    expect(client.say(`PIAZZA MESH me somebody ${FOR_PROTOCOL}`, 'PING')).to.deep.equal([
       '-ERR this is not the server that you want to reach',
       '+PONG',
     ]);

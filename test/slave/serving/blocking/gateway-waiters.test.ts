@@ -3,6 +3,7 @@ import { expect } from 'chai';
 
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { SlaveDispatcher } from '../../../support/fakes/slave-dispatcher.ts';
+import { FOR_PROTOCOL } from '../../../../src/common/wire/greeting.ts';
 
 /** A push wakes a client of a silent gateway, so it is parked, and with it the BLPOP of another gateway. Then its client leaves. */
 function overtaken(since: number) {
@@ -11,7 +12,7 @@ function overtaken(since: number) {
     const gateway = new DispatcherClient(owner.commands.dispatcher, { id });
     // The test answers a probe when it wants to.
     Object.assign(gateway.connection, { notify: () => undefined });
-    gateway.say(`PIAZZA GATEWAY 0123456789abcde${id} 1`, 'PIAZZA RESUME 0 0');
+    gateway.say(`PIAZZA GATEWAY 0123456789abcde${id} 1 ${FOR_PROTOCOL}`, 'PIAZZA RESUME 0 0');
     return gateway;
   });
   silent.say('PIAZZA BLOCK 1 0 BLPOP q 0');

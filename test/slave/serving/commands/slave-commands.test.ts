@@ -23,6 +23,7 @@ import {
   WALL_AT_START,
 } from '../../../support/fakes/slave-bench.ts';
 import { settleAt } from './settling.ts';
+import { FOR_PROTOCOL } from '../../../../src/common/wire/greeting.ts';
 
 /** The commands as one word of `PIAZZA TRANSACT`. No argument may have 32 bytes, since that length reads as a blank. */
 const packed = (...lines: readonly string[]): string =>
@@ -124,7 +125,7 @@ describe('commands at a slave', () => {
   it('of servers are refused to everybody else', () => {
     const stranger = new DispatcherClient(slave.dispatcher, { id: 8, isFromServer: false });
     const theirs = [
-      'GATEWAY 0123456789abcdef 1',
+      `GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL}`,
       'reader',
       'AGAIN 1',
       'SCANPART 0  9',
@@ -140,7 +141,12 @@ describe('commands at a slave', () => {
   it('of servers are refused to a visitor, whose connection has shown the secret', () => {
     const visitor = new DispatcherClient(slave.dispatcher, { id: 8, isFromServer: true });
     expect(say(visitor, 'PIAZZA VISITOR', 'RESET')).to.deep.equal(['+OK', '+RESET']);
-    for (const args of ['READER', 'IN 0 PIAZZA READER', 'MESH a b', 'AS default GET a'])
+    for (const args of [
+      `READER ${FOR_PROTOCOL}`,
+      `IN 0 PIAZZA READER ${FOR_PROTOCOL}`,
+      `MESH a b ${FOR_PROTOCOL}`,
+      'AS default GET a',
+    ])
       expect(say(visitor, `PIAZZA ${args}`)[0], args).to.match(/^-ERR (only servers|this is not the server)/);
     expect(say(visitor, 'ACL WHOAMI')).to.deep.equal(['$7 default']);
   });
@@ -153,7 +159,10 @@ describe('commands at a slave', () => {
 
   it('tell the gateway which keys change, as long as it asks', () => {
     const gateway = new DispatcherClient(slave.dispatcher, { id: 8 });
-    expect(say(gateway, 'PIAZZA READER', 'PIAZZA CHANGES ON g')).to.deep.equal(['+OK', '+ON']);
+    expect(say(gateway, `PIAZZA READER ${FOR_PROTOCOL}`, 'PIAZZA CHANGES ON g')).to.deep.equal([
+      '+OK',
+      '+ON',
+    ]);
     say(client, `SET ${K1} x`);
     expect(gateway.heard().join()).to.include(` ${K1}`);
     expect(say(gateway, 'PIAZZA CHANGES OFF')).to.deep.equal(['+OFF']);
@@ -176,7 +185,7 @@ describe('commands at a slave', () => {
   it('that took a value away are known until the gateway has heard the reply', () => {
     const gateway = (id: number): DispatcherClient => {
       const link = new DispatcherClient(slave.dispatcher, { id });
-      say(link, 'PIAZZA GATEWAY 0123456789abcdef 1', 'PIAZZA RESUME 0 7');
+      say(link, `PIAZZA GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL}`, 'PIAZZA RESUME 0 7');
       return link;
     };
     const value = 'x'.repeat(2_000);
@@ -194,7 +203,7 @@ describe('commands at a slave', () => {
   it('that took a value away in a transaction, too', () => {
     const value = 'x'.repeat(2_000);
     say(client, `SET ${K1} ${value}`);
-    const args = ['PIAZZA GATEWAY 0123456789abcdef 1', 'PIAZZA RESUME 0 7'];
+    const args = [`PIAZZA GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL}`, 'PIAZZA RESUME 0 7'];
     const transact = `PIAZZA TRANSACT ${slotOf(key(Buffer.from(K1)))} 0 ${packed(`GET ${K1}`, `DEL ${K1}`)}`;
     const reply = say(new DispatcherClient(slave.dispatcher, { id: 8 }), ...args, transact).at(-1);
     expect(reply).to.include(value);
@@ -204,7 +213,7 @@ describe('commands at a slave', () => {
 
   it('are answered in RESP3 if the gateway asks for that', () => {
     const gateway = new DispatcherClient(slave.dispatcher, { id: 9, isFromServer: true });
-    say(gateway, 'PIAZZA GATEWAY 00000000000000ab 1', `SET ${K1} ohmy`);
+    say(gateway, `PIAZZA GATEWAY 00000000000000ab 1 ${FOR_PROTOCOL}`, `SET ${K1} ohmy`);
     const lcs = `LCS ${K1} ${K1} IDX`;
     const [plain, shaped, after] = say(gateway, lcs, `PIAZZA THREE ${lcs}`, lcs);
     expect([plain?.[0], shaped?.[0], after]).to.deep.equal(['*', '%', plain]);
@@ -338,7 +347,9 @@ describe('commands at a slave', () => {
 
   it("let only the scripts of a server's own client use a disabled command, as those that load a dump do", () => {
     const script = `EVAL return(redis.call('set',KEYS[1],'v')) 1 ${K1}`;
-    expect(say(client, 'PIAZZA GATEWAY 0123456789abcdef 1 names=set=')).to.deep.equal(['+OK']);
+    expect(say(client, `PIAZZA GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL} names=set=`)).to.deep.equal([
+      '+OK',
+    ]);
     expect(say(client, `PIAZZA AS ${OWN_CLIENT.name} ${script}`)).to.deep.equal(['+OK']);
     expect(say(client, script)[0]).to.match(/^-ERR Unknown command/);
   });

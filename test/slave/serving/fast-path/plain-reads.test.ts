@@ -13,6 +13,7 @@ import { after, FOREVER, instant } from '../../../../src/common/time.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { exchange, K1, K2, K3, P, SETTINGS } from '../../../support/fakes/slave-bench.ts';
+import { FOR_PROTOCOL } from '../../../../src/common/wire/greeting.ts';
 
 const asHeard = (text: string): string => text.trimEnd().replaceAll('\r\n', ' ');
 
@@ -141,7 +142,7 @@ describe('plain reads', () => {
   });
 
   it('are none for a gateway that must send commands again', () => {
-    expect(scene.say('PIAZZA GATEWAY 0123456789abcdef 1')).to.deep.equal(['+OK']);
+    expect(scene.say(`PIAZZA GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL}`)).to.deep.equal(['+OK']);
     expect(scene.plain('GET', K1)).to.equal('$3\r\none\r\n');
     expect(scene.say(`SET ${ELSEWHERE} x`)[0]).to.match(/^-/);
     expect(scene.plain('GET', K1)).to.equal('');
@@ -260,7 +261,7 @@ describe('databases on the fast path', () => {
 });
 
 describe("a gateway's commands for other databases", () => {
-  const GREETING = ['PIAZZA GATEWAY 0123456789abcdef 1', 'PIAZZA RESUME 0 1'];
+  const GREETING = [`PIAZZA GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL}`, 'PIAZZA RESUME 0 1'];
   const bytesOf = (line: string): Buffer => encodeCommand(line.split(' '));
   let scene: ServingScene;
 

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { K1 } from '../../../support/fakes/slave-bench.ts';
 import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
+import { FOR_PROTOCOL } from '../../../../src/common/wire/greeting.ts';
 
 const COUNT = 10_000;
 
@@ -51,7 +52,7 @@ describe('a long reply of a slave', () => {
 
     beforeEach(() => {
       gateway = new DispatcherClient(scene.slave.dispatcher, { id: 8 });
-      ask('PIAZZA GATEWAY 0123456789abcdef 1');
+      ask(`PIAZZA GATEWAY 0123456789abcdef 1 ${FOR_PROTOCOL}`);
     });
 
     it('is announced, and given in parts, while its key is changed', () => {

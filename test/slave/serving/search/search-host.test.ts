@@ -13,6 +13,7 @@ import { DispatcherClient } from '../../../support/fakes/dispatcher-client.ts';
 import { dispatcherOptionsOf } from '../../../support/fakes/dispatcher-options.ts';
 import { HandClock } from '../../../support/fakes/hand-clock.ts';
 import { OVER_LIMIT } from '../../../../src/redis/search/index/index-manager.ts';
+import { FOR_PROTOCOL } from '../../../../src/common/wire/greeting.ts';
 
 const CREATE = 'FT.CREATE i PREFIX 1 d: SCHEMA n NUMERIC';
 const COUNT = 'FT.SEARCH i * LIMIT 0 0';
@@ -146,7 +147,7 @@ describe('a search', () => {
     expect(slave.state.search.jobs.size).to.equal(32);
     const { uses } = slave.indexNamed('i');
     const gateway = slave.client();
-    gateway.say('PIAZZA READER');
+    gateway.say(`PIAZZA READER ${FOR_PROTOCOL}`);
     const step = ['FT.SEARCH', '\0step a queued', 'i', '*'].map((word) => Buffer.from(word));
     expect(gateway.sayArgs(step)).to.deep.equal(['+STEP wait queued']);
     expect(slave.indexNamed('i').uses, 'queued queries do not begin again').to.equal(uses);
@@ -245,7 +246,7 @@ describe('a cursor', () => {
     const slave = indexed(9, { sliceSteps: Infinity });
     const id = opened(slave);
     const gateway = slave.client();
-    gateway.say('PIAZZA READER');
+    gateway.say(`PIAZZA READER ${FOR_PROTOCOL}`);
     const read = (token: string): string =>
       gateway.sayArgs(['FT.CURSOR', `\0step ${token} `, 'READ', 'i', id].map((word) => Buffer.from(word)))[0];
     expect(['a', 'b', 'a', 'c'].map((token) => /n \$1 (\d)/.exec(read(token))[1])).to.deep.equal([
