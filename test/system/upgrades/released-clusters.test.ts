@@ -28,8 +28,10 @@ import { Redis } from 'ioredis';
 
 import { archiveOutput } from '../../support/archive/programs.ts';
 import { runClient } from '../../support/moving/trial.ts';
+import { noMachinesReason } from '../../support/processes/machines.ts';
 import { Program, type ProgramName, STATUS_POLL_MS, until } from '../../support/processes/program.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
+import { machinesOfRing, startRing } from './released-machines.ts';
 import { expectReplies } from './released-replies.ts';
 import { releasedScene } from './released-scene.ts';
 
@@ -125,5 +127,30 @@ describe('what version 0.5.0 has stored', function () {
     await unpack('archive-1-0.5.0');
     await archiveOutput('dump', join(dir, 'backup.rdb'), '--from', join(dir, 'plain'));
     await expectWhole(await restoredInto(RING));
+  });
+});
+
+const whyNot = noMachinesReason();
+
+/**
+ * `format-20` is a ring of separate programs on three machines, of which one has two slaves. It was killed and started
+ * again, with another password for `app` in its users file. So it has the stored fields `machine`, `machinesMin`,
+ * `followsMachines`, `given` and `superseded`.
+ */
+(whyNot === undefined ? describe : describe.skip)(`format 20${whyNot ? ` (${whyNot})` : ''}`, function () {
+  this.timeout(90_000);
+  const { dir, clients } = releasedScene();
+
+  it('is whole, and has the three replicas of a ring on three machines', async () => {
+    await toolOutput('tar', ['-xzf', 'test/fixtures/format-20.tar.gz', '-C', dir]);
+    const machines = await machinesOfRing();
+    try {
+      const redis = await startRing(machines, dir);
+      clients.push(redis);
+      expect(JSON.parse(String(await redis.call('PIAZZA', 'STATUS')))).to.include({ replicas: 3 });
+      await expectReplies(redis, join(dir, 'replies.json'));
+    } finally {
+      await machines.close();
+    }
   });
 });

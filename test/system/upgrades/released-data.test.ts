@@ -40,7 +40,7 @@
  *
  *     format-19-ring     a ring at `--redis-version 8.4` with search: synonyms, PHONETIC, dictionaries and suggestions
  *
- * Commit aa2570f8 has format 19, too. `released-clusters.test.ts` opens its fixtures.
+ * Commit aa2570f8 has format 19, too. `released-clusters.test.ts` opens its fixtures, and `format-20`.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -71,7 +71,7 @@ const FIXTURES = 'test/fixtures';
 const MOVING = 'format-8-moving.tar.gz';
 
 const DIRECTORIES = readdirSync(FIXTURES).filter(
-  (name) => name.startsWith('format-') && name !== MOVING && !name.includes('-0.5.0-'),
+  (name) => name.startsWith('format-') && name !== MOVING && !/-0\.5\.0-|^format-20\./.test(name),
 );
 
 const numbered = Array.from({ length: 60 }, (_, index) => index + 1);
