@@ -20,6 +20,9 @@ import { loginsOf } from './settings/users-edit.ts';
 /** The metadata log's formats began one step before those of the slaves. */
 const LOG_FORMAT = FORMAT + 1;
 
+/** The status names the slaves' format, to which a cluster that has a leader is migrated. */
+export const FORMAT_STATUS = { level: FORMAT };
+
 /** Up to this format, the default of `--script-time-limit` was stored as if it had been given. */
 const STORED_LIMIT = { ms: 5_000, lastFormat: 9 };
 

@@ -173,6 +173,8 @@ export interface Status {
   readonly coordination: Coordination;
   /** The state of the metadata log's voters. */
   readonly journal: QuorumStatus;
+  /** The format in which the slaves store their data (docs/formats.md). */
+  readonly level?: number;
   readonly machines: readonly MachineStatus[];
   readonly safety: Safety;
   /** Like `safety`, for the loss of a zone. Omitted unless a server or a slave has a zone. */
@@ -483,6 +485,7 @@ const status = record<Status>({
   lossyLinks: optional(all(all(phrase))),
   coordination,
   journal: quorum,
+  level: optional(count),
   machines: all(machine),
   safety,
   zoneSafety: optional(safety),

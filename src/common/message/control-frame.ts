@@ -15,7 +15,8 @@ export const FROM_SERVER = 33;
 const HEAD_BYTES = 2;
 
 /** What an operator does about servers of different protocols. */
-export const ONE_PROTOCOL = 'stop all servers, install the same release on each, and start them';
+export const ONE_PROTOCOL =
+  'give all servers the same release. To upgrade the cluster, stop all servers, install, and start them';
 
 /** A hint for the log, on why a server has hung up without an answer: these releases send no refusal. */
 export const ANY_RELEASE = `; if it runs Piazza 0.5 or earlier, ${ONE_PROTOCOL}`;

@@ -21,6 +21,7 @@ export class MigrationWait {
   readonly #format: () => StoredFormat;
   #listensUntil = LONG_AGO;
   #silentFrom = LONG_AGO;
+  #isStopped = false;
 
   constructor(format: () => StoredFormat) {
     this.#format = format;
@@ -31,6 +32,11 @@ export class MigrationWait {
     if (this.#format() === 'earlier') this.#listensUntil = after(now, LISTEN_MS);
   }
 
+  /** Called before the server closes its store, whose format cannot be read afterwards. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
   onOtherProtocol(now: Instant): void {
     this.#silentFrom = after(now, SILENCE_MS);
   }
@@ -38,7 +44,9 @@ export class MigrationWait {
   /** Why this server must not lead now. Undefined if it may. */
   obstacleAt(now: Instant): string | undefined {
     const isCalled = now < this.#silentFrom;
-    if ((!isCalled && now >= this.#listensUntil) || this.#format() === 'current') return undefined;
+    if (!isCalled && now >= this.#listensUntil) return undefined;
+    if (this.#isStopped) return 'the coordination server is stopping';
+    if (this.#format() === 'current') return undefined;
     return isCalled
       ? `servers of another protocol are running, so this one does not lead: ${ONE_PROTOCOL}`
       : 'the coordination server is starting';

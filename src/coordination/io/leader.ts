@@ -291,6 +291,7 @@ export class Leader {
   stop(): void {
     clearTimeout(this.#timer);
     this.#runner = undefined;
+    this.#migration.stop();
     this.#peers.close();
     // Close the links, so that another server takes over at once, while our clients are still being answered.
     if (!isAlone(this.#peers.serverPosition)) this.#options.links().end();

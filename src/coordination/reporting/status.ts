@@ -37,6 +37,7 @@ import { ringOf } from '../placement/ring.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
 import { rejoinLeftMs } from '../membership/grace.ts';
 import { usersStatusOf } from '../settings/declared-users.ts';
+import { FORMAT_STATUS } from '../metadata-log-migration.ts';
 
 const MEANING: Readonly<Record<ClusterState, string>> = {
   healthy: 'every partition has all its replicas',
@@ -134,6 +135,7 @@ export function statusOf(state: State): CoordinatorStatus {
     ...holdsStatusOf(state),
     ...withoutWritesOf(state),
     ...lossyLinksOf(state),
+    ...FORMAT_STATUS,
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
     ...(state.archive && { archive: state.archive }),

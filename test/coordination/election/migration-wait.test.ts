@@ -27,6 +27,13 @@ describe('the wait before a migration', () => {
     }
   });
 
+  it('does not read the store of a server that has stopped', () => {
+    const wait = new MigrationWait(() => expect.fail('the store is closed'));
+    wait.onOtherProtocol(instant(0));
+    wait.stop();
+    expect(mayLeadAt(wait, 0)).to.deep.equal([false]);
+  });
+
   it('never holds up a cluster that is migrated', () => {
     const wait = begun('current');
     wait.onOtherProtocol(instant(0));
