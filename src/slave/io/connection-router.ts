@@ -9,6 +9,7 @@
  * There is a gateway if clients may send any command to any slave (`common/replication.ts`), and in `piazza-server`.
  */
 import type { Input, Output } from '../../common/wire/in-place.ts';
+import type { Accounts } from '../../redis/acl/accounts.ts';
 import { SERVER } from '../../redis/acl/user.ts';
 import type { Request, RespConnection, RespHandler } from '../../redis/frontend/connections/io/server.ts';
 import type { ServersShare } from '../../redis/frontend/session/io/process-info.ts';
@@ -28,6 +29,7 @@ const NOBODY: RespHandler = { opened: () => undefined, commands: () => undefined
 
 export class ConnectionRouter implements RespHandler {
   readonly #slave: RespHandler;
+  readonly #accounts: Pick<Accounts, 'firstUserOf'>;
   #gateway: RespHandler | undefined;
   #takesReaders = false;
   /**
@@ -39,8 +41,9 @@ export class ConnectionRouter implements RespHandler {
   /** The totals of closed connections from other servers. */
   readonly #ofClosed = { accepted: 0, read: 0, reads: 0, written: 0 };
 
-  constructor(slave: RespHandler) {
+  constructor(slave: RespHandler, accounts: Pick<Accounts, 'firstUserOf'>) {
     this.#slave = slave;
+    this.#accounts = accounts;
   }
 
   /** Routes clients to this gateway from now on. Clients of another dispatcher are disconnected, and will reconnect. */
@@ -103,7 +106,10 @@ export class ConnectionRouter implements RespHandler {
   }
 
   opened(connection: RespConnection): void {
-    this.#lead(connection, this.#isDismissing ? NOBODY : this.#dispatcherFor(connection));
+    if (!this.#isDismissing) return this.#lead(connection, this.#dispatcherFor(connection));
+    // Without a user, a long first command would get a protocol error, which clients do not retry elsewhere.
+    connection.user = this.#accounts.firstUserOf(connection);
+    this.#lead(connection, NOBODY);
   }
 
   commands(connection: RespConnection, requests: readonly Request[]): void {
