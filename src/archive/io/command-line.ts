@@ -124,11 +124,11 @@ const parserOf = (world: World): Argv =>
 const timeOf = (option: string, text: string | undefined): number | undefined =>
   text === undefined ? undefined : timeIn(option, text);
 
-type ReadArgs = BucketArgs & { readonly from: string; readonly json: boolean };
-
 function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
-  const readerOf = async (args: ReadArgs): Promise<RestoreContext> => ({
-    archive: await archiveAt(args.from, args, world),
+  const readerOf = (
+    args: BucketArgs & { readonly from: string; readonly json: boolean },
+  ): RestoreContext => ({
+    archive: archiveAt(args.from, args, world),
     world,
     signal: world.signal,
     json: args.json,
@@ -138,16 +138,14 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
       verdict(await run(args, world)),
     )
     .command('list', 'Show which times can be restored', READ_OPTIONS, async (args) =>
-      verdict(await list(await readerOf(args))),
+      verdict(await list(readerOf(args))),
     )
     .command(
       'changes',
       'Show how many keys were written and deleted in each second; a dump at a listed time excludes those changes',
       { ...READ_OPTIONS, ...CHANGES_OPTIONS },
       async (args) =>
-        verdict(
-          await changes(await readerOf(args), timeOf('since', args.since), timeOf('until', args.until)),
-        ),
+        verdict(await changes(readerOf(args), timeOf('since', args.since), timeOf('until', args.until))),
     )
     .command(
       'dump <file>',
@@ -167,7 +165,7 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
         };
         if (resolve(options.path) === resolve(args['key-file'] ?? ''))
           throw new UsageError(`${options.path} is the key file: choose another name for the dump`);
-        verdict(await dumpAndReport(await readerOf(args), options));
+        verdict(await dumpAndReport(readerOf(args), options));
       },
     )
     .command(
@@ -189,7 +187,7 @@ function withCommands(parser: Argv, world: World, verdict: Verdict): Argv {
       'verify',
       "Replay the whole archive, and compare it with the cluster's digests",
       { ...READ_OPTIONS, ...VERIFY_OPTIONS },
-      async (args) => verdict(await verify(await readerOf(args), args.dir, timeOf('at', args.at))),
+      async (args) => verdict(await verify(readerOf(args), args.dir, timeOf('at', args.at))),
     )
     .command('forget', 'Tell a cluster that it has no archiver any more', CONNECTION_OPTIONS, (args) =>
       forget(args, world),

@@ -55,16 +55,12 @@ interface BucketDeps extends Pick<World, 'sleep' | 'complain'> {
   readonly signal: AbortSignal;
 }
 
-export async function archiveAt(place: string, args: BucketArgs, world: BucketDeps): Promise<Archive> {
+export function archiveAt(place: string, args: BucketArgs, world: BucketDeps): Archive {
   const file = args['key-file'] ?? variableIn(world.env, 'PIAZZA_KEY_FILE');
-  return new Archive(await bucketAt(place, args, world), file === undefined ? undefined : keyIn(file));
+  return new Archive(bucketAt(place, args, world), file === undefined ? undefined : keyIn(file));
 }
 
-async function bucketAt(
-  place: string,
-  args: BucketArgs,
-  { env, signal, sleep, complain }: BucketDeps,
-): Promise<Bucket> {
+function bucketAt(place: string, args: BucketArgs, { env, signal, sleep, complain }: BucketDeps): Bucket {
   if (place === '') throw new UsageError('the place of the archive is empty');
   if (!/^(\w+:\/|s3:)/i.test(place)) {
     if (args.endpoint !== undefined)
@@ -78,14 +74,14 @@ async function bucketAt(
       `an archive is at s3://BUCKET/PREFIX or in a directory, not at ${JSON.stringify(place)}`,
     );
   const prefix = folders.map((folder) => `${folder}/`).join('');
-  return new S3Bucket({ bucket, prefix, ...(await serverOf(args, env)), env, signal, sleep, complain });
+  return new S3Bucket({ bucket, prefix, ...serverOf(args, env), env, signal, sleep, complain });
 }
 
 type S3Server = Pick<S3Options, 'region' | 'endpoint' | 'addressingStyle' | 'ca' | 'isFips' | 'isDualStack'>;
 
 /** As in the AWS tools, an option overrides an environment variable, which overrides the profile. */
-async function serverOf(args: BucketArgs, env: Env): Promise<S3Server> {
-  const profile = await profileOf(env);
+function serverOf(args: BucketArgs, env: Env): S3Server {
+  const profile = profileOf(env);
   const setting = (option: keyof BucketArgs, name: string, ...variables: readonly string[]) =>
     args[option] ?? variableIn(env, ...variables) ?? profile.get(name);
   const region = setting('region', 'region', 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? 'us-east-1';

@@ -54,7 +54,7 @@ export async function run(args: RunArgs, world: World): Promise<readonly Omissio
   };
   const spoolBytesMax = spoolBytesIn(args['spool-max']);
   const logging = { ...world, complain: (line: string) => log.warn(line) };
-  const archive = await archiveAt(args.to, args, { ...logging, signal });
+  const archive = archiveAt(args.to, args, { ...logging, signal });
   const gateways = await gatewaysOf(args, logging, signal);
   const contents = {
     hasUsers: args['without-users'] !== true,

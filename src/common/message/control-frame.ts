@@ -18,8 +18,14 @@ const HEAD_BYTES = 2;
 export const ONE_PROTOCOL =
   'give all servers the same release. To upgrade the cluster, stop all servers, install, and start them';
 
-/** A hint for the log, on why a server has hung up without an answer: these releases send no refusal. */
-export const ANY_RELEASE = `; if it runs Piazza 0.5 or earlier, ${ONE_PROTOCOL}`;
+/**
+ * The likely causes, for the log, if a coordination server hangs up without an answer. One that has a cluster secret
+ * requires TLS, and releases up to 0.5 send no refusal of another protocol.
+ */
+export const hangUpHints = {
+  secret: '; if it has a --secret-file, this server needs the same one',
+  release: `; if it runs Piazza 0.5 or earlier, ${ONE_PROTOCOL}`,
+} as const;
 
 export const controlFrameOf = (type: number, message: object, protocol = PROTOCOL): Buffer =>
   Buffer.concat([Buffer.of(type, protocol), pack(message)]);

@@ -1,6 +1,6 @@
 /**
  * The handshake of a link that a server opens to a client port. The greeting's arguments say for whom it is meant: for
- * a server of this protocol, and maybe for one process. Every release refuses a greeting that is meant for another.
+ * a server of this protocol, and maybe for one process. Releases from 0.3 on refuse a greeting meant for another.
  */
 import { PROTOCOL } from './protocol.ts';
 

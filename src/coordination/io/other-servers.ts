@@ -26,7 +26,7 @@ import {
   encodeControl,
   isOfLaterKind,
 } from '../../common/message/control-codec.ts';
-import { ANY_RELEASE } from '../../common/message/control-frame.ts';
+import { hangUpHints } from '../../common/message/control-frame.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import { type FromServer, SIGN_EVERY_MS, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
 import type { RequestMessage } from '../../gateway/io/leader-requests.ts';
@@ -37,6 +37,9 @@ import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 const REDIAL = { firstMs: 100, maxMs: 500 };
 const DIAL_MS_MAX = 2_000;
+
+/** A server that is stopping hangs up, too, but not this often in a row. */
+const HANG_UPS_TOLD = 8;
 
 /** A limit on known servers, far above any real deployment. */
 const SERVERS_MAX = 64;
@@ -68,8 +71,8 @@ interface Other {
   expected?: StoreId;
   /** When the server last sent anything. */
   heardAt: Instant;
-  /** Whether the server has ever sent anything, or its failure to do so is in the log. */
-  isAccountedFor?: boolean;
+  /** How many links in a row have ended since the server last sent anything. */
+  hangUps: number;
 }
 
 type ServerWelcome = ToServer & { readonly kind: 'server-welcome' };
@@ -173,7 +176,7 @@ export class OtherServers {
     const name = formatAddress(address);
     if (this.#isClosed || this.#others.has(name)) return;
     const redial = new Redial(REDIAL, () => this.#dial(name, other));
-    const other: Other = { address, isMet, redial, heardAt: now() };
+    const other: Other = { address, isMet, redial, heardAt: now(), hangUps: 0 };
     this.#others.set(name, other);
     this.#dial(name, other);
   }
@@ -210,7 +213,7 @@ export class OtherServers {
     return {
       frames: (_, frames) => {
         other.heardAt = now();
-        other.isAccountedFor = true;
+        other.hangUps = 0;
         for (const frame of frames) this.#onFrame(link, name, other, frame);
       },
       closed: (_, why) => {
@@ -225,9 +228,10 @@ export class OtherServers {
   }
 
   #explainSilence(name: string, other: Other, why: string): void {
-    if (other.isAccountedFor === true || this.#others.get(name) !== other) return;
-    other.isAccountedFor = true;
-    this.#options.log.warn(`the coordination server at ${name}: ${why} without an answer${ANY_RELEASE}`);
+    other.hangUps += 1;
+    if (other.hangUps !== HANG_UPS_TOLD) return;
+    const hints = (this.#options.secret === undefined ? hangUpHints.secret : '') + hangUpHints.release;
+    this.#options.log.warn(`the coordination server at ${name}: ${why} without an answer${hints}`);
   }
 
   #miss(name: string, other: Other): void {

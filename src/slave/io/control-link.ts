@@ -20,14 +20,11 @@ import { Redial } from '../../common/io/redial.ts';
 import type { VoterReply, Question } from '../../common/metadata-log/voter.ts';
 import { decodeQuestion, encodeVoterMessage, isVoterMessage } from '../../common/metadata-log/voter-codec.ts';
 import { decodeToSlave, encodeControl, isOfLaterKind } from '../../common/message/control-codec.ts';
-import { ANY_RELEASE } from '../../common/message/control-frame.ts';
+import { hangUpHints } from '../../common/message/control-frame.ts';
 import type { FromSlave, Registration, ToSlave } from '../../common/message/control.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { after, type Instant, NEVER } from '../../common/time.ts';
 import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';
-
-/** A hint for the log, on why a server hangs up without an answer. One that has a cluster secret requires TLS. */
-const ANY_SECRET = '; if it has a --secret-file, this slave needs the same one';
 
 export interface ControlEvents {
   /** Builds an up-to-date registration message. */
@@ -327,7 +324,7 @@ export class ControlLink {
     const isFirstContact = this.#registeredAt === NEVER;
     if (isFirstContact && !this.#hasHinted) this.#isWaitTold = false;
     this.#hasHinted = true;
-    return `${why} without an answer${this.#secret === undefined ? ANY_SECRET : ''}${isFirstContact ? ANY_RELEASE : ''}`;
+    return `${why} without an answer${this.#secret === undefined ? hangUpHints.secret : ''}${isFirstContact ? hangUpHints.release : ''}`;
   }
 
   #onFrame(link: Link, frame: Buffer): void {

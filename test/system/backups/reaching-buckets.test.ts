@@ -8,8 +8,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { archiveAt, type BucketArgs } from '../../../src/archive/io/options.ts';
 import { profileOf } from '../../../src/archive/io/s3/profile.ts';
+import { archiveAt, type BucketArgs } from '../../../src/archive/io/options.ts';
 import { proxyFor } from '../../../src/archive/io/s3/proxy.ts';
 import { MockAws } from '../../support/archive/mock-aws.ts';
 import { BUCKET, CREDENTIALS } from '../../support/archive/programs.ts';
@@ -59,7 +59,7 @@ describe('the way to a bucket', () => {
     const env = { ...process.env, ...CREDENTIALS, ...variables };
     const world = { env, signal: new AbortController().signal, sleep: () => Promise.resolve() };
     try {
-      const { bucket } = await archiveAt(`s3://${BUCKET}`, args, { ...world, complain: expect.fail });
+      const { bucket } = archiveAt(`s3://${BUCKET}`, args, { ...world, complain: expect.fail });
       await bucket.put('x', Buffer.from('x'));
       return 'stored';
     } catch (error) {
@@ -81,7 +81,7 @@ describe('the way to a bucket', () => {
   it("prefers the endpoint for S3 in the profile's services, and ignores those of other services", async () => {
     const config = join(dir, 'config');
     const dead = 'endpoint_url = http://127.0.0.1:1';
-    const lines = ['[default]', 'services = local', dead, '[services local]', 's3 =  # ours'];
+    const lines = ['[default]', 'services = local', dead, '[services  local]', 's3 =  # ours'];
     writeFileSync(
       config,
       [...lines, `  endpoint_url = ${plain.endpoint}`, 'sts =', `  ${dead}`].join('\r\n'),
@@ -90,26 +90,14 @@ describe('the way to a bucket', () => {
     expect(plain.urls.splice(0)).to.have.length(1);
   });
 
-  it('follows a profile that PowerShell has saved, and says so if it cannot read one', async () => {
-    const config = join(dir, 'config');
-    writeFileSync(config, `\uFEFF[default]\r\nendpoint_url = ${plain.endpoint}\r\n`, 'utf16le');
-    const env = { AWS_CONFIG_FILE: config, AWS_SHARED_CREDENTIALS_FILE: '/dev/null' };
-    expect((await profileOf(env)).get('endpoint_url')).to.equal(plain.endpoint);
-    expect(await profileOf({ AWS_CONFIG_FILE: dir }).catch(String)).to.include('file of AWS cannot be read');
-  });
-
-  it('refuses an endpoint under a heading that the SDK skips, rather than go to Amazon', async () => {
+  it('follows a profile that PowerShell has saved, however its heading is spelled', () => {
     const config = join(dir, 'config');
     const env = { AWS_PROFILE: 'p', AWS_CONFIG_FILE: config, AWS_SHARED_CREDENTIALS_FILE: '/dev/null' };
-    for (const heading of ['[p]', '[ profile p ]']) {
-      writeFileSync(config, `${heading}\nendpoint_url = ${plain.endpoint}\n`);
-      expect(await profileOf(env).catch(String)).to.include('[profile NAME]');
+    for (const heading of ['[profile p]', '[p]', '[ profile  p ]# ours']) {
+      writeFileSync(config, `\uFEFF${heading}\r\nendpoint_url = ${plain.endpoint}\r\n`, 'utf16le');
+      expect(profileOf(env).get('endpoint_url'), heading).to.equal(plain.endpoint);
     }
-    writeFileSync(
-      config,
-      `[profile other]\nendpoint_url = ${plain.endpoint} # theirs\n[profile p]\nregion = r\n`,
-    );
-    expect([...(await profileOf(env))]).to.deep.equal([['region', 'r']]);
+    expect(() => profileOf({ AWS_CONFIG_FILE: dir })).to.throw('file of AWS cannot be read');
   });
 
   it('leads through HTTPS_PROXY', async () => {

@@ -73,9 +73,7 @@ export class Credentials {
 
   async keys(): Promise<Keys> {
     const { env } = this.#deps;
-    return (
-      keysOf((name) => variableIn(env, name.toUpperCase())) ?? (await keysOfProfile(env)) ?? this.#fromChain()
-    );
+    return keysOf((name) => variableIn(env, name.toUpperCase())) ?? keysOfProfile(env) ?? this.#fromChain();
   }
 
   /**
@@ -134,8 +132,8 @@ async function relay(http: Http, request: SdkRequest): Promise<{ readonly respon
 }
 
 /** If the profile has a role, its keys serve only to assume that role, and are not used directly. */
-async function keysOfProfile(env: Env): Promise<Keys | undefined> {
-  const profile = await profileOf(env);
+function keysOfProfile(env: Env): Keys | undefined {
+  const profile = profileOf(env);
   return profile.has('role_arn') ? undefined : keysOf((name) => profile.get(name));
 }
 

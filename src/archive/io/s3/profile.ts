@@ -5,8 +5,6 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-import { externalDataInterceptor, loadSharedConfigFiles } from '@smithy/core/config';
-
 import { decodeText } from '../../../common/io/plain-text.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { ArchiveError } from '../../error.ts';
@@ -14,9 +12,7 @@ import { ArchiveError } from '../../error.ts';
 export type Env = Readonly<Record<string, string | undefined>>;
 
 /** Settings by lower-case name. Those nested under `s3` are flattened into the same map. */
-export type Profile = ReadonlyMap<string, string | undefined>;
-
-type Section = Readonly<Record<string, string | undefined>>;
+export type Profile = ReadonlyMap<string, string>;
 
 /** Errors that are treated as a missing file. A service account often has no home directory, or cannot read it. */
 const ABSENT = ['ENOENT', 'ENOTDIR', 'EACCES'];
@@ -31,42 +27,19 @@ export const isOn = (name: string, env: Env, profile: Profile): boolean =>
   (variableIn(env, `AWS_${name.toUpperCase()}`) ?? profile.get(name))?.toLowerCase() === 'true';
 
 /** The current profile's settings, overridden by its `services` section. Both files are reread on every call. */
-export async function profileOf(env: Env): Promise<Profile> {
+export function profileOf(env: Env): Profile {
   const name = variableIn(env, 'AWS_PROFILE') ?? 'default';
   const config = textOf(variableIn(env, 'AWS_CONFIG_FILE'), 'config');
-  const credentials = textOf(variableIn(env, 'AWS_SHARED_CREDENTIALS_FILE'), 'credentials');
-  const { configFile, credentialsFile } = await loadSharedConfigFiles({
-    configFilepath: offerToLoader(config, 'config'),
-    filepath: offerToLoader(credentials, 'credentials'),
-  });
-  const profile = settingsIn({ ...configFile[name], ...credentialsFile[name] });
-  if (!profile.has('endpoint_url')) checkEndpointsRead(config, configFile);
+  const profile = new Map([
+    ...settingsIn(config, name),
+    ...settingsIn(textOf(variableIn(env, 'AWS_SHARED_CREDENTIALS_FILE'), 'credentials'), name),
+  ]);
   const services = isOn('ignore_configured_endpoint_urls', env, profile)
     ? undefined
     : profile.get('services');
   return services === undefined
     ? profile
-    : new Map([...profile, ...settingsIn(configFile[`services.${services}`])]);
-}
-
-/** The SDK skips a section whose heading it does not know. The archive would then go to Amazon, instead of that endpoint. */
-function checkEndpointsRead(config: string, sections: Readonly<Record<string, Section>>): void {
-  const read = new Set(Object.values(sections).flatMap((section) => Object.values(section)));
-  for (const [, url] of config.matchAll(/^[ \t]*endpoint_url[ \t]*=[ \t]*([^\s#;]\S*)/gim))
-    if (!read.has(url))
-      throw new ArchiveError(
-        'the config file of AWS has an endpoint_url that its SDK does not read: write each heading once, and exactly as [default], [profile NAME] or [services NAME]',
-      );
-}
-
-/**
- * Hands a file's text to the SDK's loader, and returns the name under which the loader finds it. By itself, the loader
- * takes a file that is unreadable or in UTF-16 for an empty one, and the archive would go to the wrong server.
- */
-function offerToLoader(text: string, usual: string): string {
-  const name = `piazza:${usual}`;
-  externalDataInterceptor.interceptFile(name, text.replaceAll('\r', '\n'));
-  return name;
+    : new Map([...profile, ...settingsIn(config, `services ${services}`)]);
 }
 
 function textOf(named: string | undefined, usual: string): string {
@@ -79,5 +52,30 @@ function textOf(named: string | undefined, usual: string): string {
   }
 }
 
-const settingsIn = (section: Section = {}): Profile =>
-  new Map(Object.entries(section).map(([name, value]) => [name.toLowerCase().replace(/^s3\./, ''), value]));
+const HEADING = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/;
+const SETTING = /^(\s*)(\w+)\s*=(?:\s*((?![#;](?:\s|$))\S.*?))?(?:\s+[#;].*|\s*)$/;
+
+function* linesOf(text: string, wanted: string): Iterable<string> {
+  let section = '';
+  for (const line of text.split(/\r\n?|\n/)) {
+    section = HEADING.exec(line)?.[1]?.replace(/^services\s+/, 'services ') ?? section;
+    if (section === wanted) yield line;
+  }
+}
+
+const NO_SERVICE = { name: 's3', indent: -1 };
+
+/** A name without a value begins the indented settings of one service. Only those of `s3` are taken. */
+function settingsIn(text: string, section: string): Profile {
+  const values = new Map<string, string>();
+  let service = NO_SERVICE;
+  for (const line of linesOf(text, section)) {
+    const [, blanks = '', name, value] = SETTING.exec(line) ?? [];
+    if (name === undefined) continue;
+    if (blanks.length <= service.indent) service = NO_SERVICE;
+    if (value !== undefined && service.name === 's3') values.set(name.toLowerCase(), value);
+    if (value === undefined && service === NO_SERVICE)
+      service = { name: name.toLowerCase(), indent: blanks.length };
+  }
+  return values;
+}
