@@ -11,7 +11,7 @@ export interface Layout {
   /** The offset of each piece, followed by the length of the text. */
   readonly starts: Uint32Array;
   /** The index of the document's values. Only its memory in bytes matters to the cache. */
-  readonly outline: { readonly weight: number } | undefined;
+  readonly outline: Weighed | undefined;
 }
 
 /** The size of the LRU cache of current layouts. The newest layout stays, however large it is. */
@@ -41,12 +41,22 @@ const cacheOf = <Value extends object>(
     sizeCalculation: (value, name) => Math.min(bytesMax, Math.ceil(weigh(value, name))),
   });
 
+interface Weighed {
+  readonly weight: number;
+}
+
+/** Names no type of the bundled library, which the package's declarations could not import. */
+interface ExtentsCache {
+  get(name: string): Weighed | undefined;
+  set(name: string, extents: Weighed): unknown;
+}
+
 export class LayoutCache {
   /**
    * The extents of short documents after an append (`json/document/extents.ts`). Such documents have no version, so
    * their extents are kept by key, and hold only if the text is still the same.
    */
-  readonly extents = cacheOf<{ readonly weight: number }>(
+  readonly extents: ExtentsCache = cacheOf<Weighed>(
     EXTENTS_BYTES_MAX,
     ({ weight }, name) => ENTRY_BYTES + name.length + weight,
   );
