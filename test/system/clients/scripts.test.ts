@@ -112,7 +112,7 @@ describe('scripts of packages, while the owner of their keys is killed', functio
       const store = new RedisStore({
         sendCommand: (command: string, ...args: string[]) => redis.call(command, ...args) as Promise<number>,
       });
-      store.init({ failureTimeoutMs: 60_000 } as never);
+      store.init({ windowMs: 60_000 } as never);
       const ask = () =>
         Promise.all([
           limiter.consume('ann').then(
