@@ -22,10 +22,11 @@ export async function machinesOfRing(): Promise<Machines> {
 /** A client of the gateway. */
 function clientAt(machines: Machines): Redis {
   const network = new Network(machines, 'one');
-  class Connector extends AbstractConnector {
-    async connect() {
-      return (this.stream = await network.connect({ host: ADDRESSES.one, port: 7000 }));
-    }
+  function Connector() {
+    const connector = new AbstractConnector(0);
+    const connect = async () =>
+      (connector.stream = await network.connect({ host: ADDRESSES.one, port: 7000 }));
+    return Object.assign(connector, { connect });
   }
   return new Redis({ Connector, protocol: 2 });
 }
