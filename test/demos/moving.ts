@@ -22,7 +22,7 @@ const { values } = parseArgs({
 
 try {
   const pace = { tickMs: 20, sessionMs: 5_000, quietMs: 1_000 * Number(values.seconds), pauseSeconds: 3 };
-  await travel({ source: values.source, target: values.target, partitions: 256, tell, ...pace });
+  await travel({ source: values.source, target: values.target, partitions: 16, tell, ...pace });
 } catch (error) {
   console.error(error);
   process.exitCode = 1;

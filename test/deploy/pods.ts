@@ -3,7 +3,7 @@
  * Kubernetes' own controllers and scheduler decide, and the pods run from the image in namespaces of our own, while clients write.
  *
  *     test/deploy/image.sh NODE_PREFIX
- *     node --import tsx test/deploy/pods.ts [--tls] [--from-one] [--set partitions=256] [SCENARIO …]
+ *     node --import tsx test/deploy/pods.ts [--tls] [--from-one] [--set partitions=16] [SCENARIO …]
  *
  * It needs root, buildah, helm, kubectl, etcd and the servers of Kubernetes 1.34 or later (conda-forge: kubernetes-helm,
  * kubernetes-server, etcd).

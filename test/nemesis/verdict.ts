@@ -18,7 +18,7 @@ export interface Verdict {
   readonly why: string;
 }
 
-/** As many as the servers have by default. */
+/** The most that a plan may have. Keys that share one of these partitions also share one of fewer. */
 const PARTITIONS = 256;
 
 /** A few hand-overs of half a second within the life of a key. */

@@ -3,6 +3,7 @@
  *
  * `npm run docs` writes the page; config-docs.test.ts compares it.
  */
+import { PARTITIONS_PRESET } from '../../src/common/partition-count.ts';
 import { programs } from '../../src/common/config/schema.ts';
 import { groups, optionOf, type Setting } from '../../src/common/config/setting.ts';
 import { described, NO_DEFAULT, presetText } from '../../src/common/config/setting-text.ts';
@@ -55,7 +56,7 @@ Unlike in Redis:
 
 - A password stays when its line is removed; \`requirepass ""\` ends it.
 - With \`daemonize yes\`, the command returns when the server is ready.
-- \`cluster-enabled yes\` means \`--partitions 256\`; nodes are joined by \`--servers\`.
+- \`cluster-enabled yes\` means a ring, and a new one has ${PARTITIONS_PRESET} partitions without \`--partitions\`; nodes are joined by \`--servers\`.
 - \`port 0\` without \`unixsocket\` or \`tls-port\` lets the system choose.
 `;
 

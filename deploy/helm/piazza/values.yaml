@@ -16,7 +16,8 @@ leaving: 0
 # OnDelete: an upgrade stops no pod, and a pod gets the new settings when you delete it. For mending one that is down.
 updateStrategy: RollingUpdate
 
-# 1: one Redis. 256: the ring, for applications made for Redis Cluster. Fixed when the cluster is created.
+# 1: one Redis. 16: the ring, for applications made for Redis Cluster; choose about four for each machine of the
+# largest ring that you plan. Fixed when the cluster is created, so every upgrade must keep the number.
 partitions: 1
 
 # Other options of piazza-server, such as { min-replicas: 2 }. Leave ports and addresses to the chart.

@@ -6,6 +6,7 @@
  * reported at once.
  */
 import { isAnyHost, isLoopback, PORT_MAX } from '../address.ts';
+import { hasTooFewPartitions } from '../partition-count.ts';
 import { traits } from '../replication.ts';
 import type { CoordinationConfig, SlaveConfig } from './schema.ts';
 import { portsOf } from './value.ts';
@@ -62,8 +63,6 @@ const HEARTBEATS_PER_WINDOW_MIN = 3;
 
 /** The renewals per lease duration. A slave that gets no renewal for a whole failure timeout counts as cut off. */
 const LEASE_RENEWALS = 3;
-
-const PARTITIONS_PER_SLAVE = 16;
 
 const PEER_DISTANCE = 10_000;
 
@@ -126,7 +125,7 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   {
     kind: 'warning',
     holds: ({ partitions, together, togetherDatabase }) =>
-      partitions > 1 || (together ?? togetherDatabase) === undefined,
+      partitions !== 1 || (together ?? togetherDatabase) === undefined,
     otherwise: () =>
       '--together and --together-database have no effect with --partitions 1: all keys are together',
   },
@@ -177,9 +176,9 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'warning',
-    // A single partition is deliberate: it keeps all keys at one slave.
+    // Without the option, the number is the cluster's, which only the diagnosis knows.
     holds: ({ partitions, withSlaves }) =>
-      withSlaves < 2 || partitions === 1 || partitions >= PARTITIONS_PER_SLAVE * withSlaves,
+      partitions === undefined || !hasTooFewPartitions(partitions, withSlaves),
     otherwise: ({ partitions, withSlaves }) =>
       `--partitions ${partitions} is low for --with-slaves ${withSlaves}: the slaves get uneven shares`,
   },

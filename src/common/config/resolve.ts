@@ -287,7 +287,7 @@ function defaultOf(setting: Setting, values: ReadonlyMap<string, Value>): Value 
 
 function derived(preset: Derived, values: ReadonlyMap<string, Value>): Value | undefined {
   const base = values.get(preset.of);
-  if (base === undefined) return undefined;
+  if (base === undefined) return preset.derive === 'by' ? preset.otherwise : undefined;
   switch (preset.derive) {
     case 'sum': {
       const sum = Number(base) + preset.plus;

@@ -104,8 +104,8 @@ export const serverSettings = {
   ...maxmemorySettings,
   partitions: {
     ...divisionSettings.partitions,
-    preset: 1,
-    why: 'With 1, the cluster is one Redis. With more it is a ring, which spreads the keys as Redis Cluster does.',
+    shownPreset: '1',
+    why: 'With 1, the cluster is one Redis. With more it is a ring, which spreads the keys as Redis Cluster does: see [choosing partitions](deploying.md#choosing-partitions).',
   },
   together: divisionSettings.together,
   togetherDatabase: divisionSettings.togetherDatabase,

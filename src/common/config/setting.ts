@@ -28,7 +28,7 @@ export type Derived =
   | { readonly derive: 'same'; readonly of: string }
   /** A directory within `folder`, named after the value of the other setting. */
   | { readonly derive: 'below'; readonly of: string; readonly folder: string }
-  /** A default that is looked up in `values` by the value of the other setting. */
+  /** A default that is looked up in `values` by the given value of the other setting, which is optional. */
   | {
       readonly derive: 'by';
       readonly of: string;

@@ -70,6 +70,7 @@ export class FrontEnd {
     followLoglevel(this.#configuration, log.threshold);
     this.#configuration.changeMaxmemory = (change, by, then) =>
       void this.#change({ kind: 'maxmemory', change }, by).then(then);
+    this.#configuration.learnPartitions(view.settings.partitions);
     this.learn(runner.state.users);
     this.sentinels = new Sentinels({
       ...options,
@@ -132,6 +133,7 @@ export class FrontEnd {
   /** Updates the view that clients see. It comes from this server's coordinator, or from the leader. */
   show(shown: Shown): void {
     this.#shown = shown;
+    this.#configuration.learnPartitions(shown.view.settings.partitions);
     this.#ownGateway?.show(shown);
     this.sentinels.refresh();
   }

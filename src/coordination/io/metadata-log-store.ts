@@ -30,6 +30,7 @@ import {
   setAside,
 } from '../../storage/integrity/io/set-aside.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
+import { PARTITIONS_PRESET } from '../../common/partition-count.ts';
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
 import { SCRIPT_ERRORS_PRESET } from '../../common/script-errors.ts';
 import { BrokenStore, LaterFormat } from '../../common/store/sealed.ts';
@@ -137,12 +138,13 @@ export function initialMetadataOf(
   deps: InitialMetadataDeps,
 ): InitialMetadata {
   const { areOptionsNew, isForced, warn } = deps;
-  const wanted = clusterSettingsOf(config);
+  const wanted = clusterSettingsOf(config, known?.settings);
+  if (known !== undefined) warnOfFixed(known.settings, wanted, warn);
   const current =
     known === undefined
       ? newMetadata(randomBytes(CLUSTER_ID_BYTES).toString('hex'), wanted)
       : areOptionsNew
-        ? withSettings(known, wanted, warn)
+        ? withSettings(known, wanted)
         : known;
   const users = recordOfStart(known, config, deps);
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
@@ -306,9 +308,12 @@ function replicationOf({ replication }: CoordinationConfig): Replication {
   return found;
 }
 
-/** The cluster-wide settings among this server's options. */
-const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
-  partitions: config.partitions,
+/** The cluster-wide settings among this server's options. `stored` is undefined for a new cluster. */
+const clusterSettingsOf = (
+  config: CoordinationConfig,
+  stored: ClusterSettings | undefined,
+): ClusterSettings => ({
+  partitions: config.partitions ?? stored?.partitions ?? PARTITIONS_PRESET,
   replicas: config.replicas === 'all' ? 0 : config.replicas || replicasFor(config, 1),
   minCopies: Math.max(1, config.minCopies),
   tokens: config.tokens,
@@ -322,21 +327,21 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   scriptErrors: config.scriptErrors ?? SCRIPT_ERRORS_PRESET,
 });
 
-/**
- * Applies the `wanted` settings, except those that are fixed when the cluster is created.
- */
-function withSettings(
-  metadata: ClusterMetadata,
+/** Applies the `wanted` settings, except those that are fixed when the cluster is created. */
+function withSettings(metadata: ClusterMetadata, wanted: ClusterSettings): ClusterMetadata {
+  const { partitions, replication, together } = metadata.settings;
+  return { ...metadata, settings: withSlotRules({ ...wanted, partitions, replication }, together) };
+}
+
+/** Warns of unedited options, too, because adding `--partitions 256` does not change their fingerprint. */
+function warnOfFixed(
+  stored: ClusterSettings,
   wanted: ClusterSettings,
   warn: InitialMetadataDeps['warn'],
-): ClusterMetadata {
-  const { partitions, replication, together } = metadata.settings;
-  for (const [option, fixed, given] of [
-    ['--partitions', partitions, wanted.partitions],
-    ['--replication', replication, wanted.replication],
-  ] as const) {
-    if (fixed !== given)
-      warn(`this cluster was created with ${option} ${fixed}, which cannot be changed: ${given} is ignored`);
-  }
-  return { ...metadata, settings: withSlotRules({ ...wanted, partitions, replication }, together) };
+): void {
+  for (const name of ['partitions', 'replication'] as const)
+    if (stored[name] !== wanted[name])
+      warn(
+        `this cluster was created with --${name} ${stored[name]}, which cannot be changed: ${wanted[name]} is ignored`,
+      );
 }

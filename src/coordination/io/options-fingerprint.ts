@@ -16,6 +16,9 @@ import { usersBy } from '../settings/merged-users.ts';
 /** Stands for an absent `--script-time-limit`. If this very value is given, it is hashed twice. */
 const NO_TIME_LIMIT = 5_000;
 
+/** Stands for an absent `--partitions`, whatever number the cluster has. */
+const NO_PARTITIONS = 256;
+
 /** A higher `--databases` is hashed under another name. */
 const FEW_DATABASES = 256;
 
@@ -34,7 +37,7 @@ export function fingerprintOf(config: CoordinationConfig, declared: DeclaredUser
 }
 
 const hashedSettingsOf = (config: CoordinationConfig): object => ({
-  partitions: config.partitions,
+  partitions: config.partitions ?? NO_PARTITIONS,
   replicas: config.replicas === 'all' ? 0 : config.replicas || replicasFor(config, 1),
   minCopies: Math.max(1, config.minCopies),
   tokens: config.tokens,

@@ -198,6 +198,11 @@ export class Settings {
     return redisVersionNamed(this.shownOf(REDIS_VERSION_OPTION)) ?? REDIS_VERSION_PRESET;
   }
 
+  /** Shows the cluster's number of partitions, which the options need not give. */
+  learnPartitions(count: number): void {
+    this.#facts.set('partitions', `${count}`);
+  }
+
   learnRedisVersion(version: RedisVersion = REDIS_VERSION_PRESET): void {
     if (version === this.redisVersion) return;
     this.#facts.set(REDIS_VERSION_OPTION, version).set(DEFAULT_SCORER, SCORER_PRESETS[version]);

@@ -8,9 +8,6 @@ import { moduleSettingsOf } from './modules.ts';
 
 type Directives = readonly (Directive | Complaint)[];
 
-/** The number of partitions that `cluster-enabled yes` implies. */
-const PARTITIONS = '256';
-
 export function withEquivalents(directives: Directives): Directives {
   const last = (...names: readonly string[]): Directive | undefined =>
     directives.filter((one) => typeof one !== 'string').findLast(({ name }) => names.includes(name));
@@ -31,8 +28,6 @@ export function withEquivalents(directives: Directives): Directives {
   // `min-replicas-to-write 0` must not restore that default.
   const least = isSo(last(option), '1') ? 1 : 0;
   return [
-    // Placed first, so that any explicit number of partitions overrides it.
-    ...(isSo(cluster, 'yes') ? [inPlaceOf(cluster, 'partitions', PARTITIONS)] : []),
     // Placed before the other lines, which override them.
     ...directives.flatMap((one) => (typeof one === 'string' ? [] : moduleSettingsOf(one))),
     ...directives

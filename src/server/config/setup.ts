@@ -94,6 +94,7 @@ export function setupOf(
   const config = {
     ...moved.config,
     ...tlsOf(ofTls, isPlainOff),
+    partitions: partitionsOf(moved.config, redis),
     usersFile: redis.aclfile || given.config.usersFile,
     usersChange: users,
     renames,
@@ -112,6 +113,10 @@ export function setupOf(
   const hasSaveLine = classified.redis.has('save');
   return { config, redis, workDir, isPlainOff, hasSaveLine, passedOver, tuned, warnings };
 }
+
+/** `cluster-enabled yes` asks for a ring, and leaves its number of partitions open, as `coordination-server` does. */
+const partitionsOf = ({ partitions }: ServerConfig, redis: RedisSettings): number | undefined =>
+  partitions ?? (redis['cluster-enabled'] === 'yes' ? undefined : 1);
 
 function redisSettingsOf(classified: Classified, absolute: (path: string) => string): RedisSettings {
   const settings: Record<RedisName, string> = { ...redisPresets };

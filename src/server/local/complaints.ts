@@ -40,7 +40,7 @@ const clashesOf = ({ config, redis }: Setup, hasFile: boolean): Record<string, R
     '--aclfile': redis.aclfile !== '',
   },
   'it runs one Redis; "npm start" runs a sharded cluster': {
-    '--partitions or --cluster-enabled': config.partitions > 1,
+    '--partitions or --cluster-enabled': config.partitions !== 1,
   },
   'writes must go on when any one machine dies': {
     '--replicas other than 3': config.replicas !== 0 && config.replicas !== 3,

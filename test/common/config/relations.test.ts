@@ -93,7 +93,7 @@ describe('relations', () => {
     expect(coordination({ 'request-timeout': '1000' })[0]).to.match(
       /^warning: --request-timeout 1000 is shorter than a failover/,
     );
-    expect(coordination({ partitions: '16', 'with-slaves': '3' })[0]).to.match(
+    expect(coordination({ partitions: '16', 'with-slaves': '12' })[0]).to.match(
       /^warning: --partitions 16 is low/,
     );
   });

@@ -1,7 +1,7 @@
 /**
  * Runs the deployments for real, in Debian guests that it builds from packages: by hand before a release.
  *
- *   npm run guest [-- STAGE …] [--tls] [--set partitions=256]
+ *   npm run guest [-- STAGE …] [--tls] [--set partitions=16]
  *
  * The options are for the chart. With names of stages, it keeps the package and the image of the last run, unless `product`, `image` and `import` are among them. It needs
  * root, micromamba, and Debian's qemu-system-x86, qemu-user, debootstrap, dpkg-dev, cpio, e2fsprogs and iproute2.

@@ -3,7 +3,7 @@
 /** The options of `piazza-server` for each kind of cluster. */
 export const SHAPES = {
   default: [],
-  ring: ['--partitions', '256'],
+  ring: ['--partitions', '16'],
   raft: ['--replication', 'raft'],
 } as const;
 

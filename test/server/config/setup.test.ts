@@ -67,7 +67,8 @@ describe('the setup of piazza-server', () => {
     });
 
     it('makes a ring of cluster-enabled, unless the partitions are given', () => {
-      expect(setup('cluster-enabled YES').config.partitions).to.equal(256);
+      expect(setup('cluster-enabled YES').config.partitions).to.equal(undefined);
+      expect(setup('cluster-enabled yes\npartitions 1').config.partitions).to.equal(1);
       expect(setup('partitions 4', ['--cluster-enabled', 'yes']).config.partitions).to.equal(4);
       expect(setup('cluster-enabled yes', ['--cluster-enabled', 'no']).config.partitions).to.equal(1);
     });

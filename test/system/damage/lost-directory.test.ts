@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { PARTITIONS_PRESET } from '../../../src/common/partition-count.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 import { loadedCluster } from '../../support/processes/loaded-cluster.ts';
 import { pause } from '../../support/processes/program.ts';
@@ -73,9 +74,9 @@ describe('a cluster whose slaves have all lost their directories', function () {
     expect(await gateway.call('PIAZZA', 'RESCUE', 'YES-THE-OTHERS-ARE-GONE')).to.equal('OK');
     await Promise.all(cluster.ids.map((id) => cluster.startSlave(id)));
     await cluster.reach('lost', ({ lost, slaves }) => {
-      return lost?.length === 256 && slaves.every((slave) => slave.state !== 'dead');
+      return lost?.length === PARTITIONS_PRESET && slaves.every((slave) => slave.state !== 'dead');
     });
-    const partitions = Array.from({ length: 256 }, (_, number) => `${number}`);
+    const partitions = Array.from({ length: PARTITIONS_PRESET }, (_, number) => `${number}`);
     await gateway.call('PIAZZA', 'FORFEIT', ...partitions, 'YES-LOSE-DATA');
     await cluster.reach('healthy again', isWell);
     expect(await gateway.set('key', 'value')).to.equal('OK');

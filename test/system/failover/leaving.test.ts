@@ -23,7 +23,11 @@ describe('a slave that is stopped under load', function () {
   });
 
   it('leaves with more than a hundred partitions within its drain timeout, and no write fails', async () => {
-    cluster = await ClusterProcesses.start({ slaves: 4, slave: ['--drain-timeout', `${DRAIN_TIMEOUT_MS}`] });
+    cluster = await ClusterProcesses.start({
+      slaves: 4,
+      coordination: ['--partitions', '256'],
+      slave: ['--drain-timeout', `${DRAIN_TIMEOUT_MS}`],
+    });
     load = new Load({ port: cluster.ports.port, keys: KEYS });
     await load.fill();
     load.start();

@@ -2,18 +2,18 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { PARTITIONS_PRESET } from '../../../src/common/partition-count.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 
 const VALUE = Buffer.alloc(16 << 20, 'v');
 const LARGE_KEYS = ['large-0', 'large-1', 'large-2', 'large-3'];
 const ROUNDS = 3;
-const PARTITIONS = 256;
 
 /** What happens to a slave that is not heard, or not heard by the others. */
 const TROUBLE = ['suspected', 'declared-dead', 'fenced', 'healing'];
 
-const partitionOf = (key: string): number => Math.floor((slotOf(key) * PARTITIONS) / 16_384);
+const partitionOf = (key: string): number => Math.floor((slotOf(key) * PARTITIONS_PRESET) / 16_384);
 
 describe('large values', function () {
   this.timeout(60_000);

@@ -96,6 +96,11 @@ describe('what version 0.5.0 has stored', function () {
       await expectWhole(await open(args));
     });
 
+  it('is whole with cluster-enabled yes, which gives no number of partitions: ring-machines', async () => {
+    await unpack('format-19-0.5.0-ring-machines');
+    await expectWhole(await openMachines(['--cluster-enabled', 'yes']));
+  });
+
   for (const [name, args] of [
     ['machines', []],
     ['ring-machines', ['--partitions', '8']],

@@ -71,7 +71,7 @@ export function clusterRows(): readonly (readonly string[])[] {
     [
       'partitions',
       count(partitions.max),
-      `\`--partitions\`, by default ${serverSettings.partitions.preset} at \`piazza-server\` and ${partitions.preset} at \`coordination-server\`; fixed when the cluster is created`,
+      `\`--partitions\`, by default ${serverSettings.partitions.shownPreset} at \`piazza-server\` and ${partitions.shownPreset} at \`coordination-server\`; fixed when the cluster is created`,
     ],
     ['replicas of a key', count(replicas.max), '`--replicas`; `coordination-server` also takes `all`'],
   ];

@@ -10,6 +10,7 @@
 import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
+import { PARTITIONS_PRESET } from '../../../common/partition-count.ts';
 import { CommandNames } from '../../../redis/commands/command-names.ts';
 import type { Setup } from '../../config/setup.ts';
 import { appendOnlyIn, checkAppendOnly, type CheckedAof } from './append-only.ts';
@@ -78,7 +79,8 @@ export async function findRedisFiles(setup: Setup, home: string): Promise<FoundF
 function check(path: string, { config, redis }: Setup): Promise<CheckedAof> {
   const names = new CommandNames(config.renames);
   return checkAppendOnly(path, {
-    partitions: config.partitions,
+    // The check assumes a new cluster. The replay routes by the number that the cluster reports.
+    partitions: config.partitions ?? PARTITIONS_PRESET,
     databases: config.databases,
     mayBeCut: redis['aof-load-truncated'] === 'yes',
     realNameOf: (name) =>
