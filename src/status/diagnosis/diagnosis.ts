@@ -18,6 +18,7 @@ import { isLed } from './machines.ts';
 import { lossyLinkFindings } from './lossy-links.ts';
 import { maintenanceFindings } from './maintenance.ts';
 import type { Observations } from './observations.ts';
+import { partitionFindings } from './partitions.ts';
 import { quorumFindings } from './quorum.ts';
 import { resourceFindings } from './resources.ts';
 import { zoneFindings } from './zones.ts';
@@ -45,6 +46,7 @@ const withLeader = (networkFindings: FindingsOf): readonly FindingsOf[] => [
   lossyLinkFindings,
   availabilityFindings,
   zoneFindings,
+  partitionFindings,
   networkFindings,
   dnsFindings,
   resourceFindings,

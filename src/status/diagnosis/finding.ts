@@ -14,6 +14,7 @@ export const checks = [
   'machines',
   'replicas',
   'zones',
+  'partitions',
   'ports',
   'udp',
   'network',
