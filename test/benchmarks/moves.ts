@@ -1,7 +1,7 @@
 /**
  * How many copies a change makes, beside the fewest it could make.
  *
- *   npm run bench -- moves [--slaves 3,5,10,20,50] [--partitions 256,1024] [--replicas 2,3] [--rings 3]
+ *   npm run bench -- moves [--slaves 3,5,10,20,50] [--partitions 16,64,256] [--replicas 2,3] [--rings 3]
  *
  * The real coordinator, with slaves that answer at once. Partitions are of equal size here, so a copy that is made
  * is a partition's bytes that are moved; a hand-over to a slave that has a copy already moves none. The fewest:
@@ -20,7 +20,7 @@ import { machineFacts, progress, publish, table } from './report.ts';
 const { values } = parseArgs({
   options: {
     slaves: { type: 'string', default: '3,5,10,20,50' },
-    partitions: { type: 'string', default: '256,1024' },
+    partitions: { type: 'string', default: '16,64,256' },
     replicas: { type: 'string', default: '2,3' },
     rings: { type: 'string', default: '3' },
   },
