@@ -1,10 +1,10 @@
 /**
  * How quickly one `piazza-server` adds to a small and a large time series and Bloom filter, beside its own hashes.
  *
- *   npm run bench -- adding [--sizes 10000,10000000] [--rounds 5] [--count 10000]
+ *   npm run bench -- adding [--sizes 10000,10000000] [--rounds 5] [--count 10000] [--warming-seconds 15]
  *
  * In each round, 50 clients add `--count` new elements to each key in turn. A key that this would grow by more than a tenth
- * is filled anew before. The first round warms up, and of the others the median is shown.
+ * is filled anew before. The first round at each size does not count, and of the others the median is shown.
  */
 import { parseArgs } from 'node:util';
 
@@ -13,12 +13,14 @@ import { times } from '../comparison/dice.ts';
 import { startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
 import { Side } from './search-side.ts';
+import { WARMING_OPTION, warmUp } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '10000,10000000' },
     rounds: { type: 'string', default: '5' },
     count: { type: 'string', default: '10000' },
+    ...WARMING_OPTION,
   },
 });
 
@@ -106,7 +108,12 @@ async function measureRound(size: number, round: number): Promise<void> {
   }
 }
 
+/** The key is small, so that filling it takes little of the time. */
+const warmingTurnOf = (key: string) => (): Promise<Figures> =>
+  fill(key, COUNT).then(() => figuresOf(WORKS[key], COUNT));
+
 try {
+  await warmUp(Object.keys(WORKS).map(warmingTurnOf), values['warming-seconds']);
   for (const size of values.sizes.split(',').map(Number))
     for (let round = 0; round <= Number(values.rounds); round += 1) await measureRound(size, round);
 } finally {

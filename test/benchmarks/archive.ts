@@ -1,7 +1,7 @@
 /**
  * What an archiver costs three `piazza-server`: `SET` of 50 clients at two clusters in turns, with and without it, and its memory as the data grows.
  *
- *   npm run bench -- archive [--rounds 15] [--requests 20000] [--keys 200000 --keys 2000000]
+ *   npm run bench -- archive [--rounds 15] [--requests 20000] [--warming-seconds 15] [--keys 200000 --keys 2000000]
  *
  * It shares the machine with servers and clients, and writes to a directory.
  */
@@ -18,12 +18,14 @@ import type { Program } from '../support/processes/program.ts';
 import { connect, LargeStore } from './large-store.ts';
 import { redisBenchmark } from './redis-benchmark.ts';
 import { spreadOf } from './report.ts';
+import { WARMING_OPTION, warmUp } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '15' },
     requests: { type: 'string', default: '20000' },
     keys: { type: 'string', multiple: true, default: ['200000', '2000000'] },
+    ...WARMING_OPTION,
   },
 });
 
@@ -61,10 +63,8 @@ interface Side {
   readonly start: () => Promise<Program>;
 }
 
-async function secondsAt(
-  { master: { host, port } }: Side,
-  requests = Number(values.requests),
-): Promise<number> {
+async function secondsAt({ master: { host, port } }: Side): Promise<number> {
+  const requests = Number(values.requests);
   const load = { host, port, connections: 50, pipeline: 1, keys: 100_000, requests };
   const { perSecond } = await redisBenchmark({ ...load, rest: ['SET', 'key:__rand_int__', 'x'.repeat(64)] });
   return requests / perSecond;
@@ -74,7 +74,7 @@ async function secondsAt(
 async function measureRates(one: Side, other: Side): Promise<void> {
   const seconds = { with: 0, without: 0, archiver: 0 };
   const ratios: number[] = [];
-  for (const side of [one, other]) await secondsAt(side, 100_000);
+  for (const side of [one, other]) await warmUp([() => secondsAt(side)], values['warming-seconds']);
   for (const [archived, plain] of [
     [one, other],
     [other, one],

@@ -1,10 +1,10 @@
 /**
  * JSON commands on documents of 1 kB, 100 kB and 10 MB, at the master of three `piazza-server`, beside Valkey with valkey-json.
  *
- *   npm run bench -- json [--module PATH/json.so] [--rounds 5] [--seconds 1] [--only 'SET|GET']
+ *   npm run bench -- json [--module PATH/json.so] [--rounds 5] [--seconds 1] [--warming-seconds 15] [--only 'SET|GET']
  *
  * Valkey has no replica, and flushes each write to its append-only file. Without `--module` it is left out. The servers take turns in
- * each work; the first round warms up, and of the others the median is shown. µs: the processor time of all servers for one command.
+ * each work; the first round finds the rates, and of the others the median is shown. µs: the processor time of all servers for one command.
  */
 import { parseArgs } from 'node:util';
 
@@ -18,6 +18,7 @@ import { giveEqualPriority } from './equal-priority.ts';
 import { type Contender, processorMsAt, startShape } from './everyday-contenders.ts';
 import { redisBenchmark } from './redis-benchmark.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
+import { WARMING_OPTION, warmUp } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
@@ -25,6 +26,7 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
+    ...WARMING_OPTION,
   },
 });
 
@@ -125,6 +127,8 @@ async function measureRound(): Promise<void> {
 
 try {
   if (values.module !== undefined) contenders.push(await startOracle(values.module));
+  const turns = works.map((work) => () => figuresOf(work, contenders[0], countFor(work, undefined)));
+  await warmUp(turns, values['warming-seconds']);
   for (let round = 1; round <= Number(values.rounds); round += 1) {
     progress(`round ${round}`);
     await measureRound();

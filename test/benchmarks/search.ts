@@ -3,10 +3,10 @@
  *
  *   npm run bench -- search [--beside PORT] [--documents 100000] [--dimensions 128] [--checkpoints 100000]
  *                           [--seconds 2] [--rounds 3] [--only 'tag|vectors'] [--only-beside 'documents|SET']
- *                           [--pictures] [--vector-sets]
+ *                           [--pictures] [--vector-sets] [--warming-seconds 15]
  *
  * Each phase has a new `piazza-server`, and empties the other server at its end. `--only` chooses rows, and `--only-beside` those
- * of them that the other server gets. The servers take turns: after a warm-up of equal length, a row's seconds are divided among
+ * of them that the other server gets. The servers take turns: after a warm-up, a row's seconds are divided among
  * its rounds, of which the median is shown. µs: the server's processor time for one operation.
  *
  * `--pictures` takes real vectors of 784 dimensions, from Debian's `dataset-fashion-mnist`. With `--vector-sets`, the other
@@ -38,6 +38,7 @@ import {
   vectorsOf,
 } from './search-data.ts';
 import { Side } from './search-side.ts';
+import { WARMING_OPTION, warmUp } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
@@ -51,6 +52,7 @@ const { values } = parseArgs({
     'only-beside': { type: 'string', default: '' },
     pictures: { type: 'boolean', default: false },
     'vector-sets': { type: 'boolean', default: false },
+    ...WARMING_OPTION,
   },
 });
 
@@ -94,7 +96,16 @@ type Rows = Readonly<Record<string, (side: Side) => Promise<Figures>>>;
 
 async function interleave(sides: readonly Side[], rows: Rows): Promise<void> {
   const turns = Object.keys(rows).flatMap((row) => sidesFor(row, sides).map((side) => ({ row, side })));
-  for (let round = 0; round < ROUNDS; round += 1) for (const { row, side } of turns) await rows[row](side);
+  for (const side of sides) {
+    const own = turns
+      .filter((turn) => turn.side === side)
+      .map(
+        ({ row }) =>
+          () =>
+            rows[row](side),
+      );
+    await warmUp(own, values['warming-seconds']);
+  }
   for (let round = 0; round < ROUNDS; round += 1)
     for (const { row, side } of turns) note(row, side, await rows[row](side));
 }
