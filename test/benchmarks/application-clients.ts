@@ -186,9 +186,10 @@ function completeJobs(queue: Queue, worker: Worker, { underWay, ms }: Jobs): Pro
 export async function runQueue(at: Target, jobs: Jobs): Promise<Done> {
   const [adding, working] = [connect(at), connect(at)];
   // Kvrocks calls itself Redis 4, which BullMQ would refuse without trying.
-  const options = { prefix: `{bull${jobs.underWay}}`, skipVersionCheck: true };
-  const queue = new Queue('applications', { connection: adding, ...options });
-  const worker = new Worker('applications', () => Promise.resolve(), {
+  const options = { skipVersionCheck: true };
+  const name = `applications-${jobs.underWay}`;
+  const queue = new Queue(name, { connection: adding, ...options });
+  const worker = new Worker(name, () => Promise.resolve(), {
     connection: working,
     concurrency: CONCURRENCY,
     ...options,

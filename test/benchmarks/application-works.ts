@@ -122,13 +122,13 @@ function touchHash(): Step[] {
 const [MULTI, EXEC_FOUR] = [step(OK, 'MULTI'), step(arrayOf(4), 'EXEC')];
 
 function placeOrder(): Step[] {
-  const tag = `{customer:${below(KEYS)}}`;
+  const customer = `customer:${below(KEYS)}`;
   return [
     MULTI,
-    step(QUEUED, 'HSET', `${tag}:order`, 'item', below(1e6), 'state', 'open'),
-    step(QUEUED, 'INCR', `${tag}:orders`),
-    step(QUEUED, 'SADD', `${tag}:categories`, below(10)),
-    step(QUEUED, 'SET', `${tag}:note`, VALUE, 'EX', LIFE_SECONDS),
+    step(QUEUED, 'HSET', `${customer}:order`, 'item', below(1e6), 'state', 'open'),
+    step(QUEUED, 'INCR', `${customer}:orders`),
+    step(QUEUED, 'SADD', `${customer}:categories`, below(10)),
+    step(QUEUED, 'SET', `${customer}:note`, VALUE, 'EX', LIFE_SECONDS),
     EXEC_FOUR,
   ];
 }

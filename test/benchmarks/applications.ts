@@ -2,7 +2,7 @@
  * Nine kinds of work that applications do, at the master of three `piazza-server`s with three replicas.
  *
  *   npm run bench -- applications [--beside NAME]… [--only 'XADD|Bull'] [--flush-delay-ms 1]
- *                                 [--rounds 4] [--seconds 8] [--rival-seconds 1] [--warming-seconds 4]
+ *                                 [--rounds 4] [--seconds 8] [--rival-seconds 1] [--warming-seconds 15]
  *
  *     valkey        Valkey with `appendfsync always`, and a replica for which no write waits; the default
  *     valkey-wait   the same with two replicas; clients send `WAIT 2` after each round trip
@@ -25,19 +25,12 @@ import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/common/util/thrown.ts';
 import { delayableFlushes, delayFlushes, prepareFlushes } from '../nemesis/flushes.ts';
 import { mainThreadMsOf, processorMsOf } from '../support/processes/processor-time.ts';
-import { pause } from '../support/processes/program.ts';
-import type { Target } from './application-clients.ts';
-import { type Figures, type Result, textOf } from './application-results.ts';
 import { type Work, works as allWorks } from './application-works.ts';
-import {
-  buildOf,
-  type Contender,
-  processorMsAt,
-  startKvrocks,
-  startShape,
-  startValkey,
-} from './everyday-contenders.ts';
+import { buildOf, type Contender, startKvrocks, startShape, startValkey } from './everyday-contenders.ts';
 import { machineFacts, progress, publish } from './report.ts';
+import { untilAtRest } from './rest.ts';
+import { type Figures, type Result, textOf } from './results.ts';
+import { WARMING_OPTION, warmUp } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
@@ -47,23 +40,21 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '4' },
     seconds: { type: 'string', default: '8' },
     'rival-seconds': { type: 'string', default: '1' },
-    'warming-seconds': { type: 'string', default: '4' },
+    ...WARMING_OPTION,
   },
 });
 
-/** The servers are at rest if together they take at most this share of a processor during one poll. */
-const REST_SHARE_MAX = 0.3;
-const REST_POLL_MS = 100;
-const REST_POLLS_MAX = 10;
+/** Each work runs this long before its rounds, so that its data has its usual size. */
+const LEAD_MS_MAX = 4_000;
 
-interface Side extends Contender, Target {
+interface Side extends Contender {
   readonly name: string;
   readonly roundMs: number;
   /** The master's processor time so far. */
   usedMs(): number;
 }
 
-const RIVALS = new Map<string, () => Promise<Contender & Target>>([
+const RIVALS = new Map<string, () => Promise<Contender>>([
   ['valkey', () => startValkey()],
   ['valkey-wait', async () => ({ ...(await startValkey(2)), awaitedReplicas: 2 })],
   ['kvrocks', startKvrocks],
@@ -86,16 +77,6 @@ async function delayAllFlushes(ms: number): Promise<void> {
   Object.assign(process.env, delayableFlushes(dir, 'all'));
 }
 
-/** Checkpoints and compactions go on after a round, and would take processor time from the next contender. */
-async function untilAtRest(sides: readonly Side[]): Promise<void> {
-  const usedMs = (): number => sides.reduce((sum, side) => sum + processorMsAt(side), 0);
-  for (let poll = 0; poll < REST_POLLS_MAX; poll += 1) {
-    const before = usedMs();
-    await pause(REST_POLL_MS);
-    if (usedMs() - before <= REST_SHARE_MAX * REST_POLL_MS) return;
-  }
-}
-
 async function figuresOf(work: Work, side: Side): Promise<Figures> {
   const before = side.usedMs();
   const { count, perSecond } = await work.run(side, side.roundMs);
@@ -114,16 +95,24 @@ async function attempt(result: Result, side: Side, run: () => Promise<unknown>):
   }
 }
 
-async function warmUp(work: Work, side: Side): Promise<void> {
-  await work.prepare?.(side);
-  await work.run(side, Math.min(side.roundMs, 1_000 * Number(values['warming-seconds'])));
+/** A rival prepares each work only before its rounds, where it may fail. */
+async function warmUpPiazza(side: Side): Promise<void> {
+  progress(`warming up ${side.name}`);
+  for (const work of works) await work.prepare?.(side);
+  const turns = works.map((work) => (ms: number) => work.run(side, ms));
+  await warmUp(turns, values['warming-seconds']);
+}
+
+async function leadIn(work: Work, side: Side): Promise<void> {
+  if (RIVALS.has(side.name)) await work.prepare?.(side);
+  await work.run(side, Math.min(side.roundMs, LEAD_MS_MAX));
 }
 
 /** Returns the results in the order of the sides. */
 async function measure(work: Work, sides: readonly Side[]): Promise<readonly Result[]> {
   progress(work.name);
   const results = sides.map((): Result => ({ rounds: [] }));
-  for (const [at, side] of sides.entries()) await attempt(results[at], side, () => warmUp(work, side));
+  for (const [at, side] of sides.entries()) await attempt(results[at], side, () => leadIn(work, side));
   for (let round = 0; round < Number(values.rounds); round += 1)
     for (const place of sides.keys()) {
       const at = (place + round) % sides.length;
@@ -150,6 +139,7 @@ try {
     'delay of each flush': `${flushDelayMs} ms`,
     'nice values': sides.map(({ name, pids }) => `${name} ${getPriority(pids[0])}`).join(', '),
   };
+  for (const side of sides.filter(({ name }) => !RIVALS.has(name))) await warmUpPiazza(side);
   const rows = [];
   for (const work of works) rows.push({ work, results: await measure(work, sides) });
   publish({

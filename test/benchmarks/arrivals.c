@@ -7,21 +7,17 @@
  * Prints the latency of each command in microseconds, counted from when it was due. An error of the server ends it with status 1.
  */
 #define _GNU_SOURCE
-#include <arpa/inet.h>
-#include <err.h>
 #include <math.h>
-#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
 #include <sys/prctl.h>
 #include <sys/timerfd.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "sockets.h"
+
 #define VALUE "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
-#define SILENCE_MS_MAX 30000
 
 struct connection {
   int file;
@@ -29,25 +25,6 @@ struct connection {
   long oldest;
   int is_in_line;
 };
-
-static double now(void) {
-  struct timespec time;
-  clock_gettime(CLOCK_MONOTONIC, &time);
-  return time.tv_sec + time.tv_nsec / 1e9;
-}
-
-static void watch(int epoll, int file, void *whose) {
-  struct epoll_event event = {EPOLLIN, {whose}};
-  if (epoll_ctl(epoll, EPOLL_CTL_ADD, file, &event) < 0) err(1, "epoll_ctl");
-}
-
-static int dial(const char *host, int port) {
-  struct sockaddr_in address = {AF_INET, htons(port), {inet_addr(host)}, {0}};
-  int file = socket(AF_INET, SOCK_STREAM, 0), yes = 1;
-  if (connect(file, (struct sockaddr *)&address, sizeof address) < 0) err(1, "connect");
-  setsockopt(file, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-  return file;
-}
 
 static void ask(int file, int is_set, long key) {
   char command[160];

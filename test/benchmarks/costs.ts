@@ -14,9 +14,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 
 import { type Counts, newCounter, spentBetween } from '../support/costs/counts.ts';
-import { buildOf, type Contender, startShape } from './everyday-contenders.ts';
-import { type Work, works as everyday } from './everyday-works.ts';
+import { REDIS_BENCHMARK } from './everyday-clients.ts';
+import { buildOf, startShape } from './everyday-contenders.ts';
+import { type Driven, fillFor, type Work, worksMatching } from './everyday-works.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
+import { untilCheckpointed } from './rest.ts';
 
 const { values } = parseArgs({
   options: {
@@ -38,10 +40,15 @@ const COLUMNS: readonly (readonly [keyof Costs, heading: string, digits: number]
   ['wakeUps', 'wake-ups', 2],
 ];
 
-const REST: Work = { name: 'a second of rest', count: 3, run: (_, seconds) => pause(1_000 * seconds) };
+const REST: Work = {
+  name: 'a second of rest',
+  count: 3,
+  isPossibleAt: () => true,
+  run: (_, seconds) => pause(1_000 * seconds),
+};
 
 /** Rest comes first, since checkpoints go on for seconds after the last write. */
-const works = [REST, ...everyday].filter(({ name }) => new RegExp(values.only).test(name));
+const works = [...(new RegExp(values.only).test(REST.name) ? [REST] : []), ...worksMatching(values.only)];
 
 const PERF = ['stat', '--field-separator', ',', '--event', 'raw_syscalls:sys_enter'];
 const hasPerf = spawnSync('perf', [...PERF, 'true']).status === 0;
@@ -61,7 +68,7 @@ async function systemCallsDuring(pids: readonly number[], work: () => Promise<un
 
 const counter = await newCounter();
 
-async function costsOf(work: Work, at: Contender): Promise<Costs> {
+async function costsOf(work: Work, at: Driven): Promise<Costs> {
   const before = await counter.countsOf(at.pids);
   const systemCalls = await systemCallsDuring(at.pids, () => work.run(at, work.count));
   const after = await counter.countsOf(at.pids);
@@ -69,7 +76,9 @@ async function costsOf(work: Work, at: Contender): Promise<Costs> {
 }
 
 /** For each work, its rounds. */
-async function measure(at: Contender): Promise<Costs[][]> {
+async function measure(at: Driven): Promise<Costs[][]> {
+  await fillFor(works, at);
+  await untilCheckpointed([at]);
   const all = works.map((): Costs[] => []);
   for (const [place, work] of works.entries()) {
     await work.run(at, work.count);
@@ -97,7 +106,7 @@ for (const shape of values.shape)
   for (const [name, dist] of builds) {
     progress(`${shape}, ${name}`);
     const at = await counter.probing(() => startShape(shape, dist));
-    data[`${shape}, ${name}`] = await measure(at).finally(() => at.stop());
+    data[`${shape}, ${name}`] = await measure({ ...at, client: REDIS_BENCHMARK }).finally(() => at.stop());
   }
 const sections = Object.entries(data).map(([title, all]) => `## ${title}\n\n${tableOf(all)}`);
 publish({ name: 'costs', title: 'What a command costs', facts, text: sections.join('\n\n'), data });

@@ -4,54 +4,46 @@ import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
+import { decodeStatus } from '../../src/common/message/admin.ts';
 import { HOST } from '../support/processes/cluster-processes.ts';
 import { freePort } from '../support/processes/free-port.ts';
 import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { processorMsOf } from '../support/processes/processor-time.ts';
 import { Program, until } from '../support/processes/program.ts';
-import { startServer, valkey9 } from '../support/processes/real-redis.ts';
+import { type RealRedis, startValkey as startValkeyServer } from '../support/processes/real-redis.ts';
 import { hasTool, toolOutput } from '../support/processes/tools.ts';
+import type { Target } from './application-clients.ts';
 import { inBackground } from './background.ts';
 import { giveEqualPriority } from './equal-priority.ts';
 
-export interface Contender {
-  readonly host: string;
-  readonly port: number;
+export interface Contender extends Target {
+  /** Of a cluster whose clients must find each key's master. The masters own equal runs of slots, in this order. */
+  readonly masterPorts?: readonly number[];
+  /** Of a ring. */
+  readonly partitions?: number;
   /** Of all its processes. The first one is the server at `port`. */
   readonly pids: readonly number[];
   stop(): Promise<void>;
 }
 
-const RING_PARTITIONS = 256;
-
 export const processorMsAt = ({ pids }: Contender): number =>
   pids.reduce((sum, pid) => sum + processorMsOf(pid), 0);
 
-interface Field {
-  /** `server` or `ring`. */
-  readonly shape: string;
-  /** Each is `valkey`, a commit, or a folder of built programs. */
-  readonly beside: readonly string[];
+export interface Layout {
+  /** Of the shape `server`. */
   readonly replicas?: number;
+  /** Of the shape `ring`. If it is left out, each build has its own default. */
+  readonly partitions?: string | undefined;
 }
 
-/** Runs `use` with the present build first, and then those beside it. */
-export async function withContenders<Result>(
-  { shape, beside, replicas }: Field,
-  use: (contenders: readonly Contender[]) => Promise<Result>,
-): Promise<Result> {
-  const contenders: Contender[] = [];
-  try {
-    for (const name of ['dist', ...beside])
-      contenders.push(await (name === 'valkey' ? startValkey() : startShape(shape, buildOf(name), replicas)));
-    return await use(contenders);
-  } finally {
-    await Promise.all(contenders.map((one) => one.stop()));
-  }
-}
+export const partitionsOption = (partitions: string | undefined): readonly string[] =>
+  partitions === undefined ? [] : ['--partitions', partitions];
 
-export const startShape = (shape: string, dist: string, replicas = 3): Promise<Contender> =>
-  shape === 'ring' ? startGateway(dist, RING_PARTITIONS) : startMaster(dist, replicas);
+export const startShape = (
+  shape: string,
+  dist: string,
+  { replicas = 3, partitions }: Layout = {},
+): Promise<Contender> => (shape === 'ring' ? startGateway(dist, partitions) : startMaster(dist, replicas));
 
 /** Builds a commit of this repository with the present packages. Returns the place of its programs, which may also be given. */
 export function buildOf(commit: string): string {
@@ -67,9 +59,9 @@ export function buildOf(commit: string): string {
 }
 
 /** The gateway of `npm start`. */
-async function startGateway(dist: string, partitions: number): Promise<Contender> {
+async function startGateway(dist: string, partitions: string | undefined): Promise<Contender> {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-everyday-'));
-  const options = ['--port', '0', '--with-slaves', '3', '--partitions', `${partitions}`];
+  const options = ['--port', '0', '--with-slaves', '3', ...partitionsOption(partitions)];
   process.env['TEST_DIST'] = dist;
   const program = new Program('coordination-server', [...options, '--dir', join(dir, 'coordination')]);
   delete process.env['TEST_DIST'];
@@ -81,7 +73,10 @@ async function startGateway(dist: string, partitions: number): Promise<Contender
     await program.ended;
     rmSync(dir, { recursive: true, force: true });
   };
-  return { host: HOST, port, pids: [program.pid, ...slaves], stop };
+  const status = decodeStatus(
+    await toolOutput('redis-cli', ['-h', HOST, '-p', `${port}`, 'piazza', 'status']),
+  );
+  return { host: HOST, port, partitions: status?.partitions, pids: [program.pid, ...slaves], stop };
 }
 
 /** The master of three machines. */
@@ -103,16 +98,19 @@ async function startMaster(dist: string, replicas: number): Promise<Contender> {
   return { host, port: Number(port), pids, stop: () => removeAll(servers) };
 }
 
+export async function startDurableValkey(...options: readonly string[]): Promise<RealRedis> {
+  const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--repl-diskless-sync-delay', '0'];
+  const server = await startValkeyServer(...durable, ...options);
+  giveEqualPriority(server.pid);
+  return server;
+}
+
 /** A master and its replicas. No write waits for the replicas, unless its client sends `WAIT`. */
 export async function startValkey(replicas = 1): Promise<Contender> {
-  const { program } = valkey9();
-  if (program === undefined) throw new Error('this needs Valkey 9, on the PATH or in VALKEY_9_SERVER');
-  const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--repl-diskless-sync-delay', '0'];
-  const master = await startServer(program, ...durable);
+  const master = await startDurableValkey();
   const servers = [master];
   while (servers.length <= replicas)
-    servers.push(await startServer(program, ...durable, '--replicaof', HOST, `${master.port}`));
-  for (const { pid } of servers) giveEqualPriority(pid);
+    servers.push(await startDurableValkey('--replicaof', HOST, `${master.port}`));
   const info = (): Promise<string> =>
     toolOutput('redis-cli', ['-p', `${master.port}`, 'info', 'replication']);
   await until('replicating', async () => (await info()).match(/state=online/g)?.length === replicas);

@@ -1,121 +1,87 @@
 /**
- * What a user measures at the port that he was given: `redis-benchmark` and a queue, beside Valkey or an earlier commit.
+ * What a user measures at the port that he was given: plain commands and a queue, beside peers or an earlier commit.
  *
- *   npm run bench -- everyday [--shape server|ring] [--replicas 3] [--beside dcd115b2] [--beside valkey]
- *                             [--rounds 7] [--warming 2] [--seconds 1] [--only 'GET|Bull']
+ *   npm run bench -- everyday [--shape server|ring] [--replicas 3] [--partitions 256] [--beside NAME]…
+ *                             [--rounds 5] [--seconds 1] [--warming-seconds 15] [--only 'GET|Bull']
  *
  *     server   three `piazza-server`, at the master
- *     ring     the gateway of `npm start`, with two replicas
+ *     ring     the gateway of `npm start`, with two replicas, and its build's default partitions unless they are given
  *
- * They take turns in each work. The first rounds warm up, and show how much fills the seconds. Of the others the median of each round's ratio is shown.
- * µs: the processor time of all servers for one command or job. The mean is the geometric one, without the queue.
+ *     valkey                Valkey with `appendfsync always`, and a replica for which no write waits; the default for `server`
+ *     valkey-cluster        three such masters with a replica each; with the next two, the default for `ring`
+ *     valkey-cluster-wait   the same; clients send `WAIT 1` after each round trip that writes
+ *     etcd                  three nodes, from the PATH or ETCD_SERVER; only `SET` and `GET`
+ *     otherwise             a commit, or a folder of built programs
+ *
+ * The keys are written once, and the contenders are warmed up. Then they take turns in each work, and a round reads before it
+ * writes. Figures are medians of the rounds, and a ratio is taken within a round. µs: the processor time of all servers for one
+ * command or job. The mean is the geometric one of the commands that both contenders can do.
  */
 import { parseArgs } from 'node:util';
 
-import { type Contender, processorMsAt, withContenders } from './everyday-contenders.ts';
-import { type Work, works as allWorks } from './everyday-works.ts';
-import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
+import { WorkRunner } from './everyday-runner.ts';
+import { type Side, usualPeersOf, withSides } from './everyday-sides.ts';
+import { worksMatching } from './everyday-works.ts';
+import { machineFacts, progress, publish } from './report.ts';
+import { untilAtRest, untilCheckpointed } from './rest.ts';
+import { type Row, textOf } from './results.ts';
+import { WARMING_OPTION } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
     shape: { type: 'string', multiple: true, default: ['server', 'ring'] },
     replicas: { type: 'string', default: '3' },
-    beside: { type: 'string', multiple: true, default: ['valkey'] },
-    rounds: { type: 'string', default: '7' },
-    warming: { type: 'string', default: '2' },
+    partitions: { type: 'string' },
+    beside: { type: 'string', multiple: true },
+    rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
+    ...WARMING_OPTION,
   },
 });
 
-const WARMING_ROUNDS = Number(values.warming);
-const SIDES = ['now', ...values.beside];
+const works = worksMatching(values.only);
+if (works.length === 0) throw new Error(`no work matches "${values.only}"`);
 
-interface Figures {
-  readonly rate: number;
-  readonly micros: number;
-  readonly p999: number;
-}
+/** Reads wait for the checkpoints of the filling, and later for those of the round before. */
+const mustWaitBefore = (round: number): boolean =>
+  works.some(({ isRead }) => isRead) && (round === 0 || works.some(({ isRead }) => !isRead));
 
-/** In the order of `SIDES`. */
-type Round = readonly Figures[];
-
-const works = allWorks.filter(({ name }) => new RegExp(values.only).test(name));
-
-async function figuresOf(work: Work, at: Contender, count: number): Promise<Figures> {
-  const before = processorMsAt(at);
-  const { perSecond, p999 = NaN } = await work.run(at, count);
-  return { rate: perSecond, micros: (1_000 * (processorMsAt(at) - before)) / count, p999 };
-}
-
-/** What takes elements must find them, so it does no more than its share of what has brought them. */
-function countOf(work: Work, last: Figures | undefined, counts: ReadonlyMap<string, number>): number {
-  const count = last === undefined ? work.count : Math.ceil(last.rate * Number(values.seconds));
-  return Math.min(count, counts.get(work.takesFrom ?? '') ?? Infinity);
-}
-
-/** The rounds of each work. */
-async function measure(contenders: readonly Contender[]): Promise<Round[][]> {
-  const rounds = works.map((): Round[] => []);
-  const counts = SIDES.map(() => new Map<string, number>());
-  for (let number = 0; number < Number(values.rounds); number += 1) {
-    progress(`round ${number + 1}`);
-    for (const [at, work] of works.entries()) {
-      const round: Figures[] = [];
-      for (const place of SIDES.keys()) {
-        const side = (place + number) % SIDES.length;
-        const count = countOf(work, rounds[at].at(-1)?.[side], counts[side]);
-        counts[side].set(work.name, Math.ceil(count / 2));
-        round[side] = await figuresOf(work, contenders[side], count);
-      }
-      rounds[at].push(round);
-    }
+async function measure(sides: readonly Side[]): Promise<readonly Row[]> {
+  const runners = sides.map((side) => new WorkRunner(side));
+  for (const [at, runner] of runners.entries()) {
+    progress(`warming up ${sides[at].name}`);
+    await runner.prepare(works, values['warming-seconds']);
   }
-  return rounds;
+  const rows = works.map((work) => ({ work, results: sides.map(() => ({ rounds: [] })) }));
+  for (let round = 0; round < Number(values.rounds); round += 1) {
+    progress(`round ${round + 1}`);
+    if (mustWaitBefore(round)) await untilCheckpointed(sides);
+    const order = sides.map((_, place) => (place + round) % sides.length);
+    for (const { work, results } of rows)
+      for (const at of order.filter((one) => work.isPossibleAt(sides[one]))) {
+        await untilAtRest(sides);
+        results[at].rounds.push(await runners[at].run(work, 1_000 * Number(values.seconds)));
+      }
+  }
+  return rows;
 }
 
-type Column = readonly [name: string, of: (round: Round) => number];
+const factOf = ({ partitions, client }: Side): string =>
+  `${partitions === undefined ? '' : `${partitions} partitions, `}driven by ${client.name}`;
 
-const AMOUNTS: readonly Column[] = [
-  ['a second', ([now]) => now.rate],
-  ['µs', ([now]) => now.micros],
-  ['p99.9 ms', ([now]) => now.p999],
-];
-
-const RATIOS = values.beside.flatMap((name, at): readonly Column[] => [
-  [`rate of ${name}`, (round) => round[0].rate / round[at + 1].rate],
-  ['time', (round) => round[0].micros / round[at + 1].micros],
-  ['p99.9', (round) => round[0].p999 / round[at + 1].p999],
-]);
-
-const textOf = (number: number, digits: number): string =>
-  Number.isNaN(number) ? '' : number.toFixed(digits);
-
-function tableOf(all: readonly Round[][]): string {
-  const median = (rounds: readonly Round[], [, of]: Column): number =>
-    spreadOf(rounds.slice(WARMING_ROUNDS).map(of)).median;
-  const counted = all.filter((_, at) => works[at].isQueue !== true);
-  const mean = (column: Column): number =>
-    Math.exp(counted.reduce((sum, rounds) => sum + Math.log(median(rounds, column)), 0) / counted.length);
-  return table([
-    ['work', ...[...AMOUNTS, ...RATIOS].map(([name]) => name)],
-    ...works.map(({ name }, at) => [
-      name,
-      ...AMOUNTS.map((column) => textOf(median(all[at], column), 0)),
-      ...RATIOS.map((column) => textOf(median(all[at], column), 2)),
-    ]),
-    ['mean', ...AMOUNTS.map(() => ''), ...RATIOS.map((column) => textOf(mean(column), 2))],
-  ]);
+const facts = {
+  ...machineFacts(),
+  rounds: `${values.rounds} of ${values.seconds} s, after ${values['warming-seconds']} s of warming`,
+};
+const data: Record<string, { beside: readonly string[]; rows: readonly Row[] }> = {};
+for (const shape of values.shape) {
+  const beside = values.beside ?? usualPeersOf(shape);
+  const field = { shape, beside, replicas: Number(values.replicas), partitions: values.partitions };
+  await withSides(field, async (sides) => {
+    for (const side of sides) facts[`${shape}, ${side.name}`] = factOf(side);
+    data[shape] = { beside, rows: await measure(sides) };
+  });
 }
-
-const facts = { ...machineFacts(), beside: values.beside.join(', ') };
-const data: Record<string, Round[][]> = {};
-for (const shape of values.shape)
-  data[shape] = await withContenders(
-    { shape, beside: values.beside, replicas: Number(values.replicas) },
-    measure,
-  );
-const text = Object.entries(data)
-  .map(([shape, rounds]) => `## ${shape}\n\n${tableOf(rounds)}`)
-  .join('\n\n');
-publish({ name: 'everyday', title: 'Everyday work', facts, text, data });
+const sections = Object.entries(data).map(([shape, { beside, rows }]) => textOf(rows, beside, `${shape}, `));
+publish({ name: 'everyday', title: 'Everyday work', facts, text: sections.join('\n\n'), data });

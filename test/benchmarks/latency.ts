@@ -2,22 +2,24 @@
  * Latency as applications meet it: independent clients at a fixed rate of arrival (`arrivals.c`, which needs a C compiler).
  *
  *   npm run bench -- latency [--shape server|ring] [--beside 84a97c79] [--beside valkey] [--rounds 5] [--seconds 4] [--only SET]
+ *                            [--warming-seconds 15]
  *
  * The rates are a quarter, a half and three quarters of the limit: the most that 50 clients of `redis-benchmark` get from the slowest
  * contender. All contenders get the same rates, in turns. Figures are medians of the rounds. µs: the processor time of all servers
  * for one command.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { toolOutput } from '../support/processes/tools.ts';
-import { type Contender, processorMsAt, withContenders } from './everyday-contenders.ts';
-import { works as everyday } from './everyday-works.ts';
+import { compile } from './c-program.ts';
+import { type Contender, processorMsAt } from './everyday-contenders.ts';
+import { WorkRunner } from './everyday-runner.ts';
+import { type Side, withSides } from './everyday-sides.ts';
+import { KEYS, type Work, worksMatching } from './everyday-works.ts';
 import { percentile } from './open-load.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
+import { untilCheckpointed } from './rest.ts';
+import { WARMING_OPTION } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
@@ -26,13 +28,14 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '4' },
     only: { type: 'string', default: '' },
+    ...WARMING_OPTION,
   },
 });
 
 const CONNECTIONS = 200;
-const KEYS = 100_000;
 const SHARES = [0.25, 0.5, 0.75];
-const WARMING_ROUNDS = 6;
+const LIMIT_ROUNDS = 3;
+const LIMIT_ROUND_MS = 1_000;
 const SIDES = ['now', ...values.beside];
 
 /** In milliseconds, except `micros`. */
@@ -45,10 +48,8 @@ interface Row {
   readonly rounds: readonly Figures[][];
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'piazza-latency-'));
-process.once('exit', () => rmSync(folder, { recursive: true }));
-const arrivals = join(folder, 'arrivals');
-execFileSync('cc', ['-O2', '-o', arrivals, join(import.meta.dirname, 'arrivals.c'), '-lm']);
+const arrivals = compile('arrivals');
+const works = worksMatching('^[GS]ET$').filter(({ name }) => new RegExp(values.only).test(name));
 
 async function figuresAt(at: Contender, command: string, rate: number): Promise<Figures> {
   const args = [at.host, at.port, CONNECTIONS, rate, values.seconds, command === 'SET' ? 100 : 0, KEYS];
@@ -60,20 +61,21 @@ async function figuresAt(at: Contender, command: string, rate: number): Promise<
   return { p50, p99, p999, micros: (1_000 * usedMs) / all.length };
 }
 
-/** Also warms the servers up. */
-async function limitOf(command: string, contenders: readonly Contender[]): Promise<number> {
-  const work = everyday.find(({ name }) => name === command);
-  const rates = contenders.map((): number[] => []);
-  for (let round = 0; round < WARMING_ROUNDS; round += 1)
-    for (const [side, at] of contenders.entries())
-      rates[side].push((await work.run(at, work.count)).perSecond);
-  return Math.min(...rates.map((all) => spreadOf(all.slice(WARMING_ROUNDS / 2)).median));
+async function limitOf(work: Work, runners: readonly WorkRunner[]): Promise<number> {
+  const rates = runners.map((): number[] => []);
+  for (let round = 0; round < LIMIT_ROUNDS; round += 1)
+    for (const [side, runner] of runners.entries())
+      rates[side].push((await runner.run(work, LIMIT_ROUND_MS)).rate);
+  return Math.min(...rates.map((all) => spreadOf(all).median));
 }
 
-async function measure(contenders: readonly Contender[]): Promise<Row[]> {
+async function measure(contenders: readonly Side[]): Promise<Row[]> {
+  const runners = contenders.map((side) => new WorkRunner(side));
+  for (const runner of runners) await runner.prepare(works, values['warming-seconds']);
+  await untilCheckpointed(contenders);
   const rows: Row[] = [];
-  for (const command of ['SET', 'GET'].filter((name) => new RegExp(values.only).test(name))) {
-    const limit = await limitOf(command, contenders);
+  for (const work of works) {
+    const [command, limit] = [work.name, await limitOf(work, runners)];
     for (const rate of SHARES.map((share) => Math.round(share * limit))) {
       progress(`${command}, ${rate} a second`);
       const rounds = SIDES.map((): Figures[] => []);
@@ -102,7 +104,6 @@ function tableOf(rows: readonly Row[]): string {
 
 const facts = machineFacts();
 const data: Record<string, Row[]> = {};
-for (const shape of values.shape)
-  data[shape] = await withContenders({ shape, beside: values.beside }, measure);
+for (const shape of values.shape) data[shape] = await withSides({ shape, beside: values.beside }, measure);
 const sections = Object.entries(data).map(([shape, rows]) => `## ${shape}\n\n${tableOf(rows)}`);
 publish({ name: 'latency', title: 'Latency at fixed rates', facts, text: sections.join('\n\n'), data });

@@ -2,7 +2,7 @@
 import { HOST } from '../support/processes/cluster-processes.ts';
 import { toolOutput } from '../support/processes/tools.ts';
 
-const RUN_MS_MAX = 180_000;
+export const RUN_MS_MAX = 180_000;
 
 export interface Run {
   readonly host?: string;
