@@ -2,10 +2,11 @@
  * How the cost of a command grows with the ring: rings of several sizes, with clients in proportion.
  *
  *   npm run bench -- scaling [--slaves 3,6,12] [--partitions 256] [--beside 8b58d00c] [--rounds 3] [--seconds 2] [--only SET]
+ *                            [--warming-seconds 15]
  *
  * All servers share this machine, so the rate says little about a ring on separate machines. The processor time per command says
  * more: that of all servers is the cost, and that of the busiest one is the limit. Builds take turns in each round, and figures
- * are medians. `--clients` is for each slave. `--tokens` limits the number of slaves that follow one owner.
+ * are medians. `--clients` is for each slave. Without `--partitions`, each build has its own default.
  *
  * A slave in use also has an upkeep, whatever its load: leases, probes and reports. Each slave of a larger ring gets a smaller
  * part of this machine, so the upkeep weighs more in each command than it would on separate machines. In the paced works, clients
@@ -16,35 +17,38 @@ import { parseArgs } from 'node:util';
 
 import { encodeCommand } from '../../src/redis/resp/writer.ts';
 import { connectionsAmong } from '../support/costs/counts.ts';
-import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { useBuild } from '../support/processes/earlier-builds.ts';
 import { processorMsOf } from '../support/processes/processor-time.ts';
 import { type Asker, closedLoad, keyOf, ownersOf, respAsker } from './closed-load.ts';
 import { giveEqualPriority } from './equal-priority.ts';
-import { buildOf } from './everyday-contenders.ts';
+import { buildOf, partitionsOption } from './everyday-contenders.ts';
+import { fill } from './filling.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
+import { type Servers, untilAtRest, untilCheckpointed } from './rest.ts';
+import { type Turn, WARMING_OPTION, warmUp } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
     slaves: { type: 'string', default: '3,6,12' },
-    partitions: { type: 'string', default: '256' },
-    tokens: { type: 'string', default: '32' },
+    partitions: { type: 'string' },
     clients: { type: 'string', default: '16' },
     beside: { type: 'string', multiple: true, default: [] },
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '2' },
     only: { type: 'string', default: '' },
+    ...WARMING_OPTION,
   },
 });
 
 const KEYS = 10_000;
 const VALUE = 'x'.repeat(64);
 
-/**
- * Each slave compiles its own hot code, and a slave that has seen few commands takes several times as long for each. So
- * each slave gets this many before a work is measured, in pipelines, which get there sooner.
- */
-const WARMING = { commands: 12_000, pipeline: 16, ms: 1_000 };
+/** Each slave compiles its own hot code, and needs many commands for that. Pipelines bring them sooner. */
+const WARMING_PIPELINES = [16, 1];
+
+/** Clients run this long before their rounds, and open their connections meanwhile. */
+const LEAD_MS = 1_000;
 
 /** The mean pause of a paced client. Twelve slaves must leave some of two processors over. */
 const PAUSE_MS = 80;
@@ -65,14 +69,15 @@ interface Work {
 const set = (key: string): Buffer => encodeCommand(['SET', key, VALUE]);
 const get = (key: string): Buffer => encodeCommand(['GET', key]);
 
+/** Writes come last, since their checkpoints would count for the next work. */
 const works: readonly Work[] = [
-  { name: 'SET, gateway', isThroughGateway: true, bytesOf: set },
-  { name: 'SET, cluster client', isThroughGateway: false, bytesOf: set },
-  { name: 'SET, gateway, paced', isThroughGateway: true, bytesOf: set, isPaced: true },
+  { name: 'upkeep', isThroughGateway: true, bytesOf: get, isUpkeep: true },
   { name: 'GET, gateway', isThroughGateway: true, bytesOf: get },
   { name: 'GET, gateway, paced', isThroughGateway: true, bytesOf: get, isPaced: true },
   { name: 'GET, cluster client', isThroughGateway: false, bytesOf: get },
-  { name: 'upkeep', isThroughGateway: true, bytesOf: get, isUpkeep: true },
+  { name: 'SET, gateway', isThroughGateway: true, bytesOf: set },
+  { name: 'SET, cluster client', isThroughGateway: false, bytesOf: set },
+  { name: 'SET, gateway, paced', isThroughGateway: true, bytesOf: set, isPaced: true },
 ].filter(({ name }) => new RegExp(values.only).test(name));
 
 interface Round {
@@ -87,14 +92,17 @@ interface Result {
   readonly work: string;
   readonly build: string;
   readonly slaves: number;
+  readonly partitions: number;
   readonly connections: number;
   readonly rounds: Round[];
 }
 
 function startRing(dist: string, slaves: number): Promise<ClusterProcesses> {
   useBuild(dist);
-  const division = ['--partitions', values.partitions, '--tokens', values.tokens];
-  return ClusterProcesses.start({ slaves, coordination: [...division, ...PATIENT] });
+  return ClusterProcesses.start({
+    slaves,
+    coordination: [...partitionsOption(values.partitions), ...PATIENT],
+  });
 }
 
 /** The coordination server, which is the gateway, comes first. */
@@ -111,7 +119,7 @@ async function clientsOf(ring: ClusterProcesses, work: Work, pipeline = 1): Prom
   const question = { bytesOf: pipeline === 1 ? work.bytesOf : piped, answers: pipeline, portOf, keys: KEYS };
   if (work.isUpkeep) return [pausing(respAsker(question), UPKEEP_PAUSE_MS)];
   const clients = Array.from({ length: Number(values.clients) * ring.ids.length }, () => respAsker(question));
-  return work.isPaced && pipeline === 1 ? clients.map((client) => pausing(client, PAUSE_MS)) : clients;
+  return work.isPaced ? clients.map((client) => pausing(client, PAUSE_MS)) : clients;
 }
 
 /** The pauses are random, since clients in step would share their commits. */
@@ -120,7 +128,7 @@ const pausing = (client: Asker, meanMs: number): Asker => ({
   end: () => client.end(),
 });
 
-/** The clients keep their connections, so that only the warm-up pays for opening them. */
+/** The clients keep their connections, so that only their first run pays for opening them. */
 async function run(ring: ClusterProcesses, clients: readonly Asker[], ms: number): Promise<Round> {
   let commands = 0;
   const counted = clients.map((client) => ({
@@ -139,29 +147,38 @@ async function run(ring: ClusterProcesses, clients: readonly Asker[], ms: number
   };
 }
 
-async function warmUp(ring: ClusterProcesses, work: Work): Promise<void> {
-  const clients = await clientsOf(ring, work, WARMING.pipeline);
-  const pipelines = (WARMING.commands * ring.ids.length) / WARMING.pipeline / clients.length;
-  const askAll = async (client: Asker): Promise<void> => {
-    for (let done = 0; done < pipelines; done += 1) await client.ask();
-    client.end();
-  };
-  await Promise.all(clients.map(askAll));
+/** Writes the keys, and warms the ring up with all works, at full speed. */
+async function prepare(ring: ClusterProcesses): Promise<void> {
+  const writes = Array.from({ length: KEYS }, (_, number) => ['SET', `key:${number}`, VALUE]);
+  await fill({ host: HOST, port: ring.ports.port }, writes);
+  const turnsOf = (work: Work): readonly Turn[] =>
+    WARMING_PIPELINES.map((pipeline) => async (ms) => closedLoad(await clientsOf(ring, work, pipeline), ms));
+  const unpaced = works.map((work) => ({ ...work, isPaced: false, isUpkeep: false }));
+  await warmUp(unpaced.flatMap(turnsOf), values['warming-seconds']);
 }
+
+const serversOf = (rings: ReadonlyMap<string, ClusterProcesses>): readonly Servers[] =>
+  [...rings.values()].map((ring) => ({ pids: pidsOf(ring) }));
 
 /** Returns a result for each ring. */
 async function measure(work: Work, rings: ReadonlyMap<string, ClusterProcesses>): Promise<Result[]> {
   const trials = [];
   for (const [build, ring] of rings) {
     const [slaves, clients] = [ring.ids.length, await clientsOf(ring, work)];
-    if (work.isUpkeep !== true) await warmUp(ring, work);
-    await run(ring, clients, WARMING.ms);
+    await run(ring, clients, LEAD_MS);
     const connections = await connectionsAmong(pidsOf(ring));
-    trials.push({ ring, clients, result: { work: work.name, build, slaves, connections, rounds: [] } });
+    const { partitions } = await ring.status();
+    trials.push({
+      ring,
+      clients,
+      result: { work: work.name, build, slaves, partitions, connections, rounds: [] },
+    });
   }
   for (let round = 0; round < Number(values.rounds); round += 1)
-    for (const { ring, clients, result } of trials)
+    for (const { ring, clients, result } of trials) {
+      await untilAtRest(serversOf(rings));
       result.rounds.push(await run(ring, clients, 1_000 * Number(values.seconds)));
+    }
   for (const client of trials.flatMap(({ clients }) => clients)) client.end();
   return trials.map(({ result }) => result);
 }
@@ -171,6 +188,9 @@ async function measureSize(slaves: number, builds: readonly string[][]): Promise
   const results: Result[] = [];
   try {
     for (const [name, dist] of builds) rings.set(name, await startRing(dist, slaves));
+    progress(`${slaves} slaves: warming up`);
+    for (const ring of rings.values()) await prepare(ring);
+    await untilCheckpointed(serversOf(rings));
     for (const work of works) {
       progress(`${slaves} slaves: ${work.name}`);
       results.push(...(await measure(work, rings)));
@@ -192,6 +212,7 @@ function tableOf(results: readonly Result[]): string {
     return [
       result.build,
       `${result.slaves}`,
+      `${result.partitions}`,
       medianOf(result, 'perSecond').toFixed(0),
       `${median.toFixed(0)} (${min.toFixed(0)}–${max.toFixed(0)})`,
       (median / medianOf(smallest, 'all')).toFixed(2),
@@ -201,7 +222,10 @@ function tableOf(results: readonly Result[]): string {
     ];
   };
   const times = ['all servers, µs', 'to the smallest ring', 'gateway, µs', 'busiest slave, µs'];
-  return table([['build', 'slaves', 'a second', ...times, 'connections'], ...results.map(rowOf)]);
+  return table([
+    ['build', 'slaves', 'partitions', 'a second', ...times, 'connections'],
+    ...results.map(rowOf),
+  ]);
 }
 
 function upkeepTableOf(results: readonly Result[]): string {
@@ -226,8 +250,6 @@ const builds = [['now', 'dist'], ...values.beside.map((name) => [name, buildOf(n
 giveEqualPriority(process.pid);
 const facts = {
   ...machineFacts(),
-  partitions: values.partitions,
-  tokens: values.tokens,
   'clients for each slave': values.clients,
 };
 const data: Result[] = [];

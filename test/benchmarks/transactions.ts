@@ -1,7 +1,7 @@
 /**
  * What it costs at a ring's gateway to use keys of different partitions together.
  *
- *   npm run bench -- transactions [--rounds 5] [--seconds 2] [--only MULTI|MGET|BullMQ]
+ *   npm run bench -- transactions [--rounds 5] [--seconds 2] [--warming-seconds 15] [--only MULTI|MGET|BullMQ]
  *
  * Each work takes turns with its baseline. The ratio of their rates is taken within each round, and processor times cover
  * all servers of the ring.
@@ -15,13 +15,16 @@ import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.t
 import { buildOf, PRESENT_BUILD, useBuild } from '../support/processes/earlier-builds.ts';
 import { processorMsOf } from '../support/processes/processor-time.ts';
 import { runJobs } from './everyday-works.ts';
+import { fill } from './filling.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
+import { WARMING_OPTION, warmUp } from './warming.ts';
 
 const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '2' },
     only: { type: 'string', default: '' },
+    ...WARMING_OPTION,
   },
 });
 
@@ -32,14 +35,13 @@ const SLAVES = 3;
 const CLIENTS = 50;
 const KEYS = 10_000;
 const VALUE = 'x'.repeat(64);
-const WARM_UP_ROUNDS = 2;
 
 /** A queue gets so many jobs for each second that a turn should take. */
 const JOBS_A_SECOND = 400;
 
 interface Side {
   readonly ring: ClusterProcesses;
-  run(port: number): Promise<{ readonly count: number; readonly perSecond: number }>;
+  run(port: number, ms: number): Promise<{ readonly count: number; readonly perSecond: number }>;
 }
 
 interface Contest {
@@ -71,13 +73,13 @@ async function send(connection: Connection, commands: readonly Command[]): Promi
 /** Each client sends the next request when it has the replies to the last. */
 const requesting =
   (request: () => readonly Command[]): Side['run'] =>
-  async (port) => {
+  async (port, ms) => {
     const connections = await Promise.all(times(CLIENTS, () => Connection.to(port)));
     const began = performance.now();
     const seconds = (): number => (performance.now() - began) / 1_000;
     let count = 0;
     const work = async (connection: Connection): Promise<void> => {
-      for (; seconds() < Number(values.seconds); count += 1) await send(connection, request());
+      for (; seconds() < ms / 1_000; count += 1) await send(connection, request());
       connection.close();
     };
     await Promise.all(connections.map(work));
@@ -86,8 +88,8 @@ const requesting =
 
 const queueing =
   (prefix: string): Side['run'] =>
-  async (port) => {
-    const count = Math.ceil(JOBS_A_SECOND * Number(values.seconds));
+  async (port, ms) => {
+    const count = Math.max(CLIENTS, Math.ceil((JOBS_A_SECOND * ms) / 1_000));
     return { count, ...(await runJobs({ connection: { host: HOST, port }, prefix }, count, CLIENTS)) };
   };
 
@@ -96,7 +98,7 @@ function contestsOf(ring: ClusterProcesses, earlier: ClusterProcesses): readonly
   const tagged = (key: string): readonly Command[] => multi(key, `{${key}}`);
   return [
     {
-      name: 'MULTI over two partitions; within one',
+      name: 'MULTI of any two keys; of two with one tag',
       aim: 1 / 3,
       sides: [
         { ring, run: requesting(() => multi(anyKey(), anyKey())) },
@@ -126,17 +128,17 @@ async function measure({ ring, run }: Side): Promise<Measured> {
   const programs = [ring.coordination, ...ring.ids.map((id) => ring.slave(id))];
   const usedMs = (): number => programs.reduce((sum, { pid }) => sum + processorMsOf(pid), 0);
   const before = usedMs();
-  const { count, perSecond } = await run(ring.ports.port);
+  const { count, perSecond } = await run(ring.ports.port, 1_000 * Number(values.seconds));
   return { perSecond, microsEach: (1_000 * (usedMs() - before)) / count };
 }
 
 async function rowOf({ name, aim, sides }: Contest): Promise<readonly string[]> {
   const rounds: Measured[][] = [];
-  for (let round = -WARM_UP_ROUNDS; round < Number(values.rounds); round += 1) {
+  for (let round = 0; round < Number(values.rounds); round += 1) {
     const both: Measured[] = [];
     for (const at of round % 2 === 0 ? [0, 1] : [1, 0]) both[at] = await measure(sides[at]);
     progress(`${name}: ${both.map(({ perSecond }) => `${perSecond.toFixed(0)}/s`).join('; ')}`);
-    if (round >= 0) rounds.push(both);
+    rounds.push(both);
   }
   const medians = (figure: keyof Measured): string =>
     sides.map((_, at) => spreadOf(rounds.map((both) => both[at][figure])).median.toFixed(0)).join('; ');
@@ -147,13 +149,14 @@ async function rowOf({ name, aim, sides }: Contest): Promise<readonly string[]> 
   return [name, medians('perSecond'), ratio, aim.toFixed(2), medians('microsEach')];
 }
 
-async function fill({ ports }: ClusterProcesses): Promise<void> {
-  const connection = await Connection.to(ports.port);
-  await send(
-    connection,
-    times(KEYS, (number) => ['SET', `key:${number}`, VALUE]),
-  );
-  connection.close();
+/** Writes the keys, and warms the ring up with its sides of the contests. */
+async function prepare(ring: ClusterProcesses, contests: readonly Contest[]): Promise<void> {
+  const { port } = ring.ports;
+  const writes = times(KEYS, (number) => ['SET', `key:${number}`, VALUE]);
+  await fill({ host: HOST, port }, writes);
+  const own = contests.flatMap(({ sides }) => sides).filter((side) => side.ring === ring);
+  const turns = own.map((side) => (ms: number) => side.run(port, ms));
+  await warmUp(turns, values['warming-seconds']);
 }
 
 const facts = { ...machineFacts(), cluster: `${SLAVES} slaves with the defaults, ${CLIENTS} clients` };
@@ -163,10 +166,10 @@ try {
     useBuild(build);
     rings.push(await ClusterProcesses.start({ slaves: SLAVES }));
   }
-  for (const ring of rings) await fill(ring);
+  const contests = contestsOf(rings[0], rings[1]).filter(({ name }) => name.startsWith(values.only));
+  for (const ring of rings) await prepare(ring, contests);
   const rows: (readonly string[])[] = [['work; baseline', 'a second', 'ratio', 'aim', 'processor µs each']];
-  for (const contest of contestsOf(rings[0], rings[1]))
-    if (contest.name.startsWith(values.only)) rows.push(await rowOf(contest));
+  for (const contest of contests) rows.push(await rowOf(contest));
   publish({
     name: 'transactions',
     title: 'Keys of different partitions',
