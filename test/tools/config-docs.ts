@@ -56,7 +56,7 @@ Unlike in Redis:
 
 - A password stays when its line is removed; \`requirepass ""\` ends it.
 - With \`daemonize yes\`, the command returns when the server is ready.
-- \`cluster-enabled yes\` means a ring, and a new one has ${PARTITIONS_PRESET} partitions without \`--partitions\`; nodes are joined by \`--servers\`.
+- \`cluster-enabled yes\` means a ring, by default of ${PARTITIONS_PRESET} partitions if it is new; nodes are joined by \`--servers\`.
 - \`port 0\` without \`unixsocket\` or \`tls-port\` lets the system choose.
 `;
 

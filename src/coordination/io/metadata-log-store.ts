@@ -138,7 +138,7 @@ export function initialMetadataOf(
   deps: InitialMetadataDeps,
 ): InitialMetadata {
   const { areOptionsNew, isForced, warn } = deps;
-  const wanted = clusterSettingsOf(config, known?.settings);
+  const wanted = clusterSettingsOf(config, known);
   if (known !== undefined) warnOfFixed(known.settings, wanted, warn);
   const current =
     known === undefined
@@ -308,12 +308,12 @@ function replicationOf({ replication }: CoordinationConfig): Replication {
   return found;
 }
 
-/** The cluster-wide settings among this server's options. `stored` is undefined for a new cluster. */
+/** The cluster-wide settings among this server's options. `known` is undefined for a new cluster. */
 const clusterSettingsOf = (
   config: CoordinationConfig,
-  stored: ClusterSettings | undefined,
+  known: ClusterMetadata | undefined,
 ): ClusterSettings => ({
-  partitions: config.partitions ?? stored?.partitions ?? PARTITIONS_PRESET,
+  partitions: config.partitions ?? known?.settings.partitions ?? PARTITIONS_PRESET,
   replicas: config.replicas === 'all' ? 0 : config.replicas || replicasFor(config, 1),
   minCopies: Math.max(1, config.minCopies),
   tokens: config.tokens,

@@ -1,10 +1,10 @@
 /** An absent `--partitions` stands for the number of the cluster. */
 import { expect } from 'chai';
 
-import { resolve } from '../../../src/common/config/resolve.ts';
-import type { CoordinationConfig } from '../../../src/common/config/schema.ts';
-import { initialMetadataOf } from '../../../src/coordination/io/metadata-log-store.ts';
-import { fingerprintOf } from '../../../src/coordination/io/options-fingerprint.ts';
+import { resolve } from '../../src/common/config/resolve.ts';
+import type { CoordinationConfig } from '../../src/common/config/schema.ts';
+import { initialMetadataOf } from '../../src/coordination/io/metadata-log-store.ts';
+import { fingerprintOf } from '../../src/coordination/io/options-fingerprint.ts';
 
 const configOf = (partitions?: string): CoordinationConfig =>
   resolve('coordination-server', { commandLine: partitions === undefined ? {} : { partitions }, env: {} })
