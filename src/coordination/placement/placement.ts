@@ -1,39 +1,30 @@
 /**
  * The placement: which slaves *should* hold each partition, by consistent hashing with bounded loads.
  *
- *        p                      Partition p lies at p/partitions of the circle. The first slave on
- *     ───┼──s2──s1──s2──s3──►   the way from there is its owner, and the next ones hold its replicas:
- *           own  follow         here s2 and s1 (the second virtual node of s2 is the same slave).
+ *        p                      Partition p lies at p/partitions of the circle. The first slave on the
+ *     ───┼──s2──s1──s2──s3──►   way from there that has room is its owner. The owner's successors hold
+ *           own                 its replicas (`successors.ts`).
  *
- * Partitions are spaced evenly and in order around the circle, so a slave owns runs of adjacent partitions, which keeps
- * clients' slot tables short. The slaves' virtual nodes (tokens) are spaced unevenly, so a load limit evens things out:
- * a slave that already owns ⌈1.25 × the mean⌉ is skipped, and likewise for follower replicas. Partitions are assigned
- * in a fixed, shuffled order. If they were assigned in ascending order, all partitions that a full slave cannot take
- * would lie at the far end of its arcs and go to the same neighbour, and joins would move more data.
- *
- * With one token for each slave there is no limit. This is the textbook ring: a slave's replicas are of what its
- * predecessor owns, and when a slave dies, its successor takes over the whole arc.
- *
- * Slaves on one machine or in one zone may fail together, so a partition's replicas are spread over as many machines
- * and zones as possible, and evenly if there are more replicas than those. The owner is chosen by the ring alone. Where
- * this conflicts with the load limit, separation wins: an uneven cluster is slower, but loses no key when a machine or
- * a zone fails. See `zoned-replicas.ts`.
+ * Each slave has room for its even share of the partitions. Partitions are assigned in a fixed, shuffled order. In
+ * ascending order, all partitions that a full slave cannot take would lie at the far end of its arcs and go to the same
+ * neighbour, and joins would move more data. With one token for each slave there is no limit, and a slave owns the
+ * whole arc before its token.
  *
  * This is a pure function of ring, settings and locations, so the same ring always gives the same placement.
  *
  * Invariants
  *   1. Every partition has min(replicas, slaves) members, all different; with replicas 0, all slaves.
- *   2. With two tokens or more no slave owns more than `ownMax`.
- *   3. Followers are limited in the same way, but a replica on a full slave is better than none.
+ *   2. With two tokens or more, no slave owns two partitions more than another.
+ *   3. Partitions with the same owner have the same members.
  *   4. The members of a partition lie on as many machines as possible, and within that in as many zones.
  *   5. If all slaves are together, or all are apart, the placement is the same as without locations.
  */
 import { hash32 } from '../../common/util/hash.ts';
 import { SLOTS, type SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { type Circle, circleOf, type Load } from './circle.ts';
-import { POINTS, type Ring, slavesOf } from './ring.ts';
-import { areUneven, type Domains, domainsOf, type Locations, replicasAcross } from './zoned-replicas.ts';
+import type { Locations } from './failure-distance.ts';
+import { POINTS, type Ring, type Vnode } from './ring.ts';
+import { membersByOwner } from './successors.ts';
 
 /** The settings of the cluster on which the placement depends. */
 export interface PlacementSettings {
@@ -46,13 +37,6 @@ export interface PlacementSettings {
 
 /** Each partition's members, owner first, indexed by partition. The lists are empty if the ring is empty. */
 export type Placement = readonly (readonly SlaveId[])[];
-
-/** A slave's largest load, as a multiple of the mean. Closer to 1 is more even, but each join moves more data. */
-const LOAD_MAX = 1.25;
-
-/** The largest number of partitions that one slave may own in a cluster of this many slaves. */
-export const ownMax = (partitions: number, slaves: number): number =>
-  Math.ceil((LOAD_MAX * partitions) / slaves);
 
 /** Where a partition lies on the circle: `floor(partition × 2^32 / partitions)`. */
 export const pointOf = (partition: number, partitions: number): number =>
@@ -72,57 +56,57 @@ export function placementOf(
     Number.isInteger(replicas) && replicas >= 0,
     () => `replicas count, and 0 means all: ${replicas}`,
   );
-  const slaves = slavesOf(ring);
-  if (slaves.length === 0) return Array.from({ length: partitions }, () => []);
-
-  const wanted = replicas === 0 ? slaves.length : Math.min(replicas, slaves.length);
-  const all = domainsOf(slaves, locations);
-  // If every slave holds everything, there is nothing to choose.
-  const domains = wanted < slaves.length && areUneven(all) ? all : undefined;
-  const circle = circleOf(ring, slaves);
-  const starts = startsOf(circle, partitions);
-  const load = loadOf(slaves.length, wanted, settings);
-
-  const placement: SlaveId[][] = Array.from({ length: partitions }, () => []);
-  for (const partition of shuffled(partitions)) {
-    const members = place(circle, load, { start: starts[partition] ?? 0, wanted, domains });
-    placement[partition] = members.map((index) => slaves[index] as SlaveId); // A valid index into `slaves`.
-  }
-  return placement;
+  const slaves = ring.tokensOf.size;
+  if (slaves === 0) return Array.from({ length: partitions }, () => []);
+  const members = membersByOwner(ring, replicas === 0 ? slaves : Math.min(replicas, slaves), locations);
+  return ownersOf(ring, settings).map((owner) => members.get(owner) ?? []);
 }
 
-interface Want {
-  /** The virtual node at which to begin. */
-  readonly start: number;
-  readonly wanted: number;
-  /** Undefined if machines and zones make no difference. */
-  readonly domains: Domains | undefined;
+/** Each partition's owner. The ring must not be empty. */
+function ownersOf(ring: Ring, { partitions, tokens }: PlacementSettings): readonly SlaveId[] {
+  // The tree keeps the virtual nodes in the order of their tokens.
+  const vnodes = ring.vnodes.keys;
+  const starts = startsOf(vnodes, partitions);
+  const takes = tokens > 1 ? evenShares(partitions, ring.tokensOf.size) : () => true;
+  const owners = new Array<SlaveId>(partitions);
+  for (const partition of shuffled(partitions)) {
+    // The walk ends, since the shares add up to all partitions.
+    for (let at = starts[partition] ?? 0; owners[partition] === undefined; at += 1) {
+      const { slave } = vnodes[at % vnodes.length] as Vnode; // In bounds.
+      if (takes(slave)) owners[partition] = slave;
+    }
+  }
+  return owners;
+}
+
+/**
+ * Returns a function that gives a slave one more partition, unless it has its share. The partitions that remain after
+ * an even division go to the first slaves that ask.
+ */
+function evenShares(partitions: number, slaves: number): (slave: SlaveId) => boolean {
+  const share = Math.floor(partitions / slaves);
+  const owned = new Map<SlaveId, number>();
+  let remainder = partitions % slaves;
+  return (slave) => {
+    const count = owned.get(slave) ?? 0;
+    if (count >= (remainder > 0 ? share + 1 : share)) return false;
+    if (count === share) remainder -= 1;
+    owned.set(slave, count + 1);
+    return true;
+  };
 }
 
 /**
  * The index of the first virtual node at or after each partition's point. Points and tokens are both sorted, so one
  * pass is enough.
  */
-function startsOf({ tokens }: Circle, partitions: number): Int32Array {
+function startsOf(vnodes: readonly Vnode[], partitions: number): Int32Array {
   let vnode = 0;
   return Int32Array.from({ length: partitions }, (_, partition) => {
     const from = pointOf(partition, partitions);
-    while (vnode < tokens.length && (tokens[vnode] ?? 0) < from) vnode += 1;
-    return vnode % tokens.length;
+    while ((vnodes[vnode]?.token ?? from) < from) vnode += 1;
+    return vnode;
   });
-}
-
-function loadOf(slaves: number, wanted: number, { partitions, tokens }: PlacementSettings): Load {
-  const bounded = tokens > 1;
-  return {
-    own: new Int32Array(slaves),
-    followed: new Int32Array(slaves),
-    met: new Int32Array(slaves),
-    walks: 0,
-    ownMax: bounded ? ownMax(partitions, slaves) : Infinity,
-    // If every slave holds everything, there is nothing to choose.
-    replicasMax: bounded && wanted < slaves ? ownMax(partitions * (wanted - 1), slaves) : Infinity,
-  };
 }
 
 /** All partitions in a deterministic pseudo-random order, unrelated to their positions on the circle. */
@@ -131,52 +115,4 @@ function shuffled(partitions: number): readonly number[] {
   // them as numbers.
   const keyed = Float64Array.from({ length: partitions }, (_, index) => hash32(`${index}`) * SLOTS + index);
   return Array.from(keyed.sort(), (both) => both % SLOTS);
-}
-
-function place(circle: Circle, load: Load, want: Want): readonly number[] {
-  const { vnodeSlaves } = circle;
-  const vnode = ownerVnode(circle, load, want.start);
-  const owner = vnodeSlaves[vnode] ?? 0;
-  load.own[owner] = (load.own[owner] ?? 0) + 1;
-
-  const from = { ...want, start: vnode };
-  const replicas =
-    want.domains === undefined
-      ? replicasAfter(circle, load, from)
-      : replicasAcross(circle, load, { ...from, domains: want.domains });
-  for (const slave of replicas) load.followed[slave] = (load.followed[slave] ?? 0) + 1;
-  return [owner, ...replicas];
-}
-
-/**
- * The first virtual node whose slave may own one more partition. There always is one, since the limits add up to more than all
- * partitions.
- */
-function ownerVnode({ vnodeSlaves }: Circle, load: Load, start: number): number {
-  for (let step = 0; step < vnodeSlaves.length; step += 1) {
-    const vnode = (start + step) % vnodeSlaves.length;
-    if ((load.own[vnodeSlaves[vnode] ?? 0] ?? 0) < load.ownMax) return vnode;
-  }
-  invariant(false, 'somebody has room for one more partition');
-}
-
-/**
- * The next distinct slaves after the owner's virtual node. Slaves at their load limit are used only as a last resort.
- */
-function replicasAfter(
-  { vnodeSlaves, slaves }: Circle,
-  load: Load,
-  { start, wanted }: Want,
-): readonly number[] {
-  const mark = (load.walks += 1);
-  load.met[vnodeSlaves[start] ?? 0] = mark;
-  const roomy: number[] = [];
-  const full: number[] = [];
-  for (let step = 1; roomy.length < wanted - 1 && 1 + roomy.length + full.length < slaves; step += 1) {
-    const slave = vnodeSlaves[(start + step) % vnodeSlaves.length] ?? 0;
-    if (load.met[slave] === mark) continue;
-    load.met[slave] = mark;
-    ((load.followed[slave] ?? 0) < load.replicasMax ? roomy : full).push(slave);
-  }
-  return full.length === 0 ? roomy : [...roomy, ...full].slice(0, wanted - 1);
 }

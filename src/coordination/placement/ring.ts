@@ -81,8 +81,12 @@ export function leave(ring: Ring, slave: SlaveId): Ring {
   return { vnodes, tokensOf };
 }
 
-/** All slaves on the ring, ordered by id. */
-export const slavesOf = (ring: Ring): readonly SlaveId[] => [...ring.tokensOf.keys()].sort(compareIds);
+/** All slaves on the ring, in the order of their first tokens. */
+export const inRingOrder = (ring: Ring): readonly SlaveId[] =>
+  [...ring.tokensOf.keys()]
+    .map((slave) => ({ token: tokenOf(slave, 0), slave }))
+    .sort(compareVnodes)
+    .map(({ slave }) => slave);
 
 /** A slave's virtual nodes. If two of its tokens collide, they count once. */
 function vnodesOf(slave: SlaveId, tokens: number): readonly Vnode[] {

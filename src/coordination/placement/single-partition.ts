@@ -10,7 +10,7 @@
  *   3. A live member loses its place only to a slave of a machine or zone with fewer, or if there are too many.
  */
 import type { SlaveId } from '../../common/ids.ts';
-import { chooseApart, domainsOf, type Locations } from './zoned-replicas.ts';
+import { chooseApart, type Locations } from './failure-distance.ts';
 
 export interface SinglePartition {
   /** The slaves that may hold a replica, including dead slaves that are still within their grace period to rejoin. */
@@ -32,11 +32,6 @@ export function singlePlacementOf(partition: SinglePartition): readonly SlaveId[
     [...group].sort((a, b) => Number(dead.has(a)) - Number(dead.has(b)));
   const ranked = new Set([members, placed, [...ring, ...slaves]].flatMap(liveFirst));
   const eligible = [...ranked].filter((slave) => slaves.includes(slave));
-  const indices = [...eligible.keys()];
-  const chosen = chooseApart(
-    domainsOf(eligible, locations),
-    { first: 0, wanted: ring.length },
-    (isFarthest) => indices.findIndex(isFarthest),
-  );
-  return eligible.filter((_, index) => chosen.includes(index));
+  const chosen = chooseApart(eligible, ring.length, locations);
+  return eligible.filter((slave) => chosen.includes(slave));
 }

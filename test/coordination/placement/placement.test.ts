@@ -4,14 +4,13 @@ import fc from 'fast-check';
 import { type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import { hash32 } from '../../../src/common/util/hash.ts';
 import {
-  ownMax,
   type Placement,
   placementOf,
   type PlacementSettings,
   pointOf,
 } from '../../../src/coordination/placement/placement.ts';
 import { emptyRing, join, leave, point, ringOf } from '../../../src/coordination/placement/ring.ts';
-import { successor, walk } from './ring-walk.ts';
+import { successor } from './ring-walk.ts';
 
 const settings = (partitions: number, replicas: number, tokens: number): PlacementSettings => ({
   partitions,
@@ -63,7 +62,7 @@ describe('the placement', () => {
       );
     });
 
-    it('lets no slave own more than the bound', () => {
+    it('gives each slave its even share of the partitions', () => {
       fc.assert(
         fc.property(cluster, ({ slaves, ...options }) => {
           fc.pre(options.tokens > 1 && slaves.length > 0);
@@ -74,9 +73,12 @@ describe('the placement', () => {
             ),
             options,
           );
-          expect(fullest(countOf(placement, 0, 1))).to.be.at.most(
-            Math.ceil((1.25 * options.partitions) / slaves.length),
-          );
+          const mean = options.partitions / slaves.length;
+          for (const name of slaves)
+            expect(countOf(placement, 0, 1).get(slaveId(`s${name}`)) ?? 0).to.be.within(
+              Math.floor(mean),
+              Math.ceil(mean),
+            );
         }),
       );
     });
@@ -101,6 +103,17 @@ describe('the placement', () => {
     });
   });
 
+  for (const tokens of [1, 32])
+    it(`makes a slave's \`previous\` its predecessor's \`own\`, with ${tokens} tokens each`, () => {
+      const slaves = named(7, 's').toSorted((a, b) => hash32(`${a}#0`) - hash32(`${b}#0`));
+      const placement = placementOf(ringOf(slaves, tokens), settings(256, 2, tokens));
+      const heldBy = (slave: SlaveId, place: number): readonly number[] =>
+        placement.flatMap((members, partition) => (members[place] === slave ? [partition] : []));
+      slaves.forEach((slave, at) =>
+        expect(heldBy(slave, 1), slave).to.deep.equal(heldBy(slaves.at(at - 1), 0)),
+      );
+    });
+
   describe('with one token each', () => {
     const options = settings(256, 2, 1);
 
@@ -121,19 +134,6 @@ describe('the placement', () => {
       const placement = placementOf(ringOf(slaves, 1), settings(16_384, 1, 1));
       expect(placement[15_615]).to.deep.equal(['s187242']);
       expect(placement[15_616]).to.deep.equal(['s275400']);
-    });
-
-    it("makes a slave's copies what its predecessor owns", () => {
-      const ring = ringOf(named(7, 's'), 1);
-      const placement = placementOf(ring, options);
-      for (const [slave] of ring.tokensOf) {
-        const before = [...walk(ring, point(hash32(`${slave}#0`)))].at(-1);
-        const previous = placement.flatMap((members, partition) => (members[1] === slave ? [partition] : []));
-        const owned = placement.flatMap((members, partition) =>
-          members[0] === before?.slave ? [partition] : [],
-        );
-        expect(previous, `copies of ${slave}`).to.deep.equal(owned);
-      }
     });
 
     it('lets the range of a dead slave fall whole to its one successor, and moves nothing else', () => {
@@ -158,7 +158,7 @@ describe('the placement', () => {
           [16, 2],
         ] as const) {
           const placement = placementOf(ringOf(named(slaves, `r${seed}-`), 32), settings(256, replicas, 32));
-          expect(fullest(countOf(placement, 1))).to.be.at.most(ownMax(256 * (replicas - 1), slaves));
+          expect(fullest(countOf(placement, 1))).to.be.at.most((replicas - 1) * Math.ceil(256 / slaves));
         }
       }
     });
@@ -175,28 +175,19 @@ describe('the placement', () => {
 
   // Averages over seeded rings. The least a join can move is what the newcomer should have: the mean.
   describe('in calm', () => {
+    // Even shares have a price: a join lowers every share, and a partition that moves can push out another.
     const cases = [
-      { partitions: 256, slaves: [2, 3, 5, 8, 11, 15], rings: 12 },
-      { partitions: 1_024, slaves: [17, 32, 48, 60], rings: 3 },
+      { partitions: 16, slaves: [2, 3, 4, 5, 7], rings: 12, movedMax: 1.5, copiedMax: 1.5 },
+      { partitions: 256, slaves: [2, 3, 5, 8, 11, 15], rings: 12, movedMax: 1.5, copiedMax: 1.5 },
+      { partitions: 1_024, slaves: [17, 32, 48, 60], rings: 3, movedMax: 2, copiedMax: 2.5 },
     ];
-    for (const { partitions, slaves, rings } of cases) {
-      let moves: Moves;
-      before(() => {
-        moves = movesOf({ partitions, slaves, rings });
+    for (const { movedMax, copiedMax, ...rings } of cases)
+      it(`moves at most ${movedMax} times and copies at most ${copiedMax} times what it must, with ${rings.partitions} partitions`, () => {
+        const moves = movesOf(rings);
+        expect(moves.join, 'a join').to.be.at.most(movedMax);
+        expect(moves.leave, 'a leave').to.be.at.most(movedMax);
+        expect(moves.copies, 'copies').to.be.at.most(copiedMax);
       });
-
-      it(`moves at most half as much again as a join must, with ${partitions} partitions`, () => {
-        expect(moves.join).to.be.at.most(1.5);
-      });
-
-      it(`moves at most half as much again as a leave must, with ${partitions} partitions`, () => {
-        expect(moves.leave).to.be.at.most(1.5);
-      });
-
-      it(`copies at most half as much again as it must, with ${partitions} partitions`, () => {
-        expect(moves.copies).to.be.at.most(1.5);
-      });
-    }
   });
 
   it('gives nobody anything while nobody is there', () => {
@@ -251,12 +242,15 @@ function twinOf(slaves: readonly SlaveId[], { partitions, replicas, tokens }: Pl
       Array.from({ length: tokens }, (_, counter) => ({ at: hash32(`${slave}#${counter}`), slave })),
     )
     .sort((a, b) => a.at - b.at || (a.slave < b.slave ? -1 : 1));
-  const replicasWanted = (replicas === 0 ? slaves.length : Math.min(replicas, slaves.length)) - 1;
-  const isBounded = tokens !== 1;
+  const wanted = replicas === 0 ? slaves.length : Math.min(replicas, slaves.length);
+  const circle = slaves.toSorted((a, b) => hash32(`${a}#0`) - hash32(`${b}#0`));
+  const share = Math.floor(partitions / slaves.length);
   const owned: SlaveId[] = [];
-  const copied: SlaveId[] = [];
-  const times = (list: readonly SlaveId[], slave: SlaveId): number =>
-    list.filter((one) => one === slave).length;
+  const times = (slave: SlaveId): number => owned.filter((one) => one === slave).length;
+  const hasRoom = (slave: SlaveId): boolean =>
+    times(slave) < share ||
+    (times(slave) === share &&
+      slaves.filter((one) => times(one) > share).length < partitions % slaves.length);
   const placement: (readonly SlaveId[])[] = Array.from({ length: partitions }, () => []);
   const order = placement
     .map((_, partition) => partition)
@@ -265,22 +259,9 @@ function twinOf(slaves: readonly SlaveId[], { partitions, replicas, tokens }: Pl
   for (const partition of slaves.length === 0 ? [] : order) {
     const from = Math.floor((partition * 4_294_967_296) / partitions);
     const walked = [...vnodes.filter(({ at }) => at >= from), ...vnodes.filter(({ at }) => at < from)];
-    const room = (slave: SlaveId): boolean =>
-      times(owned, slave) + 1 <= Math.ceil((1.25 * partitions) / slaves.length);
-    const vnode = walked.findIndex(({ slave }) => !isBounded || room(slave));
-    const owner = walked[vnode]?.slave ?? slaveId('nobody');
-    const next = [...walked.slice(vnode), ...walked.slice(0, vnode)].map(({ slave }) => slave);
-    const others = [...new Set(next)].filter((slave) => slave !== owner);
-    const replicasMax = Math.ceil((1.25 * partitions * replicasWanted) / slaves.length);
-    const isFull = (slave: SlaveId): boolean =>
-      isBounded && replicasWanted + 1 < slaves.length && times(copied, slave) >= replicasMax;
-    const copies = [...others.filter((slave) => !isFull(slave)), ...others.filter(isFull)].slice(
-      0,
-      replicasWanted,
-    );
+    const owner = walked.find(({ slave }) => tokens === 1 || hasRoom(slave)).slave;
     owned.push(owner);
-    copied.push(...copies);
-    placement[partition] = [owner, ...copies];
+    placement[partition] = [...circle, ...circle].slice(circle.indexOf(owner)).slice(0, wanted);
   }
   return placement;
 }

@@ -12,7 +12,7 @@ import {
   updatedRing,
   ringOf,
   type Vnode,
-  slavesOf,
+  inRingOrder,
   tokenOf,
 } from '../../../src/coordination/placement/ring.ts';
 import { successor, walk } from './ring-walk.ts';
@@ -32,7 +32,7 @@ describe('the ring', () => {
   describe('that is empty', () => {
     it('has no virtual nodes and no neighbours to offer', () => {
       expect(vnodesOf(emptyRing)).to.deep.equal([]);
-      expect(slavesOf(emptyRing)).to.deep.equal([]);
+      expect(inRingOrder(emptyRing)).to.deep.equal([]);
       expect(successor(emptyRing, point(5))).to.equal(undefined);
     });
   });
@@ -49,7 +49,7 @@ describe('the ring', () => {
 
     it('is empty again when that one leaves', () => {
       expect(vnodesOf(leave(ring, s1))).to.deep.equal([]);
-      expect(slavesOf(leave(ring, s1))).to.deep.equal([]);
+      expect(inRingOrder(leave(ring, s1))).to.deep.equal([]);
     });
   });
 
@@ -81,7 +81,7 @@ describe('the ring', () => {
       const vnodes = vnodesAsText(vnodesOf(before));
       const after = leave(join(before, s3, 8), s1);
       expect(vnodesAsText(vnodesOf(before))).to.deep.equal(vnodes);
-      expect(slavesOf(after)).to.deep.equal([s2, s3]);
+      expect(inRingOrder(after)).to.have.members([s2, s3]);
     });
 
     it('refuses who sits already, who does not sit, and who wants no virtual node', () => {
@@ -164,7 +164,7 @@ describe('the ring', () => {
         let ring = ringOf([...detour, ...named.toReversed()], 5);
         for (const slave of detour) ring = leave(ring, slave);
         expect(vnodesOf(ring)).to.deep.equal(vnodesOf(ringOf(named, 5)));
-        expect(slavesOf(ring)).to.deep.equal(named.toSorted());
+        expect(inRingOrder(ring)).to.deep.equal(named.toSorted((a, b) => tokenOf(a, 0) - tokenOf(b, 0)));
       }),
     );
   });

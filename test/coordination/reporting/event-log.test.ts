@@ -84,7 +84,7 @@ describe('the events of a cluster', () => {
     const counted = (kind: string) => since.filter((event) => event.kind === kind).map(({ text }) => text);
     expect(counted('fenced')).to.have.length(1);
     expect(counted('promoted')).to.have.length(1);
-    expect(counted('promoted')[0]).to.match(/^\d+ partitions failed over to new owners: b \d+, c \d+$/);
+    expect(counted('promoted')[0]).to.match(/^\d+ partitions failed over to new owners: [bc] \d+$/);
   });
 
   it('say once what was copied to whom, when no more is', () => {

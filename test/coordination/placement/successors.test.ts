@@ -1,11 +1,10 @@
-/** Copies across zones: as many different ones as there can be, evenly, and as calm as without. */
+/** Copies across zones: one list of followers for each owner, in as many zones as there can be, and evenly. */
 import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { locationOf } from '../../../src/common/failure-domains.ts';
 import { type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import {
-  ownMax,
   type Placement,
   type PlacementSettings,
   placementOf as placementAt,
@@ -90,6 +89,17 @@ describe('copies across zones', () => {
       );
     });
 
+    it('are at the same slaves for all partitions of an owner', () => {
+      fc.assert(
+        fc.property(cluster, ({ slaves, ...options }) => {
+          const placement = placementOf(ringOf(namesOf(slaves), options.tokens), options, zonesOf(slaves));
+          expect(new Set(placement.map(String)).size).to.equal(
+            new Set(placement.map(([owner]) => owner)).size,
+          );
+        }),
+      );
+    });
+
     it('leave owners where they are', () => {
       fc.assert(
         fc.property(cluster, ({ slaves, ...options }) => {
@@ -116,7 +126,7 @@ describe('copies across zones', () => {
     });
   });
 
-  it('stay within the bound where zones are even', () => {
+  it('are even where zones are', () => {
     for (const [slaves, zones, replicas] of [
       [6, 3, 2],
       [9, 3, 3],
@@ -129,12 +139,12 @@ describe('copies across zones', () => {
         zoned,
       );
       for (const slave of zoned.keys())
-        expect(replicasIn(placement, slave), slave).to.be.at.most(ownMax(256 * (replicas - 1), slaves));
+        expect(replicasIn(placement, slave), slave).to.be.at.most((replicas - 1) * Math.ceil(256 / slaves));
     }
   });
 
   it('are shared in a zone that is too small for its part', () => {
-    // Two of a hold the copies of all that six of b own: 192 of 256, where the bound says 40.
+    // Two of a hold the copies of all that six of b own: 192 of 256.
     const zoned = new Map(
       Array.from({ length: 8 }, (_, index) => [slaveId(`s${index}`), index < 2 ? 'a' : 'b'] as const),
     );
@@ -144,11 +154,11 @@ describe('copies across zones', () => {
       zoned,
     );
     const [one = 0, other = 0] = ['s0', 's1'].map((name) => replicasIn(placement, slaveId(name)));
-    expect(Math.abs(one - other), `${one} and ${other} copies`).to.be.at.most(20);
+    expect(Math.abs(one - other), `${one} and ${other} copies`).to.equal(0);
   });
 
-  // The least that a join can copy is what the newcomer should have.
-  it('are as calm at a join as without zones', () => {
+  // The least that a join can copy is what the newcomer should have. It also shifts the turns in its zone.
+  it('cost a join at most 2.6 times the copies that it must make', () => {
     const sums = { copied: 0, due: 0 };
     for (const slaves of [4, 6, 9, 15]) {
       for (let seed = 0; seed < 8; seed += 1) {
@@ -164,7 +174,7 @@ describe('copies across zones', () => {
         });
       }
     }
-    expect(sums.copied / sums.due).to.be.at.most(1.6);
+    expect(sums.copied / sums.due).to.be.at.most(2.6);
   });
 
   it('know a zone from the record of its slave', () => {
