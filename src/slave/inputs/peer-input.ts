@@ -54,6 +54,7 @@ function converse(state: State, speaker: Speaker, message: PeerMessage): void {
 
 const handlers: Handlers = {
   append(state, speaker, message) {
+    state.hasFollowed = true;
     onAppend(({ partition }) => sharedOrLearnt(state, speaker, partition), speaker.from, message, state.host);
   },
   ack(state, speaker, { items }) {
