@@ -6,16 +6,17 @@
  *     arrive ─► held ─► all expected clients have written, or deadline ─► release ─► away ─► answered ─► arrive …
  *
  * A client "returns" when it sends its next write, and becomes a *member* of the group after many prompt returns. Other
- * clients are neither delayed nor waited for. The group waits for a member only if that member's last round trip
- * predicts a return before the deadline, so it never waits for clients of a slow slave. The caller holds the commands;
- * this module only decides when to send them.
+ * clients are neither delayed nor waited for. A group waits for all members whose last round trip predicts a return
+ * in time, for at most twice a held write's last latency. It stops waiting once a member's write turns out to be
+ * slow, so that a slow slave does not set the pace of other slaves' clients. The caller holds the commands; this module
+ * only decides when to send them.
  *
  * Invariants
- *   1. No write is held for longer than its client's last write took, apart from the lateness of a timer.
+ *   1. No write is held for longer than twice what its client's last write took, apart from the lateness of a timer.
  *   2. After `mustWait` has returned true, a timer stays set until the writes are released.
  */
 import type { Clock } from './runner.ts';
-import { after, FOREVER, type Instant, LONG_AGO } from './time.ts';
+import { after, FOREVER, type Instant, later, LONG_AGO, sooner } from './time.ts';
 
 export interface CommitGroupLimits {
   /** The minimum number of members. Fewer clients save too little by waiting for each other. */
@@ -29,7 +30,10 @@ export interface CommitGroupLimits {
 const GROUP_LIMITS: CommitGroupLimits = { membersMin: 8, memberScore: 8, roundTripFactor: 2.5 };
 
 /** A group with this many writes is released at once, since they are worth a commit of their own. */
-export const GROUP_WRITES_MAX = 128;
+export const GROUP_WRITES_MAX = 400;
+
+/** A member's write is slow once it has taken this multiple of a held write's last latency. */
+const SLOW_FACTOR = 1.5;
 
 /** The longest time that a write is held. */
 const HELD_MS_MAX = 20;
@@ -69,10 +73,14 @@ export class CommitGroup {
   #held: GroupWriter[] = [];
   /** The members whose writes were released, and whose next write has not arrived yet. */
   readonly #away = new Set<GroupWriter>();
-  /** The earliest deadline of the held writes. */
+  #releasedAt = LONG_AGO;
+  /** The earliest times until which a held write waits for other members' replies, and for their next writes. */
+  #repliesDue = FOREVER;
   #deadline = FOREVER;
   /** How many of the members in `#away` should be back by the deadline. Undefined if they must be recounted. */
   #expected: number | undefined;
+  /** How many of the expected members have no reply yet. */
+  #unanswered = 0;
   #cancelTimer: (() => void) | undefined;
 
   /** `onDeadline` must send the held writes, and call `release`. */
@@ -90,19 +98,23 @@ export class CommitGroup {
     const { score, tookMs } = writer;
     const wasAway = score >= memberScore && this.#away.delete(writer);
     if (wasAway && writer.isExpected && this.#expected !== undefined) this.#expected -= 1;
+    writer.isExpected = false;
     writer.roundTripMs = now - writer.sentAt;
     writer.sentAt = now;
     const isPrompt = writer.roundTripMs <= roundTripFactor * tookMs;
     writer.score = isPrompt ? Math.min(2 * memberScore, score + 1) : Math.max(0, score - LATE_PENALTY);
     writer.isHeld = writer.score >= memberScore;
-    if (writer.isHeld) this.#hold(writer, after(now, Math.min(HELD_MS_MAX, tookMs)));
+    if (writer.isHeld) this.#hold(writer, now);
     return writer.isHeld;
   }
 
-  #hold(writer: GroupWriter, deadline: Instant): void {
+  #hold(writer: GroupWriter, now: Instant): void {
     this.#held.push(writer);
-    if (deadline >= this.#deadline) return;
-    this.#deadline = deadline;
+    const repliesDue = after(this.#releasedAt, SLOW_FACTOR * writer.tookMs);
+    const deadline = after(now, Math.min(HELD_MS_MAX, 2 * writer.tookMs));
+    if (repliesDue >= this.#repliesDue && deadline >= this.#deadline) return;
+    this.#repliesDue = sooner(this.#repliesDue, repliesDue);
+    this.#deadline = sooner(this.#deadline, deadline);
     this.#expected = undefined;
   }
 
@@ -113,9 +125,11 @@ export class CommitGroup {
     if (this.#expected === undefined) this.#stopTimer();
     this.#expected ??= this.#countExpected(now);
     if (this.#expected === 0 || held + this.#expected < this.#limits.membersMin) return false;
-    this.#cancelTimer ??= this.#clock.after(Math.ceil(this.#deadline - now), () => {
+    if (now >= this.#repliesDue && this.#unanswered > 0) return false;
+    const until = now < this.#repliesDue ? sooner(this.#repliesDue, this.#deadline) : this.#deadline;
+    this.#cancelTimer ??= this.#clock.after(Math.ceil(until - now), () => {
       this.#cancelTimer = undefined;
-      this.#onDeadline();
+      if (!this.mustWait(later(until, this.#clock.now()))) this.#onDeadline();
     });
     return true;
   }
@@ -125,11 +139,13 @@ export class CommitGroup {
    */
   #countExpected(now: Instant): number {
     let count = 0;
+    this.#unanswered = 0;
     for (const writer of this.#away) {
       const { sentAt, roundTripMs } = writer;
       const isGone = now - sentAt > 2 * Math.min(roundTripMs, 2 * HELD_MS_MAX);
       if (isGone) this.#away.delete(writer);
       writer.isExpected = !isGone && sentAt + roundTripMs <= this.#deadline;
+      this.#unanswered += Number(writer.isExpected && writer.open > 0);
       count += Number(writer.isExpected);
     }
     return count;
@@ -144,19 +160,21 @@ export class CommitGroup {
   release(): void {
     if (this.#held.length === 0) return;
     this.#stopTimer();
-    const now = this.#clock.now();
+    const now = (this.#releasedAt = this.#clock.now());
     for (const writer of this.#held) {
-      writer.isHeld = false;
+      writer.isHeld = writer.isExpected = false;
       writer.sentAt = now;
       if (this.#away.size < AWAY_MAX) this.#away.add(writer);
     }
     this.#held = [];
-    this.#deadline = FOREVER;
+    this.#repliesDue = this.#deadline = FOREVER;
     this.#expected = undefined;
   }
 
   answered(writer: GroupWriter, now: Instant): void {
     writer.open -= 1;
-    if (writer.open === 0) writer.tookMs = now - writer.sentAt;
+    if (writer.open > 0) return;
+    writer.tookMs = now - writer.sentAt;
+    this.#unanswered -= Number(writer.isExpected);
   }
 }

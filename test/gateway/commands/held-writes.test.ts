@@ -125,7 +125,7 @@ describe('writes at the gateway', () => {
     crowd(0, 25, prompt);
     crowd(25, 25, { ...prompt, writes: 250 });
     world.runUntil(1_500);
-    expect(longestHold(fed)).to.be.within(1.5, 3);
+    expect(longestHold(fed)).to.be.within(3, 2 * prompt.takesMs + 1);
     expect(longestHold(fed.filter(({ at }) => at > 1_000))).to.be.below(1.5);
   });
 
