@@ -140,12 +140,22 @@ export function routeCommand(
   command: Request & { readonly keys?: readonly Key[] },
   scope: RoutingScope,
 ): Routed | Failure {
-  const { sharding, database } = scope;
   const only = command.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
-    return single(request, spec, command, partitionOfKey(key(only), sharding, database));
+    return routeToKey(request, spec, { raw: command.raw, key: key(only) }, scope);
   return beginsApart(spec, command.args, scope) ? crossSlot : routeBySlots(request, spec, command, scope);
 }
+
+export interface OnOneKey extends Pick<Request, 'raw'> {
+  readonly key: Key;
+}
+
+export const routeToKey = (
+  request: number,
+  spec: CommandSpec,
+  command: OnOneKey,
+  { sharding, database }: RoutingScope,
+): Routed => single(request, spec, command, partitionOfKey(command.key, sharding, database));
 
 /** Whether the first two keys of a wide MGET are in different partitions, which saves hashing all the others here. */
 const beginsApart = (
@@ -191,7 +201,12 @@ const slotsOfCommand = (
 /** The position of a splittable command's last key, counted from the end. */
 const lastKeyOf = ({ keys }: CommandSpec): number | undefined => keys[0]?.last;
 
-const single = (request: number, spec: CommandSpec, command: Request, place: Partition): Routed => ({
+const single = (
+  request: number,
+  spec: CommandSpec,
+  command: Pick<Request, 'raw'>,
+  place: Partition,
+): Routed => ({
   kind: 'single',
   request,
   write: spec.kind === 'write',

@@ -67,6 +67,7 @@ export class Connection implements DispatcherConnection {
   readonly closeAfterThis = nothing;
   /** What was taken out of the bytes is in hand already. */
   readonly accept = nothing;
+  readonly hasRoom = (): boolean => !this.isSuspended;
   isSuspended = false;
   suspended: DispatcherConnection['suspended'];
   /** How many deferred commands have no reply yet. */

@@ -18,7 +18,6 @@ import { commandListOf } from '../../src/gateway/dial-list.ts';
 import { greetingOf } from '../../src/gateway/greeting.ts';
 import { GatewayCommands } from '../../src/gateway/commands/gateway-commands.ts';
 import type { GatewayHost } from '../../src/gateway/commands/gateway-host.ts';
-import { GatewayFastPath } from '../../src/gateway/direct/in-place.ts';
 import type { Routed } from '../../src/gateway/routing.ts';
 import type { LocalSlave } from '../../src/redis/frontend/session/local-slave.ts';
 import { ChangeFeed } from '../../src/gateway/change-feed.ts';
@@ -38,7 +37,7 @@ import {
 import { type Instant, later, LONG_AGO } from '../../src/common/time.ts';
 import { dispatcherOptionsIn } from './dispatcher-options.ts';
 import { Connection, type ReplyHandler } from './connection.ts';
-import { takeInPlace } from './in-place.ts';
+import { takeInPlace, type Taker, takerOf } from './in-place.ts';
 import { clockOf, type Process } from './process.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Cuts, Place } from './weather.ts';
@@ -109,7 +108,7 @@ export class GatewayDispatcher {
   #runner: Runner<State, Input, Effect>;
   #changes: ChangeFeed;
   #commands: GatewayCommands;
-  #inPlace: GatewayFastPath | undefined;
+  inPlace: Taker | undefined;
   #accepted = 0;
   #starts = 0;
 
@@ -152,7 +151,7 @@ export class GatewayDispatcher {
     this.#runner = this.#fresh();
     this.#changes = this.#freshChanges();
     this.#commands = this.#freshCommands();
-    this.#inPlace = this.#within && new GatewayFastPath(this.#commands.dispatcher, this.#within.local());
+    this.inPlace = takerOf(this.#commands, this.#within?.local());
   }
 
   setUsers(users: Users): void {
@@ -232,7 +231,7 @@ export class GatewayDispatcher {
   #handle(connection: Connection, request: Request): void {
     const { args, raw } = request;
     const handle = (): void => {
-      if (this.#inPlace !== undefined && takeInPlace(this.#inPlace, connection, raw)) return;
+      if (this.inPlace !== undefined && takeInPlace(this.inPlace, connection, raw)) return;
       this.#commands.dispatcher.commands(connection, [request]);
     };
     if (this.#within === undefined) handle();

@@ -34,7 +34,14 @@ export class Port {
   constructor(gateway: GatewayDispatcher, failureTimeoutMs: number, commandsMax: number) {
     this.gateway = gateway;
     const { process } = gateway;
-    const options = { handler: gateway.dispatcher, nextId: () => FIRST_ID + (this.#accepted += 1) };
+    const { dispatcher, inPlace } = gateway;
+    const handler = {
+      opened: dispatcher.opened.bind(dispatcher),
+      commands: dispatcher.commands.bind(dispatcher),
+      takeInPlace: gateway.isStandalone ? undefined : inPlace.take.bind(inPlace),
+      closed: dispatcher.closed.bind(dispatcher),
+    };
+    const options = { handler, nextId: () => FIRST_ID + (this.#accepted += 1) };
     const turn = new TickEnd((work) => process.in(TURN_MS, work));
     // Work takes no simulated time.
     const time = { idleMs: () => process.clock.monotonic(), ...clockOf(process) };

@@ -55,6 +55,12 @@ export class CrossPartitionOrder {
     return isOnData(client, spec) && !this.#admits(client, spec, args) && awaitsReplies(connection);
   }
 
+  /** Whether the connection has no unanswered command that a command on one key could have to wait for. */
+  isFree({ id, pending }: Client['connection']): boolean {
+    if (pending === 0) this.forget(id);
+    return !this.#used.has(id);
+  }
+
   #admits(client: Client, spec: CommandSpec | undefined, args: readonly Buffer[]): boolean {
     const { id, pending } = client.connection;
     const used = this.#used.get(id);

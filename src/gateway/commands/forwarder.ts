@@ -32,10 +32,12 @@ import {
   atOwner,
   isWrite,
   naming,
+  type OnOneKey,
   routeCommand,
   type Routed,
   routedIn,
   routeStep,
+  routeToKey,
   type RoutingScope,
 } from '../routing.ts';
 import { type LongReplies } from '../long-replies.ts';
@@ -72,6 +74,17 @@ const hasNulls = ({ splits }: CommandSpec, { protocol }: Asker): boolean =>
 
 /** Whether the owner checks the user's rights to indexes for this command. */
 const isOfSearch = ({ name, group }: CommandSpec): boolean => group === 'search' || name === 'ft._addhash';
+
+/** Whether the command has one key, and it and its reply pass the gateway as they are. */
+export const isPlain = (spec: CommandSpec): boolean =>
+  (spec.kind === 'read' || spec.kind === 'write') &&
+  spec.onlyKey === 1 &&
+  spec.blocks === undefined &&
+  spec.subcommands === undefined &&
+  !spec.shaped &&
+  !spec.lists &&
+  !isOfSearch(spec) &&
+  !mayStray(spec);
 
 export class Forwarder {
   /** Once this is set, commands are refused. */
@@ -139,6 +152,11 @@ export class Forwarder {
     this.#onStep(connection, step, (ticket) =>
       onlyReply(connection.protocol === 3 ? withNulls(ticket) : ticket, isScript(spec)),
     );
+  }
+
+  /** Forwards a command for which `isPlain` holds. */
+  plain(connection: Asker, spec: CommandSpec, command: OnOneKey): void {
+    this.forward(connection, routeToKey(this.#deps.tickets.next, spec, command, this.scopeOf(connection)));
   }
 
   /** How the cluster divides its keys. Until the first view arrives, the gateway's options say that. */

@@ -120,6 +120,7 @@ export class WireRequest implements Request {
   /** When the command was dispatched. Only the caller sets and reads this. */
   takenAt = 0;
   declare realArgs?: readonly Buffer[];
+  #isAbridged = false;
   /** The buffer that contains the command as a RESP array; undefined for an inline command. */
   readonly #source: Buffer | undefined;
   readonly #start: number;
@@ -131,9 +132,22 @@ export class WireRequest implements Request {
     this.#start = start;
   }
 
+  /** A command of which a fast path has parsed only the name, so that `args` has nothing else. */
+  static abridged(name: readonly Buffer[], raw: Buffer): WireRequest {
+    const request = new WireRequest(name, raw.length, raw);
+    request.#isAbridged = true;
+    return request;
+  }
+
   /** The memory that the command holds until it is answered. */
   get weight(): number {
     return this.size + heapBytesOf(this.args.length);
+  }
+
+  /** The arguments for logs: all of them, and with the real name. */
+  get loggedArgs(): readonly Buffer[] {
+    const whole = this.#isAbridged ? firstRequestIn(this.raw, requestLimits) : undefined;
+    return this.realArgs ?? (whole ?? this).args;
   }
 
   // Computed only when needed: slaves never need it, and a slice costs as much as the rest of the parsing.

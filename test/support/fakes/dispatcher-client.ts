@@ -17,6 +17,7 @@ interface Connection extends DispatcherConnection {
   readonly isFromServer: boolean;
   defer(): Ticket;
   accept(args: readonly Buffer[], size: number): void;
+  hasRoom(): boolean;
 }
 
 interface CommandHandler {
@@ -86,6 +87,7 @@ export class DispatcherClient {
       reply: (reply) => this.#claim().answer(reply),
       replyRaw: (bytes) => this.#claim().answerRaw(bytes),
       defer: () => this.#claim(),
+      hasRoom: isOpen,
       accept: () => void (this.#accepted += 1),
       keptBytes: 0,
       suspend: () => void (this.#isSuspended = true),

@@ -271,7 +271,7 @@ function countCode(counts: Map<string, number>, code: string, more = 1): void {
   if (counts.has(code) || counts.size < CODES_MAX) counts.set(code, (counts.get(code) ?? 0) + more);
 }
 
-function errorIn(reply: Reply, raw: Buffer | undefined): string | undefined {
+export function errorIn(reply: Reply, raw: Buffer | undefined): string | undefined {
   if (raw !== undefined) return raw[0] === MINUS ? raw.toString('latin1', 1, ERROR_BYTES_READ) : undefined;
   return reply instanceof Failure ? reply.text : undefined;
 }

@@ -168,12 +168,17 @@ export class AclGuard {
     return this.#errorFor(client, user && denialOfAbsent(user, args));
   }
 
+  /** Whether `refusalOf` would refuse this connection nothing. */
+  isUnrestricted({ user }: Session): boolean {
+    return user?.mayDoAll === true && !this.#dataset.isLoading && this.#dataset.move === undefined;
+  }
+
   /** The error if the client may not run `PIAZZA subcommand …`. */
   refusalOfOurs(client: GuardedClient, arg: Buffer, args: readonly Buffer[]): Failure | undefined {
     const { user } = client.connection;
-    const isFree = user?.mayDoAll === true && !this.#dataset.isLoading && this.#dataset.move === undefined;
     // Server handshakes are let through here; their handler verifies that the sender is a server.
-    if (isFree || piazzaSubcommandOf(arg)?.isGreeting === true) return undefined;
+    if (this.isUnrestricted(client.connection) || piazzaSubcommandOf(arg)?.isGreeting === true)
+      return undefined;
     if (user === undefined) return this.#accounts.whyNobody();
     const carried = carriedBy(arg, args);
     if (carried === undefined)

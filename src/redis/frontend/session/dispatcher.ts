@@ -91,7 +91,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   readonly #role: RoleCommands<C>;
   readonly #options: DispatcherOptions;
   readonly cursorTable: CursorTable;
-  readonly #aclGuard: AclGuard;
+  readonly aclGuard: AclGuard;
   readonly #clients = new Map<number, C>();
   readonly #cooldownQueue: CooldownQueue;
   readonly #multi: MultiCommands<C>;
@@ -120,11 +120,11 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.hotKeys = options.hotKeys ?? new HotKeys({ clock, random, sharding, info: () => this.info() });
     this.hotKeys.addSource(this.stats);
     this.cursorTable = new CursorTable(1 + Math.floor(random() * 2 ** 31));
-    this.#aclGuard = new AclGuard(accounts, dataset, clock, this);
+    this.aclGuard = new AclGuard(accounts, dataset, clock, this);
     const stepwise = {
       clock,
       isPaused: () => this.pause.isOn,
-      denialOf: this.#aclGuard.denialOf.bind(this.#aclGuard),
+      denialOf: this.aclGuard.denialOf.bind(this.aclGuard),
     };
     this.#migrations = options.migrating && new Migrations<C>(role, { ...stepwise, ...options.migrating });
     this.indexWaiters = new RetryQueue(clock, BUILD_DEADLINE);
@@ -132,7 +132,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.#unknown = new UnknownCommands({
       role,
       server: this,
-      aclGuard: this.#aclGuard,
+      aclGuard: this.aclGuard,
       receive: (client, request) => this.#receive(client, request),
     });
     this.pause = new ClientPause(clock, scripts);
@@ -259,7 +259,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
 
   /** The error if the client's user may not run the command now. */
   denialOf(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
-    return this.#aclGuard.denialOf(client, spec, args);
+    return this.aclGuard.denialOf(client, spec, args);
   }
 
   isConnected(id: number): boolean {
@@ -328,7 +328,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   /** Applies changed users to connected clients. */
   usersChanged(): void {
     for (const client of this.#clients.values())
-      if (!client.isServer) reviewUser(client, this.#aclGuard, this.subscribers);
+      if (!client.isServer) reviewUser(client, this.aclGuard, this.subscribers);
   }
 
   closed(connection: C['connection']): void {
@@ -339,7 +339,7 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     this.subscribers.forget(connection);
     connection.suspended?.interrupt('closed');
     this.#others?.own.redirects.closed(connection);
-    this.#aclGuard.forget(connection);
+    this.aclGuard.forget(connection);
     this.#migrations?.forget(connection);
     this.#clients.delete(connection.id);
     if (client !== undefined) this.#role.closed(client);
@@ -386,13 +386,13 @@ export class Dispatcher<C extends Client> implements SessionDeps {
   /** Returns true if the command was refused or held back. */
   #stops(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
     const denial =
-      this.#aclGuard.refusalOf(client, spec, args) ??
-      this.#aclGuard.refusalOfLogIn(client, spec, args) ??
+      this.aclGuard.refusalOf(client, spec, args) ??
+      this.aclGuard.refusalOfLogIn(client, spec, args) ??
       refusalWhileBusy(client.connection, spec, args, this) ??
       refusalOfKept(spec, args);
     if (denial !== undefined) refuseCommand(client, spec, denial);
-    if (denial !== undefined || this.#aclGuard.throttles(client, spec, args)) return true;
-    if (this.dataset.isLoading && spec.name === 'exec') this.#aclGuard.reviewQueued(client);
+    if (denial !== undefined || this.aclGuard.throttles(client, spec, args)) return true;
+    if (this.dataset.isLoading && spec.name === 'exec') this.aclGuard.reviewQueued(client);
     return this.#holds(client, spec, args);
   }
 
@@ -443,8 +443,8 @@ export class Dispatcher<C extends Client> implements SessionDeps {
     const { database } = client.connection;
     const denial = (kept: readonly Buffer[]): Failure | undefined =>
       this.dataset.isLoading
-        ? this.#aclGuard.refusalOf(client, spec, kept, database)
-        : this.#aclGuard.denialOf(client, spec, kept, database);
+        ? this.aclGuard.refusalOf(client, spec, kept, database)
+        : this.aclGuard.denialOf(client, spec, kept, database);
     return block(client, { spec, args, denial }, this.blocked, this.#role);
   }
 

@@ -30,7 +30,7 @@ import { lookup } from '../../tables/tables.ts';
 import type { DataHost } from '../commands/data-commands.ts';
 import { ownersTime } from '../reads/committed-reads.ts';
 import { prefetch } from '../prefetch/cold-keys.ts';
-import { ArgsInPlace } from './args-in-place.ts';
+import { ArgsInPlace } from '../../../redis/commands/args-in-place.ts';
 import { PlainRights } from './plain-rights.ts';
 import { noteBroken } from '../../replication/table-damage.ts';
 import { mayHaveRule } from '../../../common/slot-rules.ts';

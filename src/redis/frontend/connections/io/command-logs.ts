@@ -6,7 +6,7 @@ import type { Input } from '../../../../common/wire/in-place.ts';
 import { MICROS, micros } from './shared.ts';
 import type { Limited } from '../../../resp/client-limits.ts';
 import type { Holder } from '../client-memory.ts';
-import { type CommandStats, isRejection } from '../../info/command-stats.ts';
+import { type CommandStats, errorIn, isRejection } from '../../info/command-stats.ts';
 import { SERVER } from '../../../acl/user.ts';
 import type { User } from '../../../keyspace/rights.ts';
 
@@ -55,7 +55,7 @@ export class CommandLogs<Client extends Logged> {
   noteTime(command: WireRequest, tookMs: number, reply: Reply, raw: Buffer | undefined): void {
     const client = this.#client;
     const { user, stats } = client;
-    const args = command.realArgs ?? command.args;
+    const args = this.#argsOf(command, tookMs, errorIn(reply, raw) !== undefined);
     // Unknown commands are not counted before login, or anybody could fill the statistics with made-up names.
     if (user === undefined && stats?.knows(args) === false) return;
     const error = stats?.note(args, tookMs, replyIn(client.protocol, reply), raw);
@@ -65,6 +65,13 @@ export class CommandLogs<Client extends Logged> {
     }
     if (error !== undefined) stats?.onError?.(client, args, error);
     this.#noteIfSlow(args, tookMs);
+  }
+
+  /** Only errors, HOTKEYS and the slow log need more than the name, which is all that a fast path may have parsed. */
+  #argsOf(command: WireRequest, tookMs: number, isError: boolean): readonly Buffer[] {
+    const isSlow = tookMs >= this.#deps.guard.limits.slowMs;
+    if (isError || isSlow || this.#client.stats?.keyCosts !== undefined) return command.loggedArgs;
+    return command.realArgs ?? command.args;
   }
 
   #noteIfSlow(args: readonly Buffer[], tookMs: number): void {
@@ -93,7 +100,7 @@ export class CommandLogs<Client extends Logged> {
     if (command.size <= limits.largeRequests.bytes && replyBytes <= limits.largeReplies.bytes) return;
     const client = this.#client;
     if (command.args === NO_ARGS || client.user === undefined) return;
-    const logged = { args: command.realArgs ?? command.args, client, nowMs: Date.now() };
+    const logged = { args: command.loggedArgs, client, nowMs: Date.now() };
     client.stats?.noteSizes(logged, { requestBytes: command.size, replyBytes }, limits);
   }
 }

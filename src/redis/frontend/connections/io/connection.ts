@@ -138,7 +138,7 @@ export class RespConnection implements Holder {
     this.open = new OpenCommands(deps.inFlight);
     this.#backpressure = new Backpressure(this.#replies, this.#input, this.open, deps);
     const parts = { queryBuffer: this.#input, replies: this.#replies, writer: this.#writer, deps };
-    this.#fastPath = { batch: this.#batch, logs: this.#logs, hasRoom: () => this.#hasRoom(), ...parts };
+    this.#fastPath = { batch: this.#batch, logs: this.#logs, ...parts };
   }
 
   /**
@@ -275,9 +275,12 @@ export class RespConnection implements Holder {
     return () => ticket.answerRaw(EMPTY);
   }
 
-  /** Registers a command that the handler parsed directly from the input, as the next to be answered or deferred. */
-  accept(args: readonly Buffer[], size: number): void {
-    this.#batch.begin([new WireRequest(args, size)]);
+  /**
+   * Registers a command that the handler parsed directly from the input, as the next to be answered or deferred. If its
+   * bytes are given, `args` need only have its name.
+   */
+  accept(args: readonly Buffer[], size: number, raw?: Buffer): void {
+    this.#batch.begin([raw === undefined ? new WireRequest(args, size) : WireRequest.abridged(args, raw)]);
     this.commandCount += 1;
   }
 
@@ -433,7 +436,7 @@ export class RespConnection implements Holder {
     this.#count();
     if (this.#stalled || this.pending > 0) this.#inputEnd.noteProgress(this.#stalled);
     // The write may have freed room. A stalled connection resumes in the next turn, to be fair to others.
-    if (this.#stalled && this.#hasRoom()) this.#deps.turn.add(this.#work);
+    if (this.#stalled && this.hasRoom()) this.#deps.turn.add(this.#work);
   }
 
   #onSettling(command: WireRequest, reply: Reply, raw: Buffer | undefined): void {
@@ -445,7 +448,7 @@ export class RespConnection implements Holder {
 
   /** Dispatches the buffered commands for as long as backpressure allows. */
   #pump(): void {
-    while (this.#hasRoom() && this.#backpressure.hasTurn(this.user === undefined, this.#work)) {
+    while (this.hasRoom() && this.#backpressure.hasTurn(this.user === undefined, this.#work)) {
       this.#passOn();
       this.#noteLarge();
       if (this.#input.isRead && !this.isSuspended && !this.#backpressure.awaitsAdmission) return this.#goOn();
@@ -510,7 +513,8 @@ export class RespConnection implements Holder {
     if (parsed.kind === 'broken') this.closeAfterReplies();
   }
 
-  #hasRoom(): boolean {
+  /** Whether backpressure allows another command. */
+  hasRoom(): boolean {
     return this.#hasServers() && this.#backpressure.hasReader(this.outputBytes, this.#stalled);
   }
 

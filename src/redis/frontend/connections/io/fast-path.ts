@@ -13,6 +13,7 @@ interface FastClient {
   readonly isSuspended: boolean;
   readonly muted: number;
   readonly outputBytes: number;
+  hasRoom(): boolean;
 }
 
 export interface FastPath<Connection> {
@@ -25,8 +26,6 @@ export interface FastPath<Connection> {
     readonly needsEachCommand: boolean;
     noteTogether(input: Input, start: number, ms: number): void;
   };
-  /** Whether backpressure allows another command. */
-  hasRoom(): boolean;
 }
 
 /** Hands commands over, and then has some answered, for as long as either is possible. */
@@ -36,7 +35,7 @@ export function handleInPlace<Connection extends FastClient>(
   input: Input,
 ): void {
   if (!path.queryBuffer.isEmpty) return;
-  while (input.at < input.end && path.hasRoom())
+  while (input.at < input.end && connection.hasRoom())
     if (path.deps.handler.takeInPlace?.(connection, input) !== true) break;
   if (!path.logs.needsEachCommand) answerInPlace(connection, path, input);
 }

@@ -15,8 +15,8 @@ export interface Handler<Connection> {
    */
   answerInPlace?(connection: Connection, input: Input, output: Output): number;
   /**
-   * Tries to parse one command directly from the input buffer. On success, registers it with `accept`, answers or
-   * defers it, and returns true.
+   * Tries to parse commands directly from the input buffer. Registers each with `accept`, and answers or defers it.
+   * Returns whether it has taken any.
    */
   takeInPlace?(connection: Connection, input: Input): boolean;
   /**

@@ -6,9 +6,9 @@
  *
  * Only the common case is handled. Anything else, such as a long number, is left to the parser (`redis/resp`).
  */
-import { EMPTY } from '../../../common/util/empty.ts';
-import type { Input } from '../../../common/wire/in-place.ts';
-import { WRAPPER, WRAPPER_ARGS } from '../../../redis/commands/piazza/in-database.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import type { Input } from '../../common/wire/in-place.ts';
+import { WRAPPER, WRAPPER_ARGS } from './piazza/in-database.ts';
 
 const STAR = 0x2a;
 const DOLLAR = 0x24;
@@ -83,6 +83,15 @@ export class ArgsInPlace {
     if (this.to - from !== name.length) return false;
     for (let index = 0; index < name.length; index += 1)
       if (((bytes[from + index] as number) | 0x20) !== name[index]) return false; // In bounds.
+    return true;
+  }
+
+  /** Whether the argument that was read last has exactly these bytes. */
+  isExactly(other: Buffer): boolean {
+    const { bytes, from } = this;
+    if (this.to - from !== other.length) return false;
+    for (let index = 0; index < other.length; index += 1)
+      if (bytes[from + index] !== other[index]) return false;
     return true;
   }
 
