@@ -23,6 +23,7 @@ import { moves } from './bugs/moves.ts';
 import { once } from './bugs/once.ts';
 import { leases } from './bugs/leases.ts';
 import { pages } from './bugs/pages.ts';
+import { placement } from './bugs/placement.ts';
 import { raft } from './bugs/raft.ts';
 import { reads } from './bugs/reads.ts';
 import { sharing } from './bugs/sharing.ts';
@@ -79,5 +80,6 @@ export const bugs: readonly Bug[] = [
   ...users,
   ...translation,
   ...zones,
+  ...placement,
   ...sickness,
 ];

@@ -1,11 +1,12 @@
 /**
  * A ring and its gateway in this process, from the bytes of commands to the bytes of replies. The placement is the real one, with
- * two replicas. Disks and links take no time, and only count. Time passes only in `rest`.
+ * two replicas. Disks and links only count, unless they are given delays. Time passes only in `rest` and `loop`.
  */
 import { slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
-import { viewOf, type WireView } from '../../../src/common/view.ts';
+import { partitionOfKey } from '../../../src/common/slot.ts';
+import { ownerOf, viewOf, type WireView } from '../../../src/common/view.ts';
 import { placementOf } from '../../../src/coordination/placement/placement.ts';
 import { ringOf } from '../../../src/coordination/placement/ring.ts';
 import { GatewayCommands } from '../../../src/gateway/commands/gateway-commands.ts';
@@ -60,7 +61,7 @@ class Wire {
   readonly #dispatcher;
   readonly connection;
 
-  constructor(dispatcher) {
+  constructor(dispatcher, id?: number) {
     const defer = () => {
       const reply = { raw: undefined };
       this.#replies.push(reply);
@@ -69,14 +70,22 @@ class Wire {
     };
     const [reply, replyRaw] = [(one) => defer().answer(one), (raw) => defer().answerRaw(raw)];
     this.#dispatcher = dispatcher;
-    this.connection = Object.assign(new DispatcherClient(dispatcher).connection, { defer, reply, replyRaw });
+    this.connection = Object.assign(new DispatcherClient(dispatcher, { id }).connection, {
+      defer,
+      reply,
+      replyRaw,
+    });
     // A slave numbers a gateway's writes by their places on the link.
     Object.defineProperty(this.connection, 'nextReply', { value: 0, writable: true });
   }
 
-  /** With a slave's commands, plain reads and writes take its fast path. */
-  send(bytes: Buffer, slave?: SlaveCommands): void {
+  /** Plain commands take the fast path of this slave or gateway. */
+  send(
+    bytes: Buffer,
+    { slave, gateway: plain }: { slave?: SlaveCommands; gateway?: GatewayCommands } = {},
+  ): void {
     const input = { bytes, at: 0, end: bytes.length };
+    plain?.plainCommands.take(this.connection, input);
     if (slave !== undefined) this.#sendInPlace(input, slave);
     const requests = [];
     this.#parser.push(bytes.subarray(input.at));
@@ -107,9 +116,21 @@ interface Slave {
   readonly wire: Wire;
 }
 
+/** Each function draws a time in milliseconds. `client` is the time from a reply to the client's next command. */
+export type Delays = Readonly<Record<'link' | 'flush' | 'client', (slave?: string) => number>>;
+
 export class CountedRing {
-  /** Of all servers. `sent` and `frames` are between the slaves, and `forwarded` is from the gateway. The first three are bytes. */
-  readonly sums = { logged: 0, sent: 0, forwarded: 0, frames: 0, commits: 0 };
+  /** Of all servers. `sent` and `frames` are between the slaves, and `forwarded` is from the gateway. The first three are bytes. `appends` are the frames with entries. */
+  readonly sums = {
+    logged: 0,
+    sent: 0,
+    forwarded: 0,
+    frames: 0,
+    commits: 0,
+    flushes: 0,
+    appends: 0,
+    entries: 0,
+  };
   readonly #slaves = new Map<string, Slave>();
   readonly #due: (() => void)[] = [];
   readonly #scanner = new ReplyScanner();
@@ -117,6 +138,9 @@ export class CountedRing {
   readonly #state: gateway.State;
   readonly #commands: GatewayCommands;
   readonly #client: Wire;
+  #delays: Delays | undefined;
+  /** By link or disk: the last events that were delayed together. */
+  readonly #batches = new Map<string, { beganAt: number; endsAt: number; events: (() => void)[] }>();
 
   constructor(size: number, partitions: number) {
     const names = [...NAMES.slice(0, size)];
@@ -142,7 +166,7 @@ export class CountedRing {
 
   /** The gateway takes these commands in one turn. Returns their replies. */
   run(bytes: Buffer): readonly Buffer[] {
-    this.#client.send(bytes);
+    this.#client.send(bytes, { gateway: this.#commands });
     this.#settle();
     return this.#client.take();
   }
@@ -151,10 +175,84 @@ export class CountedRing {
   rest(ms: number): void {
     for (let left = ms; left > 0; left -= REST_STEP_MS) {
       for (const { bench } of this.#slaves.values()) bench.wait(REST_STEP_MS);
-      for (const slave of this.#slaves.values())
-        if (wakeAt(slave.bench.state) <= slave.bench.now) this.#feed(slave, { kind: 'tick' });
-      this.#settle();
+      this.#tick();
     }
+  }
+
+  /**
+   * Lets clients send for so long, each its next command after its last reply. `next` gives a client's command, and
+   * `answered` gets its reply and latency.
+   */
+  loop({ clients, ms, delays, next, answered }): void {
+    this.#delays = delays;
+    const end = this.#clock.time + ms;
+    const loops = Array.from({ length: clients }, (_, index) => ({
+      index,
+      wire: new Wire(this.#commands.dispatcher, 100 + index),
+      sentAt: 0,
+    }));
+    const sendSoon = (client): void =>
+      void this.#clock.after(delays.client(), () => {
+        client.sentAt = this.#clock.time;
+        client.wire.send(next(client.index), { gateway: this.#commands });
+      });
+    for (const client of loops) sendSoon(client);
+    while (this.#clock.time < end) {
+      this.#advance();
+      for (const client of loops)
+        for (const reply of client.wire.take()) {
+          answered({
+            client: client.index,
+            reply,
+            at: this.#clock.time,
+            tookMs: this.#clock.time - client.sentAt,
+          });
+          sendSoon(client);
+        }
+    }
+  }
+
+  /** The owner of a key. */
+  ownerOf(key: string): string {
+    const { view } = this.#commands;
+    return ownerOf(view, partitionOfKey(key, view.settings)).slave;
+  }
+
+  /** Moves on to the next timer of the gateway, a link, a disk or a slave. */
+  #advance(): void {
+    const slaves = [...this.#slaves.values()];
+    const waits = slaves.map(({ bench }) => wakeAt(bench.state) - bench.now);
+    const ms = Math.max(
+      0.001,
+      Math.min(...waits, ...this.#clock.timers.map(({ at }) => at - this.#clock.time)),
+    );
+    for (const { bench } of slaves) bench.wait(ms);
+    this.#clock.advance(ms);
+    this.#tick();
+  }
+
+  #tick(): void {
+    for (const slave of this.#slaves.values())
+      if (wakeAt(slave.bench.state) <= slave.bench.now) this.#feed(slave, { kind: 'tick' });
+    this.#settle();
+  }
+
+  /** What is put on a link at one instant arrives together. A disk begins a flush when it has ended the one before. */
+  #delay(kind: 'link' | 'flush', [slave, to]: readonly string[], then: () => void): void {
+    if (this.#delays === undefined) return void this.#due.push(then);
+    const [name, now] = [`${kind} ${slave} ${to}`, this.#clock.time];
+    const last = this.#batches.get(name);
+    const joins = kind === 'link' ? last?.beganAt === now : last?.beganAt >= now;
+    if (joins) return void last.events.push(then);
+    const beganAt = kind === 'link' ? now : Math.max(now, last?.endsAt ?? 0);
+    const batch = {
+      beganAt,
+      endsAt: Math.max(beganAt + this.#delays[kind](slave), last?.endsAt ?? 0),
+      events: [then],
+    };
+    this.#batches.set(name, batch);
+    if (kind === 'flush') this.sums.flushes += 1;
+    this.#clock.after(batch.endsAt - now, () => this.#due.push(...batch.events));
   }
 
   #settle(): void {
@@ -192,8 +290,8 @@ export class CountedRing {
 
   #forward(slave: Slave, bytes: Buffer): void {
     this.sums.forwarded += bytes.length;
-    this.#due.push(() => {
-      slave.wire.send(bytes, slave.commands);
+    this.#delay('link', ['gateway', slave.bench.name], () => {
+      slave.wire.send(bytes, { slave: slave.commands });
       this.#reply(slave);
     });
   }
@@ -205,7 +303,9 @@ export class CountedRing {
     this.#scanner.push(Buffer.concat(pieces));
     for (let next = this.#scanner.next(); next !== undefined; next = this.#scanner.next())
       replies.push(next.raw);
-    this.#due.push(() => this.#feedGateway({ kind: 'replies', slave: bench.name, replies }));
+    this.#delay('link', [bench.name, 'gateway'], () =>
+      this.#feedGateway({ kind: 'replies', slave: bench.name, replies }),
+    );
   }
 
   #feed(slave: Slave, input): void {
@@ -222,9 +322,13 @@ export class CountedRing {
   #send(from: string, { to, messages }): void {
     const frames = messages.map((message) => Buffer.concat(encodePeer(message)));
     this.sums.frames += frames.length;
+    for (const { items } of messages.filter(({ kind }) => kind === 'append')) {
+      this.sums.appends += 1;
+      this.sums.entries += items.length;
+    }
     for (const { length } of frames) this.sums.sent += length;
     const arrival = () => ({ kind: 'peer', from, messages: frames.map(decodePeer) });
-    this.#due.push(() => this.#slaves.get(to).inputs.add(arrival));
+    this.#delay('link', [from, to], () => this.#slaves.get(to).inputs.add(arrival));
   }
 
   #commit(slave: Slave, { store, changes }): void {
@@ -235,6 +339,6 @@ export class CountedRing {
     }
     this.sums.commits += 1;
     this.sums.logged += costOf(changes);
-    this.#due.push(done);
+    this.#delay('flush', [slave.bench.name], done);
   }
 }

@@ -121,7 +121,7 @@ const RING_MARGINS: RingCosts = { ...MARGINS, forwarded: 1.02, frames: 1.02, com
 
 /**
  * A row has `allocated`, `logged`, `sent`, `forwarded`, `frames` and `commits`, in the order of `RING_MARGINS`. With more
- * partitions, fewer writes share a log entry. With more slaves, fewer entries share a frame.
+ * partitions, fewer writes share a log entry.
  */
 const RINGS: readonly {
   slaves: number;
@@ -133,19 +133,19 @@ const RINGS: readonly {
     slaves: 3,
     partitions: 256,
     rows: {
-      'SET key:# VALUE': [25_128, 296, 182, 107, 0.25, 0.125],
-      'GET key:#': [5_371, 0, 0, 36, 0, 0],
-      [UPKEEP]: [4_515_339, 0, 16_844, 0, 44, 0],
-      'SET key:# VALUE EX 100': [28_853, 298, 184, 124, 0.25, 0.125],
-      'INCR counter:#': [27_534, 208, 139, 41, 0.25, 0.125],
-      'HSET hash:# field VALUE': [30_053, 342, 206, 120, 0.25, 0.125],
+      'SET key:# VALUE': [21_324, 296, 181, 107, 0.125, 0.0625],
+      'GET key:#': [3_413, 0, 0, 36, 0, 0],
+      [UPKEEP]: [4_379_920, 0, 16_844, 0, 44, 0],
+      'SET key:# VALUE EX 100': [24_807, 298, 182, 124, 0.125, 0.0625],
+      'INCR counter:#': [23_874, 208, 137, 41, 0.125, 0.0625],
+      'HSET hash:# field VALUE': [26_125, 342, 204, 120, 0.125, 0.0625],
     },
   },
   {
     slaves: 3,
     partitions: 16,
     rows: {
-      'SET key:# VALUE': [17_284, 225, 127, 107, 0.25, 0.125],
+      'SET key:# VALUE': [13_608, 225, 125, 107, 0.125, 0.0625],
       [UPKEEP]: [1_000_392, 0, 16_844, 0, 44, 0],
     },
   },
@@ -154,17 +154,17 @@ const RINGS: readonly {
     partitions: 16,
     database: 1,
     rows: {
-      'SET key:# VALUE': [17_427, 229, 129, 134, 0.25, 0.125],
-      'GET key:#': [4_580, 0, 0, 63, 0, 0],
+      'SET key:# VALUE': [15_223, 229, 127, 134, 0.125, 0.0625],
+      'GET key:#': [3_283, 0, 0, 63, 0, 0],
     },
   },
   {
     slaves: 12,
     partitions: 256,
     rows: {
-      'SET key:# VALUE': [24_894, 253, 160, 107, 0.77, 0.125],
-      'GET key:#': [4_907, 0, 0, 36, 0, 0],
-      [UPKEEP]: [2_774_125, 0, 35_326, 0, 166, 0],
+      'SET key:# VALUE': [18_442, 253, 151, 107, 0.125, 0.0625],
+      'GET key:#': [2_957, 0, 0, 36, 0, 0],
+      [UPKEEP]: [2_300_291, 0, 33_184, 0, 64, 0],
     },
   },
 ];
