@@ -141,12 +141,17 @@ export class ConnectionRouter implements RespHandler {
   }
 
   answerInPlace(connection: RespConnection, input: Input, output: Output): number {
-    const client = this.#clients.get(connection);
-    return client?.dispatcher.answerInPlace?.(connection, input, output) ?? 0;
+    return this.#admittedTo(connection)?.answerInPlace?.(connection, input, output) ?? 0;
   }
 
   takeInPlace(connection: RespConnection, input: Input): boolean {
-    return this.#clients.get(connection)?.dispatcher.takeInPlace?.(connection, input) === true;
+    return this.#admittedTo(connection)?.takeInPlace?.(connection, input) === true;
+  }
+
+  /** The connection's dispatcher, unless its commands are held back. */
+  #admittedTo(connection: RespConnection): RespHandler | undefined {
+    const client = this.#clients.get(connection);
+    return this.#early === undefined || client?.isServer === true ? client?.dispatcher : undefined;
   }
 
   slow(connection: RespConnection, args: readonly Buffer[], tookMs: number): void {
