@@ -37,6 +37,8 @@ export function handleInPlace<Connection extends FastClient>(
   if (!path.queryBuffer.isEmpty) return;
   while (input.at < input.end && connection.hasRoom())
     if (path.deps.handler.takeInPlace?.(connection, input) !== true) break;
+  // The last command would keep its input alive for as long as the connection is idle.
+  path.batch.end();
   if (!path.logs.needsEachCommand) answerInPlace(connection, path, input);
 }
 
