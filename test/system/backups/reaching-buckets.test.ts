@@ -93,7 +93,7 @@ describe('the way to a bucket', () => {
   it('follows a profile that PowerShell has saved, however its heading is spelled', () => {
     const config = join(dir, 'config');
     const env = { AWS_PROFILE: 'p', AWS_CONFIG_FILE: config, AWS_SHARED_CREDENTIALS_FILE: '/dev/null' };
-    for (const heading of ['[profile p]', '[p]', '[ profile  p ]# ours']) {
+    for (const heading of ['[profile p]', '[p]', '[ profile  p ]# ours', '[profile "p"]', "[profile 'p']"]) {
       writeFileSync(config, `\uFEFF${heading}\r\nendpoint_url = ${plain.endpoint}\r\n`, 'utf16le');
       expect(profileOf(env).get('endpoint_url'), heading).to.equal(plain.endpoint);
     }

@@ -52,13 +52,15 @@ function textOf(named: string | undefined, usual: string): string {
   }
 }
 
-const HEADING = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/;
+/** AWS' command line puts a name with blanks in quotes, and takes any name so. */
+const HEADING = /^\s*\[\s*(?:profile\s+|(services)\s+)?(["']?)(.*?)\2\s*\]/;
 const SETTING = /^(\s*)(\w+)\s*=(?:\s*((?![#;](?:\s|$))\S.*?))?(?:\s+[#;].*|\s*)$/;
 
 function* linesOf(text: string, wanted: string): Iterable<string> {
   let section = '';
   for (const line of text.split(/\r\n?|\n/)) {
-    section = HEADING.exec(line)?.[1]?.replace(/^services\s+/, 'services ') ?? section;
+    const [, kind, , name] = HEADING.exec(line) ?? [];
+    if (name !== undefined) section = kind === undefined ? name : `${kind} ${name}`;
     if (section === wanted) yield line;
   }
 }
