@@ -107,6 +107,10 @@ describe('reads from copies', function () {
 
   for (const [title, connect] of LIBRARIES) {
     it(`happen with ${title}, at every slave`, async () => {
+      // The successor of a slave that has just returned follows nobody.
+      await cluster.reach('even', ({ slaves }) =>
+        slaves.every(({ own, previous }) => own.partitions === 16 && previous.partitions === 16),
+      );
       const reader = await connect(cluster.ports.port);
       ends.push(() => reader.end());
       const before = await readsAsFollower();

@@ -44,11 +44,13 @@ describe('a cluster of four slaves of which two are dead', function () {
 
   it('says which keys it has lost while two are dead, never "absent", and has them when these return', async () => {
     const { cluster, load } = await start();
-    await Promise.all([cluster.kill('s1'), cluster.kill('s2')]);
+    const { owner, copies } = await cluster.where('any');
+    const neighbours = [owner, ...copies].map(({ id }) => id);
+    await Promise.all(neighbours.map((id) => cluster.kill(id)));
     await cluster.reach('unavailable', ({ state }) => state === 'unavailable');
     const { lost = [] } = await cluster.status();
     expect(lost.length).to.be.above(0);
-    for (const { slaves } of lost) expect(slaves).to.have.members(['s1', 's2']);
+    for (const { slaves } of lost) expect(slaves).to.have.members(neighbours);
     const { errors } = await load.readEach();
     expect(errors.length).to.be.above(0);
     for (const error of errors) expect(error).to.match(/^CLUSTERDOWN .*is lost/);

@@ -216,7 +216,7 @@ describe('a cluster with a secret, under load', function () {
       `${HOST}:${cluster.ports.peerPort}`,
     ]);
     await until('it is told why', () =>
-      stranger.tail.includes('if it has a --secret-file, this slave needs'),
+      stranger.tail.includes('if it has a --secret-file, this server needs'),
     );
     await stranger.kill();
     const { slaves } = await cluster.status();

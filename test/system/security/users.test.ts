@@ -40,7 +40,8 @@ describe('a cluster with passwords', function () {
     cluster = await ClusterProcesses.start({
       slaves: 2,
       password: 'first',
-      coordination: [...shared, '--password-file', fileOf('password', 'first')],
+      // With many partitions, a command on all keys takes many steps.
+      coordination: [...shared, '--partitions', '256', '--password-file', fileOf('password', 'first')],
       slave: shared,
     });
   });
@@ -128,18 +129,19 @@ describe('a cluster with passwords', function () {
     it(`answers the deletion of a user only when its ${command} at ${place} has ended`, async () => {
       const admin = clientAt(cluster.ports.port);
       await admin.call('ACL', 'SETUSER', 'gone', 'on', '>pw', '~*', '+@all');
-      const user = clientAt(
-        place === 'the gateway' ? cluster.ports.port : cluster.location(place).port,
-        'pw',
-        'gone',
-      );
-      await Promise.all([admin.select(1), user.select(1)]);
+      const port = place === 'the gateway' ? cluster.ports.port : cluster.location(place).port;
+      const [user, witness] = [clientAt(port, 'pw', 'gone'), clientAt(port)];
+      await Promise.all([admin.select(1), user.select(1), witness.ping()]);
       await Promise.all(Array.from({ length: 5_000 }, (_, at) => admin.set(`${at}`, '')));
       const [name = '', ...args] = command.split(' ');
-      const ended = user.call(name, ...args);
+      // Both leave in one packet, so the command has begun when the PING is answered.
+      user.stream.cork();
+      const [begun, ended] = [user.ping(), user.call(name, ...args)];
+      user.stream.uncork();
+      await begun;
       // A busy machine may not confirm in time, and says so.
       await until('it is deleted', async () => (await errorOf(admin.call('ACL', 'DELUSER', 'gone'))) === '');
-      expect(await Promise.race([ended, admin.ping()])).to.deep.equal(name === 'KEYS' ? [] : 'OK');
+      expect(await Promise.race([ended, witness.ping()])).to.deep.equal(name === 'KEYS' ? [] : 'OK');
     });
 
   it('replaces the password without an error at any client', async () => {

@@ -15,7 +15,7 @@ export const transactions: readonly Row[] = [
   }),
   command('transaction', 'discard', 'Discard the transaction'),
   command('transaction', 'watch', 'Abort the next transaction if one of these keys changes', {
-    remark: 'after a failover, `EXEC` returns nil',
+    remark: 'after a change of owner, as in a failover or a join, `EXEC` returns nil',
   }),
   command('transaction', 'unwatch', 'Stop watching all keys'),
 ];
