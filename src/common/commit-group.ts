@@ -29,9 +29,6 @@ export interface CommitGroupLimits {
 
 const GROUP_LIMITS: CommitGroupLimits = { membersMin: 8, memberScore: 8, roundTripFactor: 2.5 };
 
-/** A group with this many writes is released at once, since they are worth a commit of their own. */
-export const GROUP_WRITES_MAX = 400;
-
 /** A member's write is slow once it has taken this multiple of a held write's last latency. */
 const SLOW_FACTOR = 1.5;
 
@@ -39,7 +36,7 @@ const SLOW_FACTOR = 1.5;
 const HELD_MS_MAX = 20;
 
 /** The maximum number of members that a group waits for. With more clients, commits are large enough anyway. */
-const AWAY_MAX = 4 * GROUP_WRITES_MAX;
+const AWAY_MAX = 512;
 
 /** The amount by which a client's score drops when its next write comes late. */
 const LATE_PENALTY = 3;

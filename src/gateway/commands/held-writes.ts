@@ -4,16 +4,14 @@
  *
  * Invariant: each client's inputs reach the state machine in their original order.
  */
-import {
-  CommitGroup,
-  GROUP_WRITES_MAX,
-  type CommitGroupOptions,
-  GroupWriter,
-} from '../../common/commit-group.ts';
+import { CommitGroup, type CommitGroupOptions, GroupWriter } from '../../common/commit-group.ts';
 import { isWrite } from '../routing.ts';
 import type { GatewayHost } from './gateway-host.ts';
 
 type Input = Parameters<GatewayHost['feed']>[0];
+
+/** A group with this many writes is released at once, since each slave's part is worth a commit of its own. */
+const GROUP_WRITES_MAX = 400;
 
 export class HeldWrites {
   readonly #host: Pick<GatewayHost, 'feed'>;

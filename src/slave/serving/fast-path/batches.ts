@@ -9,12 +9,7 @@
  * `HELD_MS_MAX`, or when its group is complete.
  */
 import type { Instant } from '../../../common/time.ts';
-import {
-  CommitGroup,
-  GROUP_WRITES_MAX,
-  type CommitGroupOptions,
-  type GroupWriter,
-} from '../../../common/commit-group.ts';
+import { CommitGroup, type CommitGroupOptions, type GroupWriter } from '../../../common/commit-group.ts';
 import type { State } from '../../state.ts';
 import type { Request } from '../../request.ts';
 
@@ -23,6 +18,9 @@ import type { Request } from '../../request.ts';
  * better to have several entries in flight.
  */
 const HELD_MS_MAX = 4;
+
+/** A batch with this many writes is fed at once, since they are worth a commit of their own. */
+const GROUP_WRITES_MAX = 128;
 
 type Take = () => { readonly kind: 'requests'; readonly requests: readonly Request[] } | undefined;
 
